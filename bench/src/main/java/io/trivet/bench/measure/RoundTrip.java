@@ -1,5 +1,7 @@
 package io.trivet.bench.measure;
 
+import static io.trivet.testing.Utf8.base64;
+
 import io.trivet.bench.cluster.EtcdCluster;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
@@ -8,12 +10,10 @@ import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.workload.Burst;
 import io.trivet.torture.workload.DataSet;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -161,10 +161,6 @@ final class RoundTrip {
             json.append(base64(DATA.value(i, 0))).append("\"}}");
         }
         return json.append("]}").toString();
-    }
-
-    private static String base64(String text) {
-        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String endpoint(NodeProcess node) {

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +29,7 @@ class BenchIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Path REPORTS = Path.of("target", "it", "bench").toAbsolutePath();
 
+    @AutoClose
     private static LocalCluster cluster;
 
     @BeforeAll
@@ -36,11 +37,6 @@ class BenchIT {
         cluster = LocalCluster.start(
                 Path.of("target", "it"), ClusterSpec.of("bench-nodes", 3).steady());
         cluster.awaitReady(LIMIT);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @ParameterizedTest
@@ -53,8 +49,7 @@ class BenchIT {
         "txn,linearizable"
     })
     void when_loadIsMade_then_everyAnswerIsRight(String workload, String consistency) throws IOException {
-        Tool run = bench(workload, "--consistency", consistency);
-        assertEquals(0, run.exitCode(), run.output() + run.messages());
+        run(workload, "--consistency " + consistency);
         JsonNode result = result(workload);
         assertTrue(result.path("answered").asLong() > 0, result::toString);
         assertEquals(0, result.path("violations").size(), result::toString);
@@ -63,8 +58,7 @@ class BenchIT {
 
     @Test
     void when_rateIsFixed_then_everyCallThatWasDueCounts() throws IOException {
-        Tool run = bench("mixed", "--rate", "200");
-        assertEquals(0, run.exitCode(), run.output() + run.messages());
+        run("mixed", "--rate 200");
         JsonNode latency = result("mixed").path("latency_ms");
         assertEquals(
                 200,
@@ -75,10 +69,9 @@ class BenchIT {
     @Test
     void when_systemsAreCompared_then_eachIsMeasuredAndReported() throws IOException {
         Path report = REPORTS.resolve("compare");
-        String line = "bin/bench compare --workloads get --clients 4 --keys 100 --settle 1 --rounds 1 --seconds 1"
-                + " --warm-up 0 --report ";
-        Tool compare = Tool.run(LIMIT, Map.of(), List.of((line + report).split(" ", -1)));
-        assertEquals(0, compare.exitCode(), compare.output() + compare.messages());
+        String line =
+                "compare --workloads get --clients 4 --keys 100 --settle 1 --rounds 1 --seconds 1" + " --warm-up 0";
+        bench(line, "compare");
         JsonNode round = result("compare").path("get, 4 clients").path(0);
         for (String system : List.of("trivet, HTTP", "constant, HTTP")) {
             assertTrue(round.path(system).path("throughput").asDouble() > 0, round::toString);
@@ -88,10 +81,9 @@ class BenchIT {
 
     @Test
     void when_kubernetesCallsAreMeasured_then_everyAnswerAndEventIsRight() throws IOException {
-        String line = "bin/bench compare --workloads k8s-update,k8s-heartbeat,k8s-event,k8s-page,k8s-list --clients 4"
-                + " --settle 0 --rounds 1 --seconds 1 --warm-up 0 --report ";
-        Tool compare = Tool.run(LIMIT, Map.of(), List.of((line + REPORTS.resolve("kubernetes")).split(" ", -1)));
-        assertEquals(0, compare.exitCode(), compare.output() + compare.messages());
+        String line = "compare --workloads k8s-update,k8s-heartbeat,k8s-event,k8s-page,k8s-list --clients 4"
+                + " --settle 0 --rounds 1 --seconds 1 --warm-up 0";
+        bench(line, "kubernetes");
         JsonNode result = result("kubernetes");
         for (String load : List.of(
                 "k8s-list, 3 clients",
@@ -106,9 +98,8 @@ class BenchIT {
 
     @Test
     void when_largeObjectsAreMeasured_then_everyAnswerIsRight_andWrittenBytesAreCounted() {
-        String line = "bin/bench large --objects 1000 --settle 0 --rounds 1 --seconds 1 --report ";
-        Tool large = Tool.run(LIMIT, Map.of(), List.of((line + REPORTS.resolve("large")).split(" ", -1)));
-        assertEquals(0, large.exitCode(), large.output() + large.messages());
+        String line = "large --objects 1000 --settle 0 --rounds 1 --seconds 1";
+        Tool large = bench(line, "large");
         for (String phase : List.of("creations", "updates", "churn")) {
             String withBytes = "(?s).*\\n" + phase + " +trivet [^\\n]* 0 +\\d+\\.\\d\\d +\\d+ +\\d+ [^\\n]*\\n.*";
             assertTrue(large.output().matches(withBytes), large::output);
@@ -117,45 +108,29 @@ class BenchIT {
 
     @Test
     void when_watchesAreMeasured_then_everyWatcherHearsOfEveryChange() throws IOException {
-        String line =
-                "bin/bench watch --watchers 2,30 --rate 100 --settle 0 --warm-up 0 --rounds 1 --seconds 1 --report ";
-        Tool watch = Tool.run(LIMIT, Map.of(), List.of((line + REPORTS.resolve("watch")).split(" ", -1)));
-        assertEquals(0, watch.exitCode(), watch.output() + watch.messages());
+        String line = "watch --watchers 2,30 --rate 100 --settle 0 --warm-up 0 --rounds 1 --seconds 1";
+        Tool watch = bench(line, "watch");
         assertTrue(watch.output().contains("trivet  30 watchers: "), watch::output);
     }
 
     @Test
     void when_microBenchmarksAreListed_then_eachRoomHasSome() {
-        Tool list = Tool.project(LIMIT, "bin/bench", "micro", "-l");
-        assertEquals(0, list.exitCode(), list.output() + list.messages());
+        Tool list = Tool.project(LIMIT, "bin/bench", "micro", "-l").checked();
         for (String name : List.of("ApplyBenchmark.newKeys", "ReadBenchmark.found", "PeerCodecBenchmark.encode")) {
             assertTrue(list.output().contains(name), list::output);
         }
     }
 
-    private static Tool bench(String workload, String option, String value) {
+    private static void run(String workload, String option) {
         String endpoints =
                 cluster.nodes().stream().map(node -> node.http().toString()).collect(Collectors.joining(","));
-        return Tool.project(
-                LIMIT,
-                "bin/bench",
-                "run",
-                "--workload",
-                workload,
-                "--clients",
-                "8",
-                "--keys",
-                "300",
-                "--seconds",
-                "1",
-                "--warm-up",
-                "0",
-                "--endpoints",
-                endpoints,
-                "--report",
-                REPORTS.resolve(workload).toString(),
-                option,
-                value);
+        String sizes = " --clients 8 --keys 300 --seconds 1 --warm-up 0 ";
+        bench("run --workload " + workload + sizes + option + " --endpoints " + endpoints, workload);
+    }
+
+    private static Tool bench(String line, String report) {
+        String command = "bin/bench " + line + " --report " + REPORTS.resolve(report);
+        return Tool.run(LIMIT, Map.of(), List.of(command.split(" ", -1))).checked();
     }
 
     private static JsonNode result(String workload) throws IOException {

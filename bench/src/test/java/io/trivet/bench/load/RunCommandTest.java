@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,10 @@ class RunCommandTest {
     private final Map<String, byte[]> data = new ConcurrentHashMap<>();
     private final AtomicLong revision = new AtomicLong();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    @AutoClose("stop")
     private Undertow server;
+
     private volatile boolean lies;
 
     @BeforeEach
@@ -51,11 +54,6 @@ class RunCommandTest {
                         exchange -> exchange.getRequestReceiver().receiveFullBytes(this::answer))
                 .build();
         server.start();
-    }
-
-    @AfterEach
-    void stop() {
-        server.stop();
     }
 
     private void answer(HttpServerExchange exchange, byte[] sent) {

@@ -30,7 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +44,8 @@ class ApiServerConnectionTest {
     private final Keyspace keyspace = new Keyspace("/registry/", 3, 64);
     private final Ledger ledger = new Ledger(keyspace);
     private final List<RangeRequest> ranges = new CopyOnWriteArrayList<>();
+
+    @AutoClose("shutdownNow")
     private Server server;
 
     @BeforeEach
@@ -52,11 +54,6 @@ class ApiServerConnectionTest {
                 .addService(new Records())
                 .build()
                 .start();
-    }
-
-    @AfterEach
-    void stop() {
-        server.shutdownNow();
     }
 
     private final class Records extends KVGrpc.KVImplBase {

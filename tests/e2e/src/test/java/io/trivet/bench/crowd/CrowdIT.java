@@ -13,7 +13,6 @@ import io.trivet.torture.cluster.SlowSync;
 import io.trivet.torture.cluster.Unchecked;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +67,7 @@ class CrowdIT {
                 .with("http.request_header_timeout", "60s")
                 .withTls()
                 .withTokens();
-        try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec)) {
+        try (LocalCluster cluster = Clusters.layOut(spec)) {
             cluster.nodes().forEach(node -> node.wrap(SlowSync.wrapper(Duration.ofMillis(10))));
             Clusters.revive(cluster);
             cluster.awaitRaisedLevel(Clusters.PATIENCE);
@@ -148,12 +147,9 @@ class CrowdIT {
     private static void awaitIdle(NodeProcess node, Crowd crowd, Footprint before) {
         for (String metric :
                 List.of("trivet_http_unread_bytes 0.0", "trivet_watches 0.0", "trivet_http_requests_in_flight 1.0")) {
-            Poll.until(
-                    metric,
-                    Clusters.PATIENCE,
-                    () -> Unchecked.get(crowd::metrics).contains(metric));
+            Poll.until(metric, () -> Unchecked.get(crowd::metrics).contains(metric));
         }
-        Poll.until(node.id() + " is back at " + before, Clusters.PATIENCE, () -> {
+        Poll.until(node.id() + " is back at " + before, () -> {
             Footprint now = Footprint.of(node);
             System.out.println("  " + node.id() + ": " + before + ", now " + now);
             return now.isBackAt(before);

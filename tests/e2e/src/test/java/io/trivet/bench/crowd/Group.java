@@ -1,5 +1,6 @@
 package io.trivet.bench.crowd;
 
+import static io.trivet.testing.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,7 +23,6 @@ import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.TxnRequest;
 import io.trivet.etcd.TxnResponse;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -299,9 +299,5 @@ final class Group {
         return PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(prefix + name))
                 .setValue(ByteString.copyFromUtf8("x".repeat(bytes)));
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -7,7 +7,7 @@ import io.trivet.torture.workload.Seed;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.MethodOrderer;
@@ -26,7 +26,9 @@ class EtcdDifferenceIT {
     /** The comparisons come first: they want systems that never had users, and count their revisions alike. */
     private static final int LAST = Integer.MAX_VALUE;
 
+    @AutoClose
     private static Systems systems;
+
     private static Map<String, Api> apis;
     private static Comparison comparison;
 
@@ -35,11 +37,6 @@ class EtcdDifferenceIT {
         systems = new Systems();
         apis = Map.of("etcd", systems.etcd("etcd"), "trivet", systems.trivet("beside-etcd"));
         comparison = new Comparison(apis.get("etcd"), apis.get("trivet"), KnownDifference.ALL);
-    }
-
-    @AfterAll
-    static void stop() {
-        systems.close();
     }
 
     @TestFactory

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,9 +28,10 @@ class EtcdTroubleIT {
 
     private static final Path FOLDER = Path.of("target", "it", "trouble");
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-
+    @AutoClose
     private static FailingCluster etcd;
+
+    @AutoClose
     private static TrivetMembers trivet;
 
     @BeforeAll
@@ -38,16 +39,6 @@ class EtcdTroubleIT {
         assumeTrue(EtcdCluster.installed(), "etcd and etcdctl are not on the path");
         etcd = EtcdCluster.startApart(FOLDER);
         trivet = new TrivetMembers(FOLDER);
-    }
-
-    @AfterAll
-    static void stop() {
-        if (trivet != null) {
-            trivet.close();
-        }
-        if (etcd != null) {
-            etcd.close();
-        }
     }
 
     @Test
@@ -85,7 +76,7 @@ class EtcdTroubleIT {
             List.of(1, 2).forEach(member -> Failure.HANG.strike(cluster, member));
             try {
                 long noticed = System.nanoTime() + Duration.ofSeconds(5).toNanos();
-                Poll.until("the member has had time to notice", PATIENCE, () -> {
+                Poll.until("the member has had time to notice", () -> {
                     assertNotEquals("OK", outcome(clients.member(0), "Range", "key: 'a'", 1));
                     return System.nanoTime() > noticed;
                 });
@@ -97,7 +88,6 @@ class EtcdTroubleIT {
                 requireSerializableReads(cluster, 0);
                 Poll.until(
                         "a watch begins",
-                        PATIENCE,
                         () -> outcome(clients.member(0), "Watch", "create_request { key: 'a' }", 5)
                                 .equals("OK"));
             } finally {
@@ -118,10 +108,7 @@ class EtcdTroubleIT {
             Clients.call(clients.all(), "Put", "key: 'a'");
             trivet.mute(follower);
             try {
-                Poll.until(
-                        "no call fails for as long as a client takes to connect twice",
-                        PATIENCE,
-                        () -> allSucceed(clients));
+                Poll.until("no call fails for as long as a client takes to connect twice", () -> allSucceed(clients));
                 requireSerializableReads(trivet, follower);
             } finally {
                 trivet.reconnect();
@@ -153,7 +140,6 @@ class EtcdTroubleIT {
             Channel client = clients.member(member);
             Poll.until(
                     "a member serves",
-                    PATIENCE,
                     () -> Clients.outcome(client, "Range", "key: 'a'").equals("OK"));
         }
     }

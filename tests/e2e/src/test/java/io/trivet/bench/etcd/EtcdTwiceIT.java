@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +22,9 @@ class EtcdTwiceIT {
 
     private static final int LIES = Rounds.count(10);
 
+    @AutoClose
     private static Systems systems;
+
     private static Api second;
     private static Comparison comparison;
 
@@ -31,11 +33,6 @@ class EtcdTwiceIT {
         systems = new Systems();
         second = systems.etcd("etcd-two");
         comparison = new Comparison(systems.etcd("etcd-one"), second, List.of(KnownDifference.COMPACTED_DELETION));
-    }
-
-    @AfterAll
-    static void stop() {
-        systems.close();
     }
 
     @TestFactory

@@ -32,7 +32,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,7 +51,10 @@ class EtcdWebSocketAndMetricsIT {
     private static final Pattern OF_ETCD =
             Pattern.compile("(?!\\w+_max )(etcd_|grpc_|process_resident_|process_\\w+_fds ).*");
 
+    @AutoClose
     private static EtcdCluster etcd;
+
+    @AutoClose
     private static LocalCluster trivet;
 
     @BeforeAll
@@ -65,18 +68,7 @@ class EtcdWebSocketAndMetricsIT {
         KvClient node = trivet.nodes().get(0).client();
         Poll.until(
                 "the new store is at revision 1, as etcd's",
-                PATIENCE,
                 () -> node.metric("trivet_store_revision").orElse(0) == 1);
-    }
-
-    @AfterAll
-    static void stop() {
-        if (etcd != null) {
-            etcd.close();
-        }
-        if (trivet != null) {
-            trivet.close();
-        }
     }
 
     @Test

@@ -168,7 +168,7 @@ final class Neighbours implements AutoCloseable {
             }
         }
         PutResponse written = (PutResponse) Clients.call(anybody, "Put", "key: " + last);
-        Poll.until("the old records are deleted", PATIENCE, () -> count(from + last) == 0);
+        Poll.until("the old records are deleted", () -> count(from + last) == 0);
         RangeResponse left = (RangeResponse) Clients.call(anybody, "Range", range);
         assertEquals(1, left.getCount());
         return left.getHeader().getRevision() > written.getHeader().getRevision();

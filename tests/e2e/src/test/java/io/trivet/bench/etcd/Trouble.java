@@ -10,7 +10,6 @@ import io.trivet.etcd.LeaseTimeToLiveResponse;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.StatusResponse;
 import io.trivet.testing.Poll;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,8 +27,6 @@ import java.util.stream.IntStream;
  * with a fact on each line, which is the same for clusters that behave the same. Used by one thread, once.
  */
 final class Trouble implements AutoCloseable {
-
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /** More than a trouble lasts on any machine: calls for locks wait all that time. */
     private static final int TROUBLE_SECONDS = 600;
@@ -58,7 +55,6 @@ final class Trouble implements AutoCloseable {
         // A new cluster of Trivet refuses this until all members have told their versions.
         Poll.until(
                 "the store is emptied",
-                PATIENCE,
                 () -> Clients.outcome(clients.member(0), "DeleteRange", "key: \"\\000\" range_end: \"\\000\"")
                         .equals("OK"));
         IntStream.range(0, MEMBERS).forEach(this::awaitServing);
@@ -104,7 +100,7 @@ final class Trouble implements AutoCloseable {
     private void watch(String name, int at) {
         LastingWatch watch = new LastingWatch(WRITTEN, clients.member(at), clients.all());
         watches.put(name, watch);
-        Poll.until("a watch has begun", PATIENCE, watch::isBegun);
+        Poll.until("a watch has begun", watch::isBegun);
     }
 
     /** Calls the others once they have a leader. */
@@ -189,13 +185,13 @@ final class Trouble implements AutoCloseable {
 
     /** Waits until each watch has the last write, and compares what it was told with the store. */
     private void compareWatches() {
-        Poll.until("the last write", PATIENCE, () -> write(clients.all()).equals("OK"));
+        Poll.until("the last write", () -> write(clients.all()).equals("OK"));
         RangeResponse store =
                 (RangeResponse) Clients.call(clients.all(), "Range", WRITTEN + " sort_target: MOD sort_order: ASCEND");
         List<String> expected = store.getKvsList().stream().map(Trouble::change).toList();
         facts.put("no acknowledged write is lost", keys(store).containsAll(acknowledged));
         watches.forEach((name, watch) -> {
-            Poll.until("the last event", PATIENCE, () -> changes(watch).contains(expected.get(expected.size() - 1)));
+            Poll.until("the last event", () -> changes(watch).contains(expected.get(expected.size() - 1)));
             facts.put("streams of the watch at " + name + " ended with", watch.ends());
             facts.put("the watch at " + name + " was told", told(changes(watch), expected));
         });
@@ -219,11 +215,10 @@ final class Trouble implements AutoCloseable {
             String key = "key: \"behind/" + i + "\"";
             try (LastingWatch watch = new LastingWatch(key, client, client)) {
                 Clients.call(client, "Put", key);
-                Poll.until("a watch has begun", PATIENCE, watch::isBegun);
+                Poll.until("a watch has begun", watch::isBegun);
                 Clients.call(client, "Put", key + " value: \"last\"");
                 Poll.until(
                         "the last event",
-                        PATIENCE,
                         () -> watch.events().stream()
                                 .anyMatch(event -> !event.getKv().getValue().isEmpty()));
                 told += watch.events().size() - 1;
@@ -266,7 +261,7 @@ final class Trouble implements AutoCloseable {
     }
 
     private void awaitServing(int one) {
-        Poll.until("a member serves", PATIENCE, () -> serves(one));
+        Poll.until("a member serves", () -> serves(one));
     }
 
     @Override
@@ -295,7 +290,7 @@ final class Trouble implements AutoCloseable {
             leases.add(lease);
             String text = String.format(Locale.ROOT, request, lease);
             turns.add(Clients.pending(clients.member(at), call, text, TROUBLE_SECONDS));
-            Poll.until("a place in the queue", PATIENCE, () -> recordsOf(lease) == 1);
+            Poll.until("a place in the queue", () -> recordsOf(lease) == 1);
         }
 
         /** Ends the lease of each holder in turn. */

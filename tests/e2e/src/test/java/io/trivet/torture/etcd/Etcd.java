@@ -1,5 +1,8 @@
 package io.trivet.torture.etcd;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.trivet.bench.cluster.EtcdCluster;
 import io.trivet.testing.FreePorts;
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.Tool;
@@ -10,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A real etcd with one member. Closing it kills it. */
@@ -18,15 +20,9 @@ record Etcd(URI address, Process process, ProcessBuilder launch) implements Auto
     /** A busy machine needs longer than the 2 s that etcdctl gives a login, and the 5 s that it gives a command. */
     private static final List<String> ETCDCTL = List.of("etcdctl", "--dial-timeout=60s", "--command-timeout=60s");
 
-    /** Why this machine cannot run one; empty when it can. */
-    static Optional<String> missing() {
-        return Tool.installed("etcd") && Tool.installed("etcdctl")
-                ? Optional.empty()
-                : Optional.of("there is no etcd: apt-get install etcd-server etcd-client");
-    }
-
-    /** Starts one with its data in a folder, and waits until it serves. */
+    /** Starts one with its data in a folder, and waits until it serves. Skips the test if there is no etcd. */
     static Etcd start(Path folder) throws IOException {
+        assumeTrue(EtcdCluster.installed(), "there is no etcd: apt-get install etcd-server etcd-client");
         List<Integer> ports = FreePorts.some(2);
         String client = "http://127.0.0.1:" + ports.get(0);
         String peer = "http://127.0.0.1:" + ports.get(1);
@@ -54,15 +50,13 @@ record Etcd(URI address, Process process, ProcessBuilder launch) implements Auto
 
     private static Etcd start(URI address, ProcessBuilder launch) throws IOException {
         Etcd etcd = new Etcd(address, launch.start(), launch);
-        Poll.until("etcd serves", Clusters.PATIENCE, () -> isHealthy(address));
+        Poll.until("etcd serves", () -> isHealthy(address));
         return etcd;
     }
 
     /** Needs no user. */
     private static boolean isHealthy(URI address) {
-        return Tool.run(Clusters.PATIENCE, Map.of(), List.of("curl", "-sf", address + "/health"))
-                        .exitCode()
-                == 0;
+        return Tool.of("curl", "-sf", address + "/health").exitCode() == 0;
     }
 
     /** The revision and all records, with their revisions, versions and leases. */
@@ -79,10 +73,7 @@ record Etcd(URI address, Process process, ProcessBuilder launch) implements Auto
 
     /** Repeats a command until it succeeds. etcd times out after 7 s, and on a busy machine a large deletion takes longer. */
     static void repeat(URI address, String... command) {
-        Poll.until(
-                "etcdctl " + command[0],
-                Clusters.PATIENCE,
-                () -> run(address, command).exitCode() == 0);
+        Poll.until("etcdctl " + command[0], () -> run(address, command).exitCode() == 0);
     }
 
     private static Tool run(URI address, String... command) {

@@ -9,6 +9,7 @@ import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.it.Backups;
 import io.trivet.torture.it.Clusters;
 import io.trivet.torture.it.Page;
 import java.io.IOException;
@@ -36,7 +37,7 @@ class EtcdPageIT {
 
     @BeforeEach
     void requireEtcd() {
-        assumeTrue(Etcd.missing().isEmpty(), () -> Etcd.missing().orElseThrow());
+        assumeTrue(Tool.installed("etcdctl"), "there is no etcdctl: apt-get install etcd-client");
     }
 
     @Test
@@ -48,8 +49,7 @@ class EtcdPageIT {
                 page = page.replace(
                         "127.0.0.1:800" + (i + 1), cluster.nodes().get(i).http().getAuthority());
             }
-            assertEquals(
-                    "OK\nprimary=db1config/db\nprimary=db2", page.run(0, Map.of(), Clusters.PATIENCE), page::toString);
+            assertEquals("OK\nprimary=db1config/db\nprimary=db2", page.run(0, Map.of()), page::toString);
         }
     }
 
@@ -63,7 +63,7 @@ class EtcdPageIT {
                     "CA", ClientAccess.authority(node),
                     "ROOT", ClientAccess.rootToken(node),
                     "ETCDCTL_DIAL_TIMEOUT", "60s"); // for the login, which a busy node may not answer within 2 s
-            assertEquals("OK", Page.section(PAGE, "TLS and tokens").run(0, variables, Clusters.PATIENCE));
+            assertEquals("OK", Page.section(PAGE, "TLS and tokens").run(0, variables));
         }
     }
 
@@ -90,14 +90,13 @@ class EtcdPageIT {
                             0,
                             Map.of(
                                     "NODE",
-                                    node.toString(),
+                                    node,
                                     "ETCDCTL_API",
                                     "3",
                                     "ETCDCTL_USER",
                                     "root:secret",
                                     "ETCDCTL_DIAL_TIMEOUT",
-                                    "60s"),
-                            Clusters.PATIENCE);
+                                    "60s"));
             try (Etcd restored = Etcd.start(back)) {
                 assertEquals(Etcd.content(node, ROOT), Etcd.content(restored.address(), ROOT));
                 requireUsersAndLease(restored.address());
@@ -123,14 +122,7 @@ class EtcdPageIT {
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("etcd-gone", 3))) {
             cluster.nodes().forEach(NodeProcess::kill9);
             for (NodeProcess node : cluster.nodes()) {
-                Tool.project(
-                                Clusters.PATIENCE,
-                                "bin/restore",
-                                folder.resolve(name).toString(),
-                                "--config",
-                                node.config().toString(),
-                                "--move-aside",
-                                "--bump-revision=0")
+                Backups.restore(folder.resolve(name), node, "--move-aside", "--bump-revision=0")
                         .checked();
             }
             Clusters.revive(cluster);
@@ -217,7 +209,6 @@ class EtcdPageIT {
     }
 
     private static void finish(URI from, URI to, String user) {
-        Page.section(MOVE, "Migrate")
-                .run(1, Map.of("OLD", from.toString(), "NEW", to.toString(), "ETCDCTL_USER", user), Clusters.PATIENCE);
+        Page.section(MOVE, "Migrate").run(1, Map.of("OLD", from, "NEW", to, "ETCDCTL_USER", user));
     }
 }

@@ -2,13 +2,13 @@ package io.trivet.torture.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.it.Backups;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +25,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,11 +90,6 @@ class EtcdPermissionsIT {
         }
     }
 
-    @BeforeEach
-    void requireEtcd() {
-        assumeTrue(Etcd.missing().isEmpty(), () -> Etcd.missing().orElseThrow());
-    }
-
     @Test
     void when_randomRolesMove_then_eachUserMayDoWhatItCouldInEtcd() throws Exception {
         try (Etcd etcd = Etcd.start(folder);
@@ -104,8 +98,7 @@ class EtcdPermissionsIT {
             NodeProcess node = cluster.nodes().get(0);
             Client open = new Client(etcd.address(), "");
             List<String> emptyRanges = addAccounts(open);
-            Tool migrated = Tool.project(
-                            Clusters.PATIENCE,
+            Tool migrated = Tool.of(
                             "bin/trivet",
                             "migrate",
                             "--finish",
@@ -121,7 +114,7 @@ class EtcdPermissionsIT {
             requireSame(before, allowed(node.http()));
 
             node.kill9();
-            Tool restored = restore(snapshot, node).checked();
+            Tool restored = Backups.restore(snapshot, node, "--move-aside").checked();
             Clusters.revive(cluster);
             requireSame(before, allowed(node.http()));
             for (URI address : List.of(etcd.address(), node.http())) {
@@ -154,16 +147,6 @@ class EtcdPermissionsIT {
             etcd.kill9();
             Tool.project(Clusters.PATIENCE, "bin/trivet", inspect).checked();
         }
-    }
-
-    private static Tool restore(Path file, NodeProcess node) {
-        return Tool.project(
-                Clusters.PATIENCE,
-                "bin/trivet",
-                "restore",
-                file.toString(),
-                "--config=" + node.config(),
-                "--move-aside");
     }
 
     private void requireSame(Set<String> before, Set<String> after) {

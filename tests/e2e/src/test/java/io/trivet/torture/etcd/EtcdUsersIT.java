@@ -1,7 +1,6 @@
 package io.trivet.torture.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdUsersIT {
     @Test
     void when_usersAreSetUp_then_etcdctlPrintsWhatItPrintsWithEtcd(@TempDir Path folder) throws Exception {
-        assumeTrue(Etcd.missing().isEmpty(), Etcd.missing().orElse(""));
         // Long-lived, as such a JVM takes less time for the hash of a password, which nearly every call needs.
         try (Etcd etcd = Etcd.start(folder);
                 LocalCluster cluster =

@@ -1,7 +1,7 @@
 package io.trivet.torture.etcd;
 
+import io.trivet.torture.cluster.Unchecked;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -20,11 +20,11 @@ record Etcdctl(Process process, Path outputFile, Path errorFile) {
     }
 
     String output() {
-        return read(outputFile);
+        return Unchecked.get(() -> Files.readString(outputFile));
     }
 
     String errors() {
-        return read(errorFile);
+        return Unchecked.get(() -> Files.readString(errorFile));
     }
 
     boolean runs() {
@@ -33,13 +33,5 @@ record Etcdctl(Process process, Path outputFile, Path errorFile) {
 
     void kill9() {
         process.destroyForcibly();
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

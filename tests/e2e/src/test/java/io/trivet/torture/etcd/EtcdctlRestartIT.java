@@ -42,8 +42,7 @@ class EtcdctlRestartIT {
             String lease = Etcd.etcdctl(node, "lease", "grant", "20").split(" ", -1)[1];
             Etcd.etcdctl(node, "put", "session", "here", "--lease=" + lease);
             Etcdctl renewals = start(folder, endpoints, "lease", "keep-alive", lease);
-            Poll.until(
-                    "the lock is held", Clusters.PATIENCE, () -> !lock.output().isEmpty());
+            Poll.until("the lock is held", () -> !lock.output().isEmpty());
 
             for (NodeProcess stopped : cluster.nodes()) {
                 stopped.terminate();
@@ -53,10 +52,7 @@ class EtcdctlRestartIT {
                 putAndWatch(cluster, stopped, watch);
             }
             int before = renewals.output().length();
-            Poll.until(
-                    "the lease is renewed",
-                    Clusters.PATIENCE,
-                    () -> renewals.output().length() > before);
+            Poll.until("the lease is renewed", () -> renewals.output().length() > before);
             assertEquals("session\nhere\n", Etcd.etcdctl(node, "get", "session"));
             String holder = Etcd.etcdctl(node, "get", "--prefix", "printer/", "--keys-only");
             assertEquals(lock.output().strip(), holder.strip());
@@ -76,7 +72,7 @@ class EtcdctlRestartIT {
             cluster.nodes().forEach(EtcdctlRestartIT::awaitGrpc);
             for (NodeProcess node : cluster.nodes()) {
                 Links.Loss loss = cluster.links().orElseThrow().isolate(node);
-                Poll.until("clients are sent away", Clusters.PATIENCE, () -> !servesGrpc(node));
+                Poll.until("clients are sent away", () -> !servesGrpc(node));
                 cluster.awaitLeader(Clusters.PATIENCE, leader -> leader != node);
                 cluster.others(node).forEach(EtcdctlRestartIT::awaitGrpc);
                 for (int i = 0; i < 10; i++) {
@@ -91,7 +87,7 @@ class EtcdctlRestartIT {
     }
 
     private static void awaitGrpc(NodeProcess node) {
-        Poll.until(node + " serves gRPC", Clusters.PATIENCE, () -> servesGrpc(node));
+        Poll.until(node + " serves gRPC", () -> servesGrpc(node));
     }
 
     /** What the node has said last: it may have been without a leader before. */
@@ -117,10 +113,7 @@ class EtcdctlRestartIT {
         String all = IntStream.rangeClosed(1, puts)
                 .mapToObj(put -> "PUT\nnews/" + put + "\nnew\n")
                 .collect(Collectors.joining());
-        Poll.until(
-                "the watch has told all",
-                Clusters.PATIENCE,
-                () -> watch.output().equals(all));
+        Poll.until("the watch has told all", () -> watch.output().equals(all));
         Clusters.revive(cluster);
     }
 

@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,21 +47,21 @@ class EtcdctlTakeoverIT {
             Etcdctl holder = start(endpoints, "lock", "--ttl=" + TTL, "printer");
             String lease = Etcd.etcdctl(last, "lease", "grant", TTL).split(" ", -1)[1];
             Etcd.etcdctl(last, "put", "session", "here", "--lease=" + lease);
-            await("the lock is held", () -> !holder.output().isEmpty());
-            await("the watch has told of the put", () -> !watch.output().isEmpty());
+            Poll.until("the lock is held", () -> !holder.output().isEmpty());
+            Poll.until("the watch has told of the put", () -> !watch.output().isEmpty());
 
             TakeoverRun run = new TakeoverRun(sites, Duration.ZERO, seed, 1, Clusters.PATIENCE, parent.resolve(name));
             run.loseAndTakeOver(node -> sites.takeOver(node).checked());
             assertEquals(List.of(), run.check());
 
-            await("the watch has ended", () -> !watch.runs());
+            Poll.until("the watch has ended", () -> !watch.runs());
             // etcdctl asks for a leader, so it ends for that reason if the takeover is slow.
             assertTrue(watch.errors().contains(COMPACTED) || watch.errors().contains("no leader"), watch::errors);
             ClusterView view = Poll.untilPresent(
                     "the node answers", Clusters.PATIENCE, sites.left().get(0).client()::cluster);
             Etcdctl resumed = start(
                     endpoints, "watch", "session", "--rev=" + (view.takeover().revision() + 1));
-            await("the watch from the next revision has ended", () -> !resumed.runs());
+            Poll.until("the watch from the next revision has ended", () -> !resumed.runs());
             assertTrue(resumed.errors().contains(COMPACTED), resumed::errors);
 
             assertEquals("session\nhere\n", Etcd.etcdctl(last, "get", "session"));
@@ -72,11 +71,11 @@ class EtcdctlTakeoverIT {
             assertEquals("", Etcd.etcdctl(last, "get", "session"));
 
             Etcdctl next = start(endpoints, "lock", "printer");
-            await("the next client waits for the lock", () -> inLine(last).size() == 2);
+            Poll.until("the next client waits for the lock", () -> inLine(last).size() == 2);
             assertEquals(holder.output().strip(), inLine(last).get(0));
             assertEquals("", next.output());
             holder.process().destroy(); // it releases the lock
-            await("the next client has the lock", () -> !next.output().isEmpty());
+            Poll.until("the next client has the lock", () -> !next.output().isEmpty());
         } finally {
             clients.forEach(Etcdctl::kill9);
         }
@@ -87,10 +86,6 @@ class EtcdctlTakeoverIT {
                 .lines()
                 .filter(line -> !line.isEmpty())
                 .toList();
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        Poll.until(what, Clusters.PATIENCE, condition::getAsBoolean);
     }
 
     private Etcdctl start(String endpoints, String... command) throws IOException {

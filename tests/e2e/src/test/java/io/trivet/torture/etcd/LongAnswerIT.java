@@ -94,16 +94,12 @@ class LongAnswerIT {
 
     /** Runs a command until it ends or has printed enough. */
     private Path etcdctl(NodeProcess node, String... command) throws IOException {
-        Path output = folder.resolve("output");
-        ProcessBuilder builder = new ProcessBuilder(Etcd.command(node.http().toString(), command))
-                .redirectOutput(output.toFile())
-                .redirectError(folder.resolve("errors").toFile());
-        builder.environment().put("ETCDCTL_API", "3");
-        Process process = builder.start();
+        Etcdctl client = Etcdctl.start(folder, node.http().toString(), command);
+        Process process = client.process();
+        Path output = client.outputFile();
         long enough = Files.size(folder.resolve("expected"));
         Poll.until(
                 "etcdctl has printed all",
-                Clusters.PATIENCE,
                 () -> !process.isAlive() || output.toFile().length() >= enough);
         process.destroyForcibly().onExit().join();
         return output;

@@ -2,7 +2,6 @@ package io.trivet.torture.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.ClusterSpec;
@@ -10,9 +9,9 @@ import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.cluster.Unchecked;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,12 +22,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,12 +39,13 @@ class MigrateIT {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private Etcd etcd;
+
     private Process migrate;
 
     @BeforeEach
     void startEtcd() throws IOException {
-        assumeTrue(Etcd.missing().isEmpty(), () -> Etcd.missing().orElseThrow());
         etcd = Etcd.start(folder);
     }
 
@@ -53,9 +53,6 @@ class MigrateIT {
     void stop() {
         if (migrate != null) {
             kill9();
-        }
-        if (etcd != null) {
-            etcd.close();
         }
     }
 
@@ -83,18 +80,14 @@ class MigrateIT {
 
     private void awaitEqual(URI node) {
         String content = Etcd.content(etcd.address());
-        Poll.until("the cluster equals etcd", Clusters.PATIENCE, () -> {
+        Poll.until("the cluster equals etcd", () -> {
             assertTrue(migrate.isAlive(), this::log);
             return Etcd.content(node).equals(content);
         });
     }
 
     private String log() {
-        try {
-            return Files.readString(folder.resolve("migrate.log"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Unchecked.get(() -> Files.readString(folder.resolve("migrate.log")));
     }
 
     /** A hundred keys in each revision. */
@@ -178,10 +171,7 @@ class MigrateIT {
                     + " | head -6";
             assertEquals(
                     List.of("PUT", "last", "write", "PUT", "last", "next"),
-                    Tool.run(Clusters.PATIENCE, Map.of(), List.of("sh", "-c", watch))
-                            .output()
-                            .lines()
-                            .toList());
+                    Tool.of("sh", "-c", watch).output().lines().toList());
         }
     }
 
@@ -205,7 +195,7 @@ class MigrateIT {
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("migrate-differs", 1))) {
             URI node = cluster.nodes().get(0).http();
             follow(cluster);
-            Poll.until("all is copied", Clusters.PATIENCE, () -> log().contains("all records are copied"));
+            Poll.until("all is copied", () -> log().contains("all records are copied"));
             kill9();
             etcd.kill9();
             Files.move(folder.resolve("etcd"), folder.resolve("replaced"));

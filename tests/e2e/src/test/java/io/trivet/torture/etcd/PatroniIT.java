@@ -57,10 +57,7 @@ class PatroniIT {
             String life = leader.life();
             for (NodeProcess node : cluster.nodes()) {
                 Links.Loss loss = cluster.links().orElseThrow().isolate(node);
-                Poll.until(
-                        "a node is cut off",
-                        Clusters.PATIENCE,
-                        () -> !node.client().ready());
+                Poll.until("a node is cut off", () -> !node.client().ready());
                 pair.awaitContact();
                 pair.order();
                 loss.heal();

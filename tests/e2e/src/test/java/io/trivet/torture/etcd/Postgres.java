@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.cluster.Unchecked;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -280,11 +281,7 @@ final class Postgres {
     }
 
     private static List<String> lines(Path file) {
-        try {
-            return Files.readAllLines(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Unchecked.get(() -> Files.readAllLines(file));
     }
 
     @Override

@@ -93,7 +93,7 @@ final class PostgresPair implements AutoCloseable {
     void await(String what, BooleanSupplier condition) {
         long start = System.nanoTime();
         try {
-            Poll.until(what, Clusters.PATIENCE, condition::getAsBoolean);
+            Poll.until(what, condition::getAsBoolean);
         } catch (IllegalStateException e) {
             throw new IllegalStateException(e.getMessage() + "\n" + logs(), e);
         }

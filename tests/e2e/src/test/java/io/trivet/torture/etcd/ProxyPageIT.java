@@ -106,9 +106,7 @@ class ProxyPageIT {
         String curl = "curl -sf --cacert " + file("trivet.crt") + " ";
         for (String address : List.of("http://" + http, "https://" + https)) {
             Poll.until(
-                    address + " serves",
-                    Clusters.PATIENCE,
-                    () -> tool(curl + address + "/readyz").exitCode() == 0);
+                    address + " serves", () -> tool(curl + address + "/readyz").exitCode() == 0);
             Poll.until(
                     address + " takes a write", // nginx repeats none that may have been sent to a node that is down
                     Clusters.PATIENCE,
@@ -121,9 +119,7 @@ class ProxyPageIT {
             String etcdctl = "etcdctl --dial-timeout=30s --command-timeout=30s --cacert=" + file("trivet.crt")
                     + " --endpoints=" + address + " ";
             Poll.until(
-                    address + " serves gRPC",
-                    Clusters.PATIENCE,
-                    () -> tool(etcdctl + "get ready").exitCode() == 0);
+                    address + " serves gRPC", () -> tool(etcdctl + "get ready").exitCode() == 0);
             assertEquals("OK", run(etcdctl + "put k " + address));
             assertEquals("k\n" + address, run(etcdctl + "get k"));
             String watch = "exec 3< <(" + etcdctl + "watch --rev=1 k); grep -m1 -x " + address + " <&3; kill $!";

@@ -66,7 +66,7 @@ class ArchiveIT {
     }
 
     private String run(Page page, int block) {
-        return page.run(block, variables, Clusters.PATIENCE);
+        return page.run(block, variables);
     }
 
     private Tool archive(String command, String... arguments) {
@@ -94,7 +94,7 @@ class ArchiveIT {
     private void awaitComplete(LocalCluster cluster) throws IOException {
         double now = System.currentTimeMillis() / 1e3 + 1; // a report takes time on its way
         try {
-            Poll.until("the archive is complete", Clusters.PATIENCE, () -> {
+            Poll.until("the archive is complete", () -> {
                 assertTrue(archiver.isAlive());
                 return cluster.nodes().stream()
                         .anyMatch(node -> node.alive()

@@ -51,9 +51,8 @@ class BackupIT {
             if (expected.living() >= 0) {
                 assertEquals(expected.living(), backup.path("keys").longValue(), "keys of the backup");
             }
-            try (LocalCluster restored = LocalCluster.layOut(
-                    Path.of("target", "it"),
-                    ClusterSpec.of("backup-restored", 3).steady())) {
+            try (LocalCluster restored =
+                    Clusters.layOut(ClusterSpec.of("backup-restored", 3).steady())) {
                 restored.nodes().forEach(node -> Backups.restore(file, node).checked());
                 Clusters.revive(restored);
                 assertEquals(revision + BUMP, Restarts.revision(restored), "revision of the restored cluster");

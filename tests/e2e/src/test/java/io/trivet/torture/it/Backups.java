@@ -6,13 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Tool;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.trivet.torture.cluster.Unchecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /** The tools of an operator, run as processes. */
-final class Backups {
+public final class Backups {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -21,45 +21,27 @@ final class Backups {
     /** Where a test keeps a backup of the given name; deletes an old one. */
     static Path file(String name) {
         Path file = Path.of("target", "it", name + ".backup").toAbsolutePath();
-        try {
-            Files.createDirectories(file.getParent());
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> Files.createDirectories(file.getParent()));
+        Unchecked.run(() -> Files.deleteIfExists(file));
         return file;
     }
 
     /** {@code bin/snapshot save} from a running node. It says nothing on standard error, or cron would send a mail. */
     static void save(NodeProcess node, Path file) {
-        Tool saved = Tool.project(
-                        Clusters.PATIENCE,
-                        "bin/snapshot",
-                        "save",
-                        file.toString(),
-                        "--endpoint",
-                        node.http().toString())
-                .checked();
+        Tool saved =
+                Tool.of("bin/snapshot", "save", file, "--endpoint", node.http()).checked();
         assertEquals("", saved.messages());
     }
 
     /** {@code bin/snapshot verify --json}: what the backup is, once all of it was checked. */
     static JsonNode verify(Path file) {
-        Tool verify = Tool.project(Clusters.PATIENCE, "bin/snapshot", "verify", "--json", file.toString());
-        try {
-            return JSON.readTree(verify.checked().output());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Tool verify = Tool.of("bin/snapshot", "verify", "--json", file);
+        return Unchecked.get(() -> JSON.readTree(verify.checked().output()));
     }
 
     /** {@code bin/restore}; the node must not run. */
-    static Tool restore(Path file, NodeProcess node, String... options) {
-        String[] arguments = new String[options.length + 3];
-        arguments[0] = file.toString();
-        arguments[1] = "--config";
-        arguments[2] = node.config().toString();
-        System.arraycopy(options, 0, arguments, 3, options.length);
-        return Tool.project(Clusters.PATIENCE, "bin/restore", arguments);
+    public static Tool restore(Path file, NodeProcess node, String... options) {
+        return Tool.of(Stream.concat(Stream.of("bin/restore", file, "--config", node.config()), Stream.of(options))
+                .toArray());
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,12 +26,8 @@ class ClusterCommandIT {
     @TempDir
     Path root;
 
+    @AutoClose("end")
     private Checkout checkout;
-
-    @AfterEach
-    void end() {
-        checkout.end();
-    }
 
     @Test
     @Tag("gate:tools")

@@ -23,11 +23,16 @@ public final class Clusters {
 
     private Clusters() {}
 
+    /** A cluster whose nodes have not been started. */
+    public static LocalCluster layOut(ClusterSpec spec) {
+        return LocalCluster.layOut(Path.of("target", "it"), spec);
+    }
+
     /** A cluster that is ready for every kind of request. */
     public static LocalCluster start(ClusterSpec spec) {
-        LocalCluster cluster = LocalCluster.start(Path.of("target", "it"), spec);
+        LocalCluster cluster = layOut(spec);
         try {
-            cluster.awaitReady(PATIENCE);
+            revive(cluster);
             cluster.awaitRaisedLevel(PATIENCE);
             return cluster;
         } catch (RuntimeException e) {

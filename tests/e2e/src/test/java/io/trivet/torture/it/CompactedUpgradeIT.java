@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CompactedUpgradeIT {
     @Test
     void when_nodesAreUpgradedAfterACompaction_then_noReplicaDiffers() {
-        try (LocalCluster cluster = layOut("compacted-upgrade")) {
+        try (LocalCluster cluster =
+                Clusters.layOut(ClusterSpec.of("compacted-upgrade", 3).steady().withTokens())) {
             List<NodeProcess> nodes = start(cluster, Release.V0_6);
 
             for (NodeProcess node : nodes) {
@@ -49,7 +50,8 @@ class CompactedUpgradeIT {
     @Test
     void when_theBackupOfAnOldNodeLacksTheTime_then_theTortureDoesNotSampleIt(@TempDir Path directory)
             throws IOException {
-        try (LocalCluster cluster = layOut("compacted-samples")) {
+        try (LocalCluster cluster =
+                Clusters.layOut(ClusterSpec.of("compacted-samples", 3).steady().withTokens())) {
             List<NodeProcess> nodes = start(cluster, Release.V0_5);
             NodeProcess upgraded = nodes.get(0);
             compactInNewTerm(nodes.get(2), nodes.get(1), upgraded);
@@ -67,11 +69,6 @@ class CompactedUpgradeIT {
             assertNotEquals(archive.content(right.file()), archive.content(lacking.file()));
             assertEquals(Optional.empty(), samples.take(old));
         }
-    }
-
-    private static LocalCluster layOut(String name) {
-        return LocalCluster.layOut(
-                Path.of("target", "it"), ClusterSpec.of(name, 3).steady().withTokens());
     }
 
     private static List<NodeProcess> start(LocalCluster cluster, Release release) {

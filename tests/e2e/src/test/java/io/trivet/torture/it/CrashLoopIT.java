@@ -13,7 +13,6 @@ import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.history.History;
 import io.trivet.torture.history.Operation;
 import io.trivet.torture.history.Operation.Outcome;
-import io.trivet.torture.history.RevisionCount;
 import io.trivet.torture.workload.RecordingClient;
 import io.trivet.torture.workload.Seed;
 import io.trivet.torture.workload.Workload;
@@ -52,10 +51,8 @@ class CrashLoopIT {
                 Clusters.revive(cluster);
             }
             assertCounters(node);
-            Restarts.readAll(cluster, history);
             System.out.println("  newest snapshot at log index " + SnapshotFiles.newest(node));
-            Verdict.assertCorrect(history);
-            Verdict.assertNone("revisions count the writes", RevisionCount.check(history, Restarts.revision(cluster)));
+            Verdict.assertNothingLostOrRepeated(cluster, history);
         }
     }
 
@@ -72,7 +69,7 @@ class CrashLoopIT {
             load.awaitAcknowledged(1, Clusters.PATIENCE);
             if (cycle % 2 == 1) { // a short life on a slow machine ends before the first snapshot
                 long before = SnapshotFiles.newest(node);
-                Poll.until("a new snapshot", Clusters.PATIENCE, () -> SnapshotFiles.newest(node) > before);
+                Poll.until("a new snapshot", () -> SnapshotFiles.newest(node) > before);
             }
             Poll.pause(Duration.ofMillis(random.nextInt(LONGEST_LIFE_MILLIS)));
             node.kill9();

@@ -1,11 +1,11 @@
 package io.trivet.torture.it;
 
+import static io.trivet.torture.cluster.Operator.trivet;
 import static io.trivet.torture.it.Steps.assertExits;
 import static io.trivet.torture.it.Steps.get;
 import static io.trivet.torture.it.Steps.lead;
 import static io.trivet.torture.it.Steps.put;
 import static io.trivet.torture.it.Steps.replace;
-import static io.trivet.torture.it.Steps.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,7 +49,7 @@ class DamagedFileIT {
 
     /** A store that runs may compact the file meanwhile. */
     private static void flipInValue(Path store) {
-        Poll.until("a bit is flipped", Clusters.PATIENCE, () -> {
+        Poll.until("a bit is flipped", () -> {
             Path table = DataFiles.largestTable(store).orElseThrow();
             try {
                 DataFiles.flip(table, table.toFile().length() / 2, 0);
@@ -77,23 +77,11 @@ class DamagedFileIT {
             assertEquals(NO_NODE, refused.exitCode(), refused::toString);
             assertEquals(good, list(folder));
 
-            Tool saved = trivet(
-                    sound,
-                    "snapshot",
-                    "save",
-                    folder.toString(),
-                    "--keep",
-                    "1",
-                    "--endpoint",
-                    damaged.http().toString());
+            Tool saved =
+                    trivet(sound, "snapshot", "save", folder.toString(), "--keep=1", "--endpoint=" + damaged.http());
 
             assertTrue(saved.checked().messages().contains("asking the next node"), saved::toString);
-            Tool.project(
-                            Clusters.PATIENCE,
-                            "bin/snapshot",
-                            "verify",
-                            list(folder).get(0).toString())
-                    .checked();
+            Tool.of("bin/snapshot", "verify", list(folder).get(0)).checked();
             put(sound, "later", "a node whose compaction has found the damage exits at this write");
             assertExits(damaged, STORAGE_FAILED, IS_DAMAGED);
 
@@ -105,7 +93,7 @@ class DamagedFileIT {
             assertEquals(
                     3,
                     Page.section("docs/repair.md", "Check now")
-                            .run(0, Map.of("ENDPOINT", sound.http().toString()), Clusters.PATIENCE)
+                            .run(0, Map.of("ENDPOINT", sound.http()))
                             .lines()
                             .filter(line -> line.contains(" sound ("))
                             .count());

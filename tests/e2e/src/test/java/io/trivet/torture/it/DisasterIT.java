@@ -10,7 +10,6 @@ import io.trivet.torture.workload.Seed;
 import io.trivet.torture.workload.Workload;
 import io.trivet.torture.workload.WorkloadSpec;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +24,6 @@ class DisasterIT {
     private static final int RESTORE = 1;
     private static final int CHECK = 2;
     private static final int BETWEEN_STEPS = 300;
-    private static final Duration COMMANDS = Duration.ofSeconds(60);
 
     @Test
     void when_twoOfThreeAreDestroyed_then_thePageBringsBackEverythingAcknowledged() {
@@ -37,31 +35,19 @@ class DisasterIT {
         try (LocalCluster cluster = Clusters.start(spec)) {
             NodeProcess survivor = destroyAllButOne(cluster, history, seed);
             Path file = Backups.file("disaster");
-            page.run(
-                    SAVE,
-                    Map.of("BACKUP", file.toString(), "DATA", survivor.dataDir().toString()),
-                    COMMANDS);
+            page.run(SAVE, Map.of("BACKUP", file, "DATA", survivor.dataDir()));
             for (NodeProcess node : cluster.nodes()) {
-                page.run(
-                        RESTORE,
-                        Map.of(
-                                "BACKUP",
-                                file.toString(),
-                                "CONFIG",
-                                node.config().toString()),
-                        COMMANDS);
+                page.run(RESTORE, Map.of("BACKUP", file, "CONFIG", node.config()));
             }
             Clusters.revive(cluster);
-            page.run(CHECK, Map.of("ENDPOINT", survivor.http().toString()), COMMANDS);
-            Restarts.readAll(cluster, history);
-            Verdict.assertCorrect(history);
+            page.run(CHECK, Map.of("ENDPOINT", survivor.http()));
+            Verdict.assertNothingLost(cluster, history);
             try (Workload load =
                     Workload.start(cluster, WorkloadSpec.MIXED, history, seed, WorkloadSpec.MIXED.clients())) {
                 load.awaitAcknowledged(BETWEEN_STEPS, Clusters.PATIENCE);
                 load.stop();
             }
-            Restarts.readAll(cluster, history);
-            Verdict.assertCorrect(history);
+            Verdict.assertNothingLost(cluster, history);
         }
     }
 

@@ -58,7 +58,7 @@ class DiskBoundIT {
      * many rounds meanwhile.
      */
     private static void awaitSnapshot(NodeProcess node, long entry) {
-        Poll.until("a snapshot that has entry " + entry, Clusters.PATIENCE, () -> SnapshotFiles.newest(node) >= entry);
+        Poll.until("a snapshot that has entry " + entry, () -> SnapshotFiles.newest(node) >= entry);
     }
 
     private static long lastEntry(NodeProcess node) {

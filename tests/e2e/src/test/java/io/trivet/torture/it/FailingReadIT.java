@@ -1,5 +1,6 @@
 package io.trivet.torture.it;
 
+import static io.trivet.torture.cluster.Operator.trivet;
 import static io.trivet.torture.it.Steps.assertExits;
 import static io.trivet.torture.it.Steps.assertSound;
 import static io.trivet.torture.it.Steps.get;
@@ -7,7 +8,6 @@ import static io.trivet.torture.it.Steps.hasLogged;
 import static io.trivet.torture.it.Steps.lead;
 import static io.trivet.torture.it.Steps.put;
 import static io.trivet.torture.it.Steps.restart;
-import static io.trivet.torture.it.Steps.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -75,10 +75,7 @@ class FailingReadIT {
 
     private static void awaitFailedRead(NodeProcess node) {
         long before = order(node.dataDir()).toFile().length();
-        Poll.until(
-                "a read fails",
-                Clusters.PATIENCE,
-                () -> order(node.dataDir()).toFile().length() > before);
+        Poll.until("a read fails", () -> order(node.dataDir()).toFile().length() > before);
     }
 
     private static void mend(NodeProcess node) throws IOException {
@@ -106,7 +103,6 @@ class FailingReadIT {
 
             Poll.until(
                     "the leader says what it waits for",
-                    Clusters.PATIENCE,
                     () -> hasLogged(leader, "has not been able to read its raft log"));
             mend(leader);
             put(leader, "k", "last");

@@ -42,8 +42,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +59,7 @@ class FaultsIT {
     private static final Duration LONG = Duration.ofDays(2);
     private static final WriteOptions HASTY = WriteOptions.PLAIN.within(Duration.ofMillis(1500));
 
+    @AutoClose
     private static LocalCluster cluster;
 
     private final History history = new History();
@@ -72,18 +73,10 @@ class FaultsIT {
         cluster = Clusters.start(spec);
     }
 
-    @AfterAll
-    static void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
-    }
-
     @AfterEach
     void verify() {
         Clusters.revive(cluster);
-        Restarts.readAll(cluster, history);
-        Verdict.assertCorrect(history);
+        Verdict.assertNothingLost(cluster, history);
     }
 
     @Test
@@ -114,7 +107,6 @@ class FaultsIT {
             serves("mute", cluster.others(mute));
             Poll.until(
                     mute + " knows that it does not lead",
-                    Clusters.PATIENCE,
                     () -> mute.client()
                             .cluster()
                             .filter(view -> !view.isLedBy(mute.id()))
@@ -141,14 +133,12 @@ class FaultsIT {
         disk.leave(SOME_MIB);
         try {
             AtomicInteger number = new AtomicInteger();
-            Poll.until("a write is refused", Clusters.PATIENCE, () -> {
+            Poll.until("a write is refused", () -> {
                 Reply reply = other.put("full" + number.incrementAndGet(), "x", HASTY);
                 return reply instanceof Reply.Answered answer && answer.status() == OUT_OF_SPACE;
             });
             Poll.until(
-                    "a deletion is done",
-                    Clusters.PATIENCE,
-                    () -> other.delete("before0", HASTY).ok());
+                    "a deletion is done", () -> other.delete("before0", HASTY).ok());
         } finally {
             disk.free();
         }
@@ -191,8 +181,7 @@ class FaultsIT {
             int before = ahead.logLines().size();
             ahead.kill9();
             ahead.start();
-            Poll.until(
-                    "the node starts", Clusters.PATIENCE, () -> ahead.client().ready());
+            Poll.until("the node starts", () -> ahead.client().ready());
             String line = ahead.logLines().get(before);
             Instant told = Instant.parse(line.substring(0, line.indexOf(' ')));
             assertTrue(told.isAfter(Instant.now().plus(LONG.dividedBy(2))), line);
@@ -261,10 +250,7 @@ class FaultsIT {
         try {
             runner.await();
             assertEquals(List.of(), runner.problems());
-            Poll.until(
-                    "the exit is reported",
-                    Clusters.PATIENCE,
-                    () -> !runner.violations().isEmpty());
+            Poll.until("the exit is reported", () -> !runner.violations().isEmpty());
             assertTrue(runner.violations().get(0).contains("ended by itself"), runner.violations()::toString);
             cluster.awaitLeader(Clusters.PATIENCE);
         } finally {
@@ -273,7 +259,6 @@ class FaultsIT {
             }
             Poll.until(
                     "all nodes are ready",
-                    Clusters.PATIENCE,
                     () -> cluster.nodes().stream()
                             .allMatch(node -> node.client().ready()));
             runner.healAll(Clusters.PATIENCE);

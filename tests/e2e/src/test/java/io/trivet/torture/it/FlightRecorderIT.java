@@ -32,10 +32,7 @@ class FlightRecorderIT {
             String file = "filename=" + recording;
             List<String> record = List.of(jcmd.toString(), pid, "JFR.start", "duration=4s", "settings=profile", file);
             Tool.run(Clusters.PATIENCE, Map.of(), record).checked();
-            Poll.until(
-                    "the recording is there",
-                    Clusters.PATIENCE,
-                    () -> recording.toFile().length() > 0);
+            Poll.until("the recording is there", () -> recording.toFile().length() > 0);
         }
         try (Stream<Path> here = Files.list(Path.of(""))) { // where the node was started
             assertEquals(

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +42,7 @@ class FrozenLeaderIT {
     private static final ReadOptions PATIENT = ReadOptions.LINEARIZABLE.within(Duration.ofSeconds(15));
     private static final WriteOptions HASTY = WriteOptions.PLAIN.within(Duration.ofMillis(500));
 
+    @AutoClose
     private static LocalCluster cluster;
 
     private final History history = new History();
@@ -51,13 +52,6 @@ class FrozenLeaderIT {
     @BeforeAll
     static void start() {
         cluster = Clusters.start(ClusterSpec.of("frozen-leader", 3));
-    }
-
-    @AfterAll
-    static void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
     }
 
     @Test
@@ -107,7 +101,7 @@ class FrozenLeaderIT {
         AtomicBoolean enough = new AtomicBoolean();
         int atStart = answered.get();
         List<CompletableFuture<Void>> readers = startReaders(reader, enough);
-        Poll.until("reads through the leader", Clusters.PATIENCE, () -> answered.get() - atStart >= READERS);
+        Poll.until("reads through the leader", () -> answered.get() - atStart >= READERS);
 
         frozen.pause();
         List<CompletableFuture<Reply>> inFlight = new ArrayList<>(reads(reader, IN_FLIGHT));
@@ -134,7 +128,6 @@ class FrozenLeaderIT {
     private void awaitReads(NodeProcess node, int before) {
         Poll.until(
                 READS_AFTER_WAKING + " linearizable reads through the woken " + node,
-                Clusters.PATIENCE,
                 () -> answered.get() - before >= READS_AFTER_WAKING);
     }
 

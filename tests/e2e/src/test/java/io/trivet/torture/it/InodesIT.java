@@ -27,13 +27,13 @@ class InodesIT {
             assertTrue(put(node).ok());
 
             disk.takeInodes();
-            Poll.until("writes get 507", Clusters.PATIENCE, () -> put(node).status() == 507);
+            Poll.until("writes get 507", () -> put(node).status() == 507);
             Reply refused = put(node);
             assertTrue(refused instanceof Reply.Answered answer && answer.text().contains("inodes"), refused::toString);
             assertTrue(node.client().delete("k", WriteOptions.PLAIN).ok());
 
             disk.freeInodes();
-            Poll.until("writes succeed", Clusters.PATIENCE, () -> put(node).ok());
+            Poll.until("writes succeed", () -> put(node).ok());
         }
     }
 

@@ -52,7 +52,6 @@ class InterruptedInstallIT {
             for (NodeProcess node : cluster.nodes()) {
                 Poll.until(
                         node + " keeps nothing of what was interrupted",
-                        Clusters.PATIENCE,
                         () -> SnapshotFiles.leftovers(node).isEmpty());
             }
         }
@@ -66,7 +65,7 @@ class InterruptedInstallIT {
         follower.kill9();
         List<NodeProcess> others = cluster.others(follower);
         others.stream().filter(node -> !node.alive()).forEach(NodeProcess::start);
-        Poll.until("the data is written", Clusters.PATIENCE, () -> putData(others));
+        Poll.until("the data is written", () -> putData(others));
         SnapshotFiles.awaitMore(others, 2);
     }
 
@@ -94,7 +93,6 @@ class InterruptedInstallIT {
         follower.start();
         Poll.until(
                 follower + " receives a snapshot",
-                Clusters.PATIENCE,
                 () -> SnapshotFiles.unfinishedBytes(follower, start) > BEGUN_BYTES
                         || SnapshotFiles.newest(follower) > had);
         victim.kill9();

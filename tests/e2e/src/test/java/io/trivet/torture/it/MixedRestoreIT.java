@@ -58,17 +58,13 @@ class MixedRestoreIT {
     }
 
     private static LocalCluster layOut() {
-        return LocalCluster.layOut(
-                Path.of("target", "it"), ClusterSpec.of("mixed", 3).steady());
+        return Clusters.layOut(ClusterSpec.of("mixed", 3).steady());
     }
 
     /** Starts all nodes: at least one must say why it refuses and end, and none may serve. */
     private static void assertRefused(LocalCluster cluster) {
         cluster.startAll();
-        Poll.until(
-                "a node refuses to start",
-                Clusters.PATIENCE,
-                () -> cluster.nodes().stream().anyMatch(node -> !node.alive()));
+        Poll.until("a node refuses to start", () -> cluster.nodes().stream().anyMatch(node -> !node.alive()));
         for (NodeProcess node : cluster.nodes()) {
             assertFalse(node.alive() && node.client().ready(), () -> node + " serves");
             if (!node.alive()) {

@@ -3,15 +3,14 @@ package io.trivet.torture.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.testing.Poll;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Operator;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,28 +32,24 @@ class MoveClusterIT {
     @Test
     void when_aClusterMovesToOtherMachines_then_noWriteFails_andNothingIsLost() throws IOException {
         assertEquals(2, COMMANDS.blocks().size(), "blocks of commands in the section");
-        try (LocalCluster cluster = LocalCluster.layOut(
-                Path.of("target", "it"), ClusterSpec.of("move", 2 * SIZE).steady())) {
+        try (LocalCluster cluster =
+                Clusters.layOut(ClusterSpec.of("move", 2 * SIZE).steady())) {
             List<NodeProcess> before = cluster.nodes().subList(0, SIZE);
             List<NodeProcess> after = cluster.nodes().subList(SIZE, 2 * SIZE);
-            for (NodeProcess node : before) {
-                listOnly(node, before);
-                node.start();
-            }
-            awaitReady(before);
+            cluster.found(SIZE, LIMIT);
             for (NodeProcess node : after) {
                 listOnly(node, List.of(before.get(0), before.get(1), before.get(2), node));
                 node.start();
-                COMMANDS.run(ADD, variables(node, before.get(0), before.get(0)), LIMIT);
+                COMMANDS.run(ADD, variables(node, before.get(0), before.get(0)));
             }
-            awaitReady(after);
+            after.forEach(Operator::awaitReady);
 
             AtomicBoolean isMoved = new AtomicBoolean();
             NodeProcess client = after.get(0);
             CompletableFuture<Integer> writing =
                     CompletableFuture.supplyAsync(() -> write(client, isMoved), Threads::run);
             for (int i = 0; i < SIZE; i++) {
-                COMMANDS.run(SWAP, variables(after.get(i), before.get(i), client), LIMIT);
+                COMMANDS.run(SWAP, variables(after.get(i), before.get(i), client));
             }
             isMoved.set(true);
             int last = writing.join();
@@ -87,11 +82,6 @@ class MoveClusterIT {
                 "HTTP", added.http().getAuthority(),
                 "OLD", old.id(),
                 "ENDPOINT", asked.http().toString());
-    }
-
-    private static void awaitReady(List<NodeProcess> nodes) {
-        nodes.forEach(node ->
-                Poll.until(node + " is ready", LIMIT, () -> node.client().ready()));
     }
 
     /** Leaves only some members in a node's configuration. */

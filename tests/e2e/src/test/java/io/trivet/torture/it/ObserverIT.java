@@ -2,7 +2,6 @@ package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.testing.Poll;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
@@ -10,7 +9,6 @@ import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Tool;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -39,20 +37,10 @@ class ObserverIT {
             }
 
             for (NodeProcess observer : observers) {
-                Poll.until(
-                        observer + " votes",
-                        Clusters.PATIENCE,
-                        () -> voter.client().promote(observer.id()).ok());
+                Steps.done(observer + " votes", () -> voter.client().promote(observer.id()));
             }
             voter.pause();
-            Poll.until(
-                    "the others serve",
-                    Clusters.PATIENCE,
-                    () -> observers
-                            .get(0)
-                            .client()
-                            .put("k", "without it", WriteOptions.PLAIN)
-                            .ok());
+            Steps.put(observers.get(0), "k", "without it");
             voter.resume();
         }
     }
@@ -60,12 +48,9 @@ class ObserverIT {
     /** As {@code etcdctl endpoint status} shows it. */
     private static boolean isLearner(NodeProcess node) {
         assertTrue(node.client().get("k") instanceof Reply.Answered);
-        List<String> status = List.of(
-                "curl",
-                "-sSf",
-                "-d",
-                "{}",
-                node.http().resolve("/v3/maintenance/status").toString());
-        return Tool.run(Clusters.PATIENCE, Map.of(), status).checked().output().contains("\"isLearner\":true");
+        return Tool.of("curl", "-sSf", "-d", "{}", node.http() + "/v3/maintenance/status")
+                .checked()
+                .output()
+                .contains("\"isLearner\":true");
     }
 }

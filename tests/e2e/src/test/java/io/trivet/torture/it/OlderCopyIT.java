@@ -60,7 +60,7 @@ class OlderCopyIT {
     }
 
     private static void assertNeverServes(NodeProcess node) {
-        Poll.until(node + " exits", Clusters.PATIENCE, () -> {
+        Poll.until(node + " exits", () -> {
             assertNotEquals(200, node.client().get("owner").status(), node::logTail);
             return !node.alive();
         });
@@ -85,14 +85,7 @@ class OlderCopyIT {
             String differences = Page.section("docs/backup.md", "A node has writes that the cluster lacks")
                     .replace("lost.", folder + "/lost.")
                     .replace("cluster.ndjson", folder + "/cluster.ndjson")
-                    .run(
-                            0,
-                            Map.of(
-                                    "DATA",
-                                    a.dataDir().toString(),
-                                    "ENDPOINT",
-                                    b.http().toString()),
-                            Clusters.PATIENCE);
+                    .run(0, Map.of("DATA", a.dataDir(), "ENDPOINT", b.http()));
             assertTrue(differences.contains("bob") && !differences.contains("ann"), differences);
         }
     }

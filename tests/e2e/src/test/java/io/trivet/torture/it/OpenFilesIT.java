@@ -1,6 +1,5 @@
 package io.trivet.torture.it;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,22 +8,17 @@ import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.ProjectRoot;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with a low limit of open files, and clients that leak connections. */
 @Tag("release:limits")
@@ -37,9 +31,6 @@ class OpenFilesIT {
     private static final int WRITES = 12;
 
     private static final String VALUE = "x".repeat(1 << 20);
-
-    @TempDir
-    private Path folder;
 
     private final List<SocketChannel> leaked = new ArrayList<>();
 
@@ -76,21 +67,13 @@ class OpenFilesIT {
     void when_theLimitLeavesNoRoomForClients_then_theNodeSaysSo_andDoesNotStart() throws IOException {
         try (LocalCluster cluster = start(ClusterSpec.of("too-few-files", 1), 150)) {
             NodeProcess node = cluster.nodes().get(0);
-            assertEquals(OptionalInt.of(2), node.awaitExit(Clusters.PATIENCE), node::logTail);
-            assertTrue(node.logTail().contains("may open only 150 files"), node::logTail);
+            Steps.assertExits(node, 2, "may open only 150 files");
         }
     }
 
-    private LocalCluster start(ClusterSpec spec, int files) throws IOException {
-        ProjectRoot limited = new ProjectRoot(folder);
-        Files.createDirectories(limited.launcher().getParent());
-        Files.writeString(
-                limited.launcher(),
-                "#!/bin/sh\nulimit -n " + files + "\nexec '"
-                        + ProjectRoot.find().launcher() + "' \"$@\"\n");
-        assertTrue(limited.launcher().toFile().setExecutable(true));
-        LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec);
-        cluster.nodes().forEach(node -> node.install(limited));
+    private LocalCluster start(ClusterSpec spec, int files) {
+        LocalCluster cluster = Clusters.layOut(spec);
+        cluster.nodes().forEach(node -> node.wrap(List.of("sh", "-c", "ulimit -n " + files + "; exec \"$@\"", "sh")));
         cluster.startAll();
         return cluster;
     }
@@ -107,7 +90,7 @@ class OpenFilesIT {
 
     /** Tries again, because the node closes idle connections to make room, also those of this client. */
     private static void write(LocalCluster cluster, NodeProcess node, String key) {
-        Poll.until(node.id() + " takes a write", Clusters.PATIENCE, () -> {
+        Poll.until(node.id() + " takes a write", () -> {
             cluster.nodes().forEach(any -> assertTrue(any.alive(), any::logTail));
             return node.client().setMessageAsync(key, VALUE).join() instanceof Reply.Answered answer
                     && answer.status() == 200;

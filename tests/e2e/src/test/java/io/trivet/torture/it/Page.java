@@ -2,11 +2,10 @@ package io.trivet.torture.it;
 
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.trivet.torture.cluster.Unchecked;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -57,20 +56,19 @@ public record Page(List<String> blocks) {
     }
 
     /** Runs a block, from 0, with the variables that the page tells to set. Returns what it prints. */
-    public String run(int number, Map<String, String> variables, Duration limit) {
+    public String run(int number, Map<String, ?> variables) {
+        Map<String, String> environment = new HashMap<>();
+        variables.forEach((name, value) -> environment.put(name, value.toString()));
         String block = blocks.get(number).replaceAll(INSTALLED, "bin/trivet ");
         System.out.println("  $ " + block.strip().replace("\n", "\n  $ "));
-        Tool tool = Tool.run(limit, variables, List.of("bash", "-euo", "pipefail", "-c", block));
+        Tool tool = Tool.run(Clusters.PATIENCE, environment, List.of("bash", "-euo", "pipefail", "-c", block));
         String output = tool.checked().output().strip();
         System.out.println(output.indent(4).stripTrailing());
         return output;
     }
 
     private static List<String> lines(String file) {
-        try {
-            return Files.readAllLines(ProjectRoot.find().folder().resolve(file));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Unchecked.get(
+                () -> Files.readAllLines(ProjectRoot.find().folder().resolve(file)));
     }
 }

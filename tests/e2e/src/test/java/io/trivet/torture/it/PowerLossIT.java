@@ -102,17 +102,13 @@ class PowerLossIT {
             long had = SnapshotFiles.newest(follower);
 
             follower.start();
-            Poll.until(
-                    follower + " has received a snapshot",
-                    Clusters.PATIENCE,
-                    () -> SnapshotFiles.newest(follower) > had);
+            Poll.until(follower + " has received a snapshot", () -> SnapshotFiles.newest(follower) > had);
             follower.kill9();
             DurableData.losePower(follower.dataDir());
             follower.start();
 
             Poll.until(
                     follower + " serves or ends",
-                    Clusters.PATIENCE,
                     () -> !follower.alive() || follower.client().ready());
             assertTrue(follower.alive(), follower::logTail);
             Verdict.assertNone("it has the data", DATA.differences(follower, 0, Restarts.revision(cluster), IN_FLIGHT));

@@ -68,7 +68,6 @@ class RepairIT {
                 node.start(List.of("--set", "storage.repair=" + repairs));
                 Poll.until(
                         node + " has decided",
-                        Clusters.PATIENCE,
                         () -> !node.alive() || node.client().ready());
                 assertFalse(node.alive(), node::logTail);
                 assertExits(node, zeroes ? UNUSABLE : STORAGE_FAILED, "--move-aside --bump-revision 1000000000");
@@ -77,10 +76,9 @@ class RepairIT {
                     .run(
                             0,
                             Map.of(
-                                    "DATA", node.dataDir().toString(),
-                                    "CONFIG", node.config().toString(),
-                                    "BACKUP", folder.resolve("left.trivet").toString()),
-                            Clusters.PATIENCE);
+                                    "DATA", node.dataDir(),
+                                    "CONFIG", node.config(),
+                                    "BACKUP", folder.resolve("left.trivet")));
             node.start();
 
             assertEquals("kept", get(node, "k9"));
@@ -96,7 +94,6 @@ class RepairIT {
             DataFiles.flip(damaged.dataDir().resolve("node.json"), 100, 0);
             Poll.until(
                     damaged + " has decided",
-                    Clusters.PATIENCE,
                     () -> !damaged.alive() || hasLogged(damaged, "runs on with damaged data"));
             assertTrue(damaged.alive(), damaged::logTail);
             put(damaged, "k", "the quorum needs it");
@@ -177,9 +174,7 @@ class RepairIT {
             damaged.start();
             String shortage = "no space for more data";
             Poll.until(
-                    damaged + " lacks space",
-                    Clusters.PATIENCE,
-                    () -> hasLogged(damaged, WAITS_FOR_SPACE) || hasLogged(leader, shortage));
+                    damaged + " lacks space", () -> hasLogged(damaged, WAITS_FOR_SPACE) || hasLogged(leader, shortage));
             assertFalse(hasLogged(leader, shortage), leader::logTail);
             put(leader, "k", "written meanwhile");
 
@@ -200,7 +195,7 @@ class RepairIT {
     void when_aDamagedNodeRunsTheSixthRelease_then_itGetsDataOnlyAsAMember() throws IOException {
         ProjectRoot release = Release.V0_6.build();
         ClusterSpec spec = ClusterSpec.of("repair-older", 3).with("raft.snapshot_log_entries", "10");
-        try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec)) {
+        try (LocalCluster cluster = Clusters.layOut(spec)) {
             NodeProcess leader = cluster.nodes().get(0);
             NodeProcess older = cluster.nodes().get(2);
             older.install(release);
@@ -225,16 +220,8 @@ class RepairIT {
             assertEquals("secret", get(cluster.nodes().get(1), "k"));
             corruptSnapshotAndLog(older);
             older.start();
-            Poll.until(
-                    older + " has decided",
-                    Clusters.PATIENCE,
-                    () -> !older.alive() || hasLogged(older, "waits for a sound member"));
-            assertEquals(
-                    1,
-                    older.logLines().stream()
-                            .filter(line -> line.contains(REPAIRED))
-                            .count(),
-                    older::logTail);
+            Poll.until(older + " has decided", () -> !older.alive() || hasLogged(older, "waits for a sound member"));
+            assertEquals(1, older.logged(REPAIRED), older::logTail);
         }
     }
 
@@ -262,6 +249,6 @@ class RepairIT {
     }
 
     private static void awaitLogged(NodeProcess node, String text) {
-        Poll.until(node + " logs: " + text, Clusters.PATIENCE, () -> hasLogged(node.requireAlive(), text));
+        Poll.until(node + " logs: " + text, () -> hasLogged(node.requireAlive(), text));
     }
 }

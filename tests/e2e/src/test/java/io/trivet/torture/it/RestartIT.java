@@ -6,12 +6,11 @@ import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.history.History;
-import io.trivet.torture.history.RevisionCount;
 import io.trivet.torture.workload.Seed;
 import io.trivet.torture.workload.Workload;
 import io.trivet.torture.workload.WorkloadSpec;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Tag;
@@ -28,19 +27,13 @@ class RestartIT {
     private static final int KEYS = 200;
     private static History history;
 
+    @AutoClose
     private static LocalCluster cluster;
 
     @BeforeAll
     static void start() {
         history = new History(); // not that of the first run, if the class is repeated
         cluster = Clusters.start(ClusterSpec.of("restart", 3));
-    }
-
-    @AfterAll
-    static void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
     }
 
     @Test
@@ -71,18 +64,12 @@ class RestartIT {
             }
             load.stop();
         }
-        assertHistory();
+        Verdict.assertNothingLostOrRepeated(cluster, history);
     }
 
     private static void assertSameAfterRestart(long before) {
         Clusters.revive(cluster);
         assertEquals(before, Restarts.revision(cluster), "revision of the store after the restart");
-        assertHistory();
-    }
-
-    private static void assertHistory() {
-        Restarts.readAll(cluster, history);
-        Verdict.assertCorrect(history);
-        Verdict.assertNone("revisions count the writes", RevisionCount.check(history, Restarts.revision(cluster)));
+        Verdict.assertNothingLostOrRepeated(cluster, history);
     }
 }

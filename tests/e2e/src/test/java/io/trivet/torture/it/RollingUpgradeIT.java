@@ -11,11 +11,9 @@ import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.history.History;
-import io.trivet.torture.history.RevisionCount;
 import io.trivet.torture.workload.Seed;
 import io.trivet.torture.workload.Workload;
 import io.trivet.torture.workload.WorkloadSpec;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -66,7 +64,7 @@ class RollingUpgradeIT {
         int level = release.level();
         ClusterSpec spec = ClusterSpec.of("upgrade-" + release.ordinal(), 3).with("raft.snapshot_log_entries", "200");
         Seed seed = Seed.announce("RollingUpgradeIT");
-        try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec)) {
+        try (LocalCluster cluster = Clusters.layOut(spec)) {
             cluster.nodes().forEach(node -> node.install(old));
             Clusters.revive(cluster);
             try (Workload load = Workload.start(cluster, WorkloadSpec.MIXED, history, seed, 0)) {
@@ -83,7 +81,7 @@ class RollingUpgradeIT {
                 makeLeader(cluster, last);
                 restart(cluster, load, second, today);
                 restart(cluster, load, last, today);
-                Poll.until("every node has today's level", Clusters.PATIENCE, () -> haveTodaysLevel(cluster.nodes()));
+                Poll.until("every node has today's level", () -> haveTodaysLevel(cluster.nodes()));
                 load.awaitAcknowledged(BETWEEN_STEPS, Clusters.PATIENCE);
                 load.stop();
             }
@@ -91,15 +89,13 @@ class RollingUpgradeIT {
                 assertNoWayBack(cluster.nodes().get(0), level);
             }
             Clusters.revive(cluster);
-            Restarts.readAll(cluster, history);
-            Verdict.assertCorrect(history);
+            Verdict.assertNothingLostOrRepeated(cluster, history);
             Steps.assertSound(cluster.nodes());
-            Verdict.assertNone("revisions count the writes", RevisionCount.check(history, Restarts.revision(cluster)));
         }
     }
 
     private static void makeLeader(LocalCluster cluster, NodeProcess node) {
-        Poll.until(node + " leads", Clusters.PATIENCE, () -> {
+        Poll.until(node + " leads", () -> {
             NodeProcess leader = cluster.awaitLeader(Clusters.PATIENCE);
             if (!leader.equals(node)) {
                 leader.client().transferLeader(node.id());
@@ -116,11 +112,11 @@ class RollingUpgradeIT {
         if (release.equals(old)) {
             SnapshotFiles.awaitMore(cluster.others(node), 3); // the log is cut behind what the node has
         }
-        long loaded = loadedSnapshots(node);
+        long loaded = node.logged("loaded the snapshot");
         node.install(release);
         Clusters.revive(cluster);
         if (release.equals(old)) { // it is ready a moment before it says what it has loaded
-            Poll.until(node + " has loaded a snapshot", Clusters.PATIENCE, () -> loadedSnapshots(node) > loaded);
+            Poll.until(node + " has loaded a snapshot", () -> node.logged("loaded the snapshot") > loaded);
         }
         load.awaitAcknowledged(BETWEEN_STEPS, Clusters.PATIENCE);
         long end = System.nanoTime();
@@ -133,12 +129,6 @@ class RollingUpgradeIT {
                 release.equals(old) ? "old" : "new",
                 silence.toMillis());
         assertTrue(silence.compareTo(LONGEST_SILENCE) < 0, () -> "no client was answered for " + silence);
-    }
-
-    private static long loadedSnapshots(NodeProcess node) {
-        return node.logLines().stream()
-                .filter(line -> line.contains("loaded the snapshot"))
-                .count();
     }
 
     private static boolean haveTodaysLevel(List<NodeProcess> nodes) {

@@ -1,11 +1,11 @@
 package io.trivet.torture.it;
 
+import static io.trivet.torture.cluster.Operator.trivet;
 import static io.trivet.torture.it.Steps.get;
 import static io.trivet.torture.it.Steps.hasLogged;
 import static io.trivet.torture.it.Steps.lead;
 import static io.trivet.torture.it.Steps.put;
 import static io.trivet.torture.it.Steps.restart;
-import static io.trivet.torture.it.Steps.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -37,7 +37,6 @@ class SickLeaderIT {
         long begun = System.nanoTime();
         Poll.until(
                 "another node leads and acknowledges a write",
-                Clusters.PATIENCE,
                 () -> other.client().put(key, "new", BRIEF).ok()
                         && other.client().cluster().stream()
                                 .anyMatch(view ->
@@ -75,20 +74,14 @@ class SickLeaderIT {
             awaitOtherLeader(sick, other, "k");
             Poll.until(
                     sick + " says why it is not ready",
-                    Clusters.PATIENCE,
                     () -> sick.client().call("GET", "/readyz") instanceof Reply.Answered answer
                             && answer.text().contains("its disk hangs"));
             Poll.until(
-                    "the status has it",
-                    Clusters.PATIENCE,
-                    () -> trivet(other, "status").output().contains(sick + ": its disk hangs"));
+                    "the status has it", () -> trivet(other, "status").output().contains(sick + ": its disk hangs"));
 
             sick.hangingDisk().orElseThrow().off();
             assertEquals("new", get(sick, "k"));
-            Poll.until(
-                    "the log has it",
-                    Clusters.PATIENCE,
-                    () -> hasLogged(sick, "this node cannot serve: its disk hangs"));
+            Poll.until("the log has it", () -> hasLogged(sick, "this node cannot serve: its disk hangs"));
         }
     }
 
@@ -103,13 +96,12 @@ class SickLeaderIT {
 
             sick.hangingDisk().orElseThrow().on();
 
-            Poll.until(sick + " is not ready", Clusters.PATIENCE, () -> says(sick, "/readyz", "its disk hangs"));
+            Poll.until(sick + " is not ready", () -> says(sick, "/readyz", "its disk hangs"));
             assertTrue(says(sick, "/livez", "alive"));
             assertTrue(says(sick, "/health?serializable=true", "true"));
 
             sick.hangingDisk().orElseThrow().off();
-            Poll.until(
-                    sick + " is ready", Clusters.PATIENCE, () -> says(sick, "/readyz?verbose", "linearizable_read ok"));
+            Poll.until(sick + " is ready", () -> says(sick, "/readyz?verbose", "linearizable_read ok"));
         }
     }
 

@@ -19,7 +19,6 @@ import io.trivet.torture.history.Operation;
 import io.trivet.torture.workload.Seed;
 import io.trivet.torture.workload.Workload;
 import io.trivet.torture.workload.WorkloadSpec;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -38,8 +37,7 @@ class SitesIT {
     @Test
     void when_aTieBreakerIsFarAway_then_itLeadsOnlyWhileNoOtherIsFit() {
         assumeTrue(DelayLine.missing().isEmpty(), () -> DelayLine.missing().orElseThrow());
-        try (LocalCluster cluster =
-                LocalCluster.layOut(Path.of("target", "it"), spec("sites").withOwn(Own.NETWORK))) {
+        try (LocalCluster cluster = Clusters.layOut(spec("sites").withOwn(Own.NETWORK))) {
             NodeProcess far = cluster.nodes().get(0);
             NodeProcess second = cluster.nodes().get(1);
             NodeProcess best = cluster.nodes().get(2);
@@ -80,8 +78,7 @@ class SitesIT {
                     .put("a", "1", WriteOptions.PLAIN.within(TIMEOUT))
                     .ok());
             Clusters.revive(cluster);
-            Restarts.readAll(cluster, history);
-            Verdict.assertCorrect(history);
+            Verdict.assertNothingLost(cluster, history);
         }
     }
 
@@ -89,12 +86,12 @@ class SitesIT {
     @Tag("release:upgrades")
     void when_theOthersRunTheSixthRelease_then_theyHaveTheDefaultPriority() {
         ProjectRoot old = Release.V0_6.build();
-        try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec("sites-mixed"))) {
+        try (LocalCluster cluster = Clusters.layOut(spec("sites-mixed"))) {
             NodeProcess today = cluster.nodes().get(0);
             cluster.others(today).forEach(node -> node.install(old));
             today.prioritize(0);
             Clusters.revive(cluster);
-            Poll.until(today + " hands over", Clusters.PATIENCE, () -> {
+            Poll.until(today + " hands over", () -> {
                 NodeProcess leader = cluster.awaitLeader(Clusters.PATIENCE);
                 boolean hasHandedOver = today.logged("as it has the higher priority 50") > 0;
                 if (!hasHandedOver && !leader.equals(today)) {

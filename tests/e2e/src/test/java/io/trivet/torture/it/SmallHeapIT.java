@@ -50,7 +50,7 @@ class SmallHeapIT {
             print("after " + CALLS + " gets", afterGets, gets);
             Verdict.assertNone("every set and get succeeds", List.copyOf(wrong));
             assertTrue(node.alive(), () -> "the node ended; its log ends:\n" + node.logTail());
-            Poll.until("the node is ready after the load", Clusters.PATIENCE, client::ready);
+            Poll.until("the node is ready after the load", client::ready);
             assertEquals(before + CALLS, Restarts.revision(cluster), "revision after " + CALLS + " sets");
         }
     }

@@ -53,7 +53,7 @@ class SnapshotDownloadIT {
             follower.start();
             awaitNoSpace(follower);
             assertTrue(follower.dataDir().toFile().getUsableSpace() > (MIN_FREE_MIB - 2) << 20, "nothing has arrived");
-            assertEquals(1, warnings(follower), follower::logTail);
+            assertEquals(1, follower.logged(NO_SPACE), follower::logTail);
             String readiness = ((Reply.Answered) follower.client().call("GET", "/readyz")).text();
             assertTrue(readiness.startsWith("not ready: loading its data, 0 of 2"), readiness);
 
@@ -65,7 +65,7 @@ class SnapshotDownloadIT {
             SnapshotFiles.awaitMore(List.of(leader), 1, () -> {
                 assertTrue(leader.client().put("k", "v", WriteOptions.PLAIN).ok());
             });
-            assertEquals(2, warnings(follower), follower::logTail);
+            assertEquals(2, follower.logged(NO_SPACE), follower::logTail);
 
             disk.free();
             assertHasData(cluster, follower);
@@ -92,11 +92,8 @@ class SnapshotDownloadIT {
 
             CompletableFuture<Reply> promotion =
                     CompletableFuture.supplyAsync(() -> leader.client().promote(joining.id()));
-            Poll.until(
-                    joining + " is to vote",
-                    Clusters.PATIENCE,
-                    () -> leader.logTail().contains("done: preparing the observer"));
-            Poll.until(joining + " ends", Clusters.PATIENCE, () -> {
+            Poll.until(joining + " is to vote", () -> leader.logTail().contains("done: preparing the observer"));
+            Poll.until(joining + " ends", () -> {
                 leader.client().remove(joining.id());
                 return !joining.alive();
             });
@@ -151,7 +148,7 @@ class SnapshotDownloadIT {
     }
 
     private static void awaitNoSpace(NodeProcess node) {
-        Poll.until(node + " says that the snapshot does not fit", Clusters.PATIENCE, () -> {
+        Poll.until(node + " says that the snapshot does not fit", () -> {
             assertTrue(node.alive(), node::logTail);
             return shortage(node).contains(NO_SPACE);
         });
@@ -164,10 +161,6 @@ class SnapshotDownloadIT {
                 .map(ClusterView.Member::shortage)
                 .findAny()
                 .orElse("");
-    }
-
-    private static long warnings(NodeProcess node) {
-        return node.logLines().stream().filter(line -> line.contains(NO_SPACE)).count();
     }
 
     private static void assertHasData(LocalCluster cluster, NodeProcess node) {

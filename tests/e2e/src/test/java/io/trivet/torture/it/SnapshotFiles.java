@@ -44,7 +44,7 @@ final class SnapshotFiles {
         for (int i = 0; i < count; i++) {
             Map<NodeProcess, Long> older =
                     nodes.stream().collect(Collectors.toMap(node -> node, SnapshotFiles::newest));
-            older.forEach((node, index) -> Poll.until("a new snapshot of " + node, Clusters.PATIENCE, () -> {
+            older.forEach((node, index) -> Poll.until("a new snapshot of " + node, () -> {
                 write.run();
                 return newest(node) > index;
             }));

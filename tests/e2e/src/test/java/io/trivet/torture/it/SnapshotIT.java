@@ -8,7 +8,6 @@ import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.history.History;
-import io.trivet.torture.history.RevisionCount;
 import io.trivet.torture.workload.PastReads;
 import io.trivet.torture.workload.Seed;
 import io.trivet.torture.workload.Workload;
@@ -16,7 +15,7 @@ import io.trivet.torture.workload.WorkloadSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +35,9 @@ class SnapshotIT {
     private static final String LOADED = "loaded the snapshot";
     private static History history;
 
+    @AutoClose
     private static LocalCluster cluster;
+
     private static int batches;
 
     @BeforeAll
@@ -48,13 +49,6 @@ class SnapshotIT {
                 .with("retention.revisions", "10000000"));
     }
 
-    @AfterAll
-    static void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
-    }
-
     @Test
     void when_allAreTerminatedAfterSnapshots_then_everythingIsThereAtTheSameRevision() {
         writeUntilSnapshot(cluster.nodes().get(0), 0);
@@ -62,7 +56,7 @@ class SnapshotIT {
         Restarts.terminate(cluster.nodes());
         Clusters.revive(cluster);
         assertEquals(before, Restarts.revision(cluster), "revision of the store after the restart");
-        assertHistory();
+        Verdict.assertNothingLostOrRepeated(cluster, history);
     }
 
     @Test
@@ -70,7 +64,7 @@ class SnapshotIT {
         NodeProcess leader = cluster.awaitLeader(Clusters.PATIENCE);
         NodeProcess away = cluster.others(leader).get(0);
         away.kill9();
-        long loaded = loadedSnapshots(away);
+        long loaded = away.logged(LOADED);
         for (NodeProcess node : cluster.others(away)) { // either may lead when the third is back
             for (int snapshots = 0; snapshots < 3; snapshots++) {
                 writeUntilSnapshot(node, SnapshotFiles.newest(node));
@@ -79,8 +73,8 @@ class SnapshotIT {
         away.start();
         cluster.awaitReady(Clusters.PATIENCE);
         // The node may be ready a moment before it says what it has loaded.
-        Poll.until(away + " has loaded a snapshot", Clusters.PATIENCE, () -> loadedSnapshots(away) > loaded);
-        assertHistory();
+        Poll.until(away + " has loaded a snapshot", () -> away.logged(LOADED) > loaded);
+        Verdict.assertNothingLostOrRepeated(cluster, history);
     }
 
     @Test
@@ -100,7 +94,7 @@ class SnapshotIT {
             }
             load.stop();
         }
-        assertHistory();
+        Verdict.assertNothingLostOrRepeated(cluster, history);
         Verdict.assertNone(
                 "every acknowledged write can be read at its revision",
                 PastReads.check(history, cluster.nodes(), seed.stream(-2), PAST_READS));
@@ -108,20 +102,10 @@ class SnapshotIT {
 
     /** Writes batches until the newest snapshot of the node is newer than the given one. */
     private static void writeUntilSnapshot(NodeProcess node, long older) {
-        Poll.until("a snapshot of " + node + " after index " + older, Clusters.PATIENCE, () -> {
+        Poll.until("a snapshot of " + node + " after index " + older, () -> {
             batches++;
             Restarts.write(List.of(node), history, "batch" + batches, BATCH, KEYS);
             return SnapshotFiles.newest(node) > older;
         });
-    }
-
-    private static long loadedSnapshots(NodeProcess node) {
-        return node.logLines().stream().filter(line -> line.contains(LOADED)).count();
-    }
-
-    private static void assertHistory() {
-        Restarts.readAll(cluster, history);
-        Verdict.assertCorrect(history);
-        Verdict.assertNone("revisions count the writes", RevisionCount.check(history, Restarts.revision(cluster)));
     }
 }

@@ -1,5 +1,6 @@
 package io.trivet.torture.it;
 
+import static io.trivet.torture.cluster.Operator.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,11 +8,8 @@ import io.trivet.testing.Poll;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.fault.Alarms;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
@@ -48,36 +46,16 @@ final class Steps {
     static void restart(NodeProcess node) {
         Restarts.terminate(List.of(node));
         node.start();
-        Poll.until(node + " is ready", Clusters.PATIENCE, node.client()::ready);
-    }
-
-    /** Runs {@code bin/trivet} at a node. */
-    static Tool trivet(NodeProcess node, String... arguments) {
-        List<String> command = new ArrayList<>(List.of("bin/trivet"));
-        command.addAll(List.of(arguments));
-        command.addAll(node.endpoint());
-        return Tool.run(Clusters.PATIENCE, Map.of(), command);
+        Poll.until(node + " is ready", node.client()::ready);
     }
 
     /** Gives a node an empty data directory, as docs/members.md says, and starts it. */
     static void replace(NodeProcess node, NodeProcess asked) {
         node.destroyData();
+        String command = "member replace %s --raft %s --http %s --wait 0"
+                .formatted(node, node.raft(), node.http().getAuthority());
         Poll.until(
-                node + " is replaced",
-                Clusters.PATIENCE,
-                () -> trivet(
-                                        asked,
-                                        "member",
-                                        "replace",
-                                        node.id(),
-                                        "--raft",
-                                        node.raft(),
-                                        "--http",
-                                        node.http().getAuthority(),
-                                        "--wait",
-                                        "0")
-                                .exitCode()
-                        == 0);
+                node + " is replaced", () -> trivet(asked, command.split(" ")).exitCode() == 0);
         node.start();
     }
 
@@ -88,14 +66,13 @@ final class Steps {
     }
 
     static boolean hasLogged(NodeProcess node, String text) {
-        return node.logLines().stream().anyMatch(line -> line.contains(text));
+        return node.logged(text) > 0;
     }
 
     /** All members pass the check, and none has ever reported damage. */
     static void assertSound(List<NodeProcess> members) {
         Poll.until(
                 "all members pass a check",
-                Clusters.PATIENCE,
                 () -> trivet(members.get(0), "check").exitCode() == 0);
         Verdict.assertNone("no false alarm", new Alarms().unexcused(members));
     }

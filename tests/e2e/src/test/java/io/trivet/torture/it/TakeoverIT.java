@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.trivet.testing.Poll;
 import io.trivet.torture.client.ClusterView;
 import io.trivet.torture.client.Reply;
-import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.DelayLine;
 import io.trivet.torture.cluster.LocalCluster;
@@ -52,30 +51,23 @@ class TakeoverIT {
                 Sites.two(PARENT, nodes -> ClusterSpec.of(name, nodes).withTokens())) {
             TakeoverRun run =
                     new TakeoverRun(sites, Duration.ofSeconds(1), seed, 0, Clusters.PATIENCE, PARENT.resolve(name));
-            run.loseAndTakeOver(node -> disaster.run(
-                    0,
-                    Map.of("LOST", sites.lostIds(), "ENDPOINT", node.http().toString(), TOKEN, tokenFile(node)),
-                    Clusters.PATIENCE));
+            run.loseAndTakeOver(node ->
+                    disaster.run(0, Map.of("LOST", sites.lostIds(), "ENDPOINT", node.http(), TOKEN, tokenFile(node))));
             Verdict.assertNone("only the last writes are lost", run.check());
             Steps.assertSound(sites.left());
 
             NodeProcess node = sites.left().get(0);
             ClusterView view = Poll.untilPresent(node + " answers", Clusters.PATIENCE, node.client()::cluster);
             Path missing = folder.resolve("missing.ndjson");
-            Map<String, String> variables = Map.of(
-                    "DATA",
-                    sites.lost().get(0).dataDir().toString(),
-                    "REVISION",
-                    Long.toString(view.takeover().revision()),
-                    "ENDPOINT",
-                    node.http().toString(),
-                    TOKEN,
-                    tokenFile(node));
+            Path data = sites.lost().get(0).dataDir();
+            long revision = view.takeover().revision();
+            Map<String, ?> variables =
+                    Map.of("DATA", data, "REVISION", revision, "ENDPOINT", node.http(), TOKEN, tokenFile(node));
             Page.section("docs/takeover.md", "What only the old site has")
                     .replace("missing.ndjson", missing.toString())
                     .replace(
                             "old-site.trivet", folder.resolve("old-site.trivet").toString())
-                    .run(0, variables, Clusters.PATIENCE);
+                    .run(0, variables);
             assertTrue(Files.readString(missing).contains('"' + TakeoverRun.ONLY_OLD + '"'));
             assertEquals(404, node.client().get(TakeoverRun.ONLY_OLD).status());
         }
@@ -95,8 +87,8 @@ class TakeoverIT {
             Clusters.revive(cluster);
             cluster.awaitRaisedLevel(Clusters.PATIENCE);
             cluster.demoteLast(1, Clusters.PATIENCE);
-            Poll.until("a write", Clusters.PATIENCE, () -> put(voter, "before"));
-            Poll.until(today + " has the write", Clusters.PATIENCE, () -> has(today, "before"));
+            Steps.put(voter, "key", "before");
+            Poll.until(today + " has the write", () -> has(today, "before"));
 
             voter.kill9();
             Path identity = today.dataDir().resolve("node.json");
@@ -113,8 +105,8 @@ class TakeoverIT {
             new Sites(cluster, List.of(voter, old), List.of(today))
                     .takeOver(today)
                     .checked();
-            Poll.until(today + " serves what it had", Clusters.PATIENCE, () -> has(today, "before"));
-            Poll.until("a write", Clusters.PATIENCE, () -> put(today, "after"));
+            Poll.until(today + " serves what it had", () -> has(today, "before"));
+            Steps.put(today, "key", "after");
 
             old.start();
             OptionalInt exit = old.awaitExit(Clusters.PATIENCE);
@@ -125,10 +117,6 @@ class TakeoverIT {
 
     private static String tokenFile(NodeProcess node) {
         return node.endpoint().get(node.endpoint().indexOf("--token-file") + 1);
-    }
-
-    private static boolean put(NodeProcess node, String value) {
-        return node.client().put("key", value, WriteOptions.PLAIN).ok();
     }
 
     private static boolean has(NodeProcess node, String value) {

@@ -1,12 +1,12 @@
 package io.trivet.torture.it;
 
+import static io.trivet.torture.cluster.Operator.trivet;
 import static io.trivet.torture.it.Steps.assertExits;
 import static io.trivet.torture.it.Steps.done;
 import static io.trivet.torture.it.Steps.get;
 import static io.trivet.torture.it.Steps.hasLogged;
 import static io.trivet.torture.it.Steps.put;
 import static io.trivet.torture.it.Steps.restart;
-import static io.trivet.torture.it.Steps.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,7 +43,7 @@ class TakeoverSafetyIT {
 
     /** The last nodes are observers, which have joined later. */
     private static LocalCluster start(ClusterSpec spec, int voters) {
-        LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec);
+        LocalCluster cluster = Clusters.layOut(spec);
         try {
             cluster.found(voters, Clusters.PATIENCE);
             cluster.nodes().stream().skip(voters).forEach(node -> cluster.join(node, true, Clusters.PATIENCE));
@@ -55,8 +55,7 @@ class TakeoverSafetyIT {
     }
 
     private static String takeOver(LocalCluster cluster, NodeProcess node, List<NodeProcess> lost) {
-        Poll.until(
-                node + " runs", Clusters.PATIENCE, () -> node.client().cluster().isPresent());
+        Poll.until(node + " runs", () -> node.client().cluster().isPresent());
         String output =
                 new Sites(cluster, lost, List.of(node)).takeOver(node).checked().output();
         System.out.print(output.indent(2));
@@ -146,7 +145,7 @@ class TakeoverSafetyIT {
             NodeProcess old = cluster.nodes().get(0);
             NodeProcess observer = cluster.nodes().get(2);
             cluster.nodes().get(1).kill9();
-            Poll.until(old + " asks who was removed", Clusters.PATIENCE, () -> hasLogged(old, "knows no leader"));
+            Poll.until(old + " asks who was removed", () -> hasLogged(old, "knows no leader"));
             old.pause();
             takeOver(cluster, observer, cluster.others(observer));
 
@@ -203,10 +202,7 @@ class TakeoverSafetyIT {
             KvClient client = with(token(voter, Map.of("ttl", "10s")), observer);
             done("it is known", () -> client.call("GET", "/v1/cluster"));
             voter.kill9();
-            Poll.until(
-                    "it expires",
-                    Clusters.PATIENCE,
-                    () -> client.call("GET", "/v1/cluster").status() == 401);
+            Poll.until("it expires", () -> client.call("GET", "/v1/cluster").status() == 401);
 
             takeOver(cluster, observer, List.of(voter));
 
@@ -221,13 +217,7 @@ class TakeoverSafetyIT {
                 start(ClusterSpec.of("takeover-certificates", 2).withTls(), 1)) {
             NodeProcess voter = cluster.nodes().get(0);
             NodeProcess observer = cluster.nodes().get(1);
-            Tool.project(
-                            Clusters.PATIENCE,
-                            "bin/trivet",
-                            "certs",
-                            folder.toString(),
-                            "--config",
-                            observer.config().toString())
+            Tool.of("bin/trivet", "certs", folder, "--config", observer.config())
                     .checked();
             Path key = folder.resolve(observer.id() + ".key");
             observer.kill9();
@@ -256,7 +246,7 @@ class TakeoverSafetyIT {
     @Tag("release:takeover")
     void when_theOnlySurvivorWasKilledBeforeItsFirstSnapshot_then_itTakesOverWithItsRevision() {
         ClusterSpec spec = ClusterSpec.of("takeover-new-member", 2);
-        try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec)) {
+        try (LocalCluster cluster = Clusters.layOut(spec)) {
             NodeProcess voter = cluster.nodes().get(0);
             NodeProcess survivor = cluster.nodes().get(1);
             cluster.found(1, Clusters.PATIENCE);
@@ -288,15 +278,8 @@ class TakeoverSafetyIT {
             long revision = Restarts.revision(cluster);
             node.kill9();
 
-            Tool restore = Tool.project(
-                    Clusters.PATIENCE,
-                    "bin/restore",
-                    backup,
-                    "--config",
-                    node.config().toString(),
-                    "--move-aside",
-                    "--bump-revision",
-                    "5");
+            Tool restore =
+                    Tool.of("bin/restore", backup, "--config", node.config(), "--move-aside", "--bump-revision", "5");
 
             assertTrue(restore.messages().contains("is at revision " + revision), restore::toString);
         }

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +39,9 @@ class UnknownOutcomeIT {
     private static final WriteOptions HALF_A_SECOND = WriteOptions.PLAIN.within(Duration.ofMillis(500));
     private static final WriteOptions LONG = WriteOptions.PLAIN.within(Duration.ofSeconds(12));
 
+    @AutoClose
     private static LocalCluster cluster;
+
     private static History history;
     private static int keys;
 
@@ -49,13 +51,6 @@ class UnknownOutcomeIT {
         cluster = Clusters.start(ClusterSpec.of("unknown-outcome", 3).with("raft.election_timeout", "3s"));
     }
 
-    @AfterAll
-    static void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
-    }
-
     /** Each node knows the leader then, also after an election: those that do not refuse a write at once. */
     @BeforeEach
     void openConnections() {
@@ -63,7 +58,6 @@ class UnknownOutcomeIT {
         for (NodeProcess node : cluster.nodes()) {
             Poll.until(
                     "a write through " + node,
-                    Clusters.PATIENCE,
                     () -> join(puts(node, LONG, 1)).get(0).ok());
         }
     }
@@ -116,7 +110,7 @@ class UnknownOutcomeIT {
         long frozen = System.nanoTime();
         double entries = proposedEntries(leader);
         List<CompletableFuture<Reply>> first = puts(leader, LONG, 1);
-        Poll.until("an entry that " + leader + " proposes", Clusters.PATIENCE, () -> proposedEntries(leader) > entries);
+        Poll.until("an entry that " + leader + " proposes", () -> proposedEntries(leader) > entries);
         List<CompletableFuture<Reply>> hasty = puts(leader, HALF_A_SECOND, WRITES);
         List<CompletableFuture<Reply>> waiting = puts(leader, LONG, WRITES);
         assertUnknown(join(hasty), "500 ms at leader " + leader + " with both followers frozen");
@@ -182,7 +176,7 @@ class UnknownOutcomeIT {
         for (NodeProcess node : cluster.nodes()) {
             RecordingClient client = new RecordingClient(node, history);
             for (String key : written) {
-                Poll.until(node + " answers a read of " + key, Clusters.PATIENCE, () -> {
+                Poll.until(node + " answers a read of " + key, () -> {
                     int status = client.get(key, ReadOptions.LINEARIZABLE).status();
                     return status == 200 || status == 404;
                 });

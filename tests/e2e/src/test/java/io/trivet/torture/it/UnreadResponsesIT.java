@@ -62,7 +62,6 @@ class UnreadResponsesIT {
     private static void awaitFirstBytes(List<Socket> sockets) {
         Poll.until(
                 "responses begin",
-                Clusters.PATIENCE,
                 () -> sockets.stream().filter(UnreadResponsesIT::hasBytes).count() >= CLIENTS / 10);
     }
 

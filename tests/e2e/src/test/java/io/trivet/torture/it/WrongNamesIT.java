@@ -9,7 +9,6 @@ import io.trivet.torture.cluster.HostNames;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Own;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +33,7 @@ class WrongNamesIT {
 
             for (NodeProcess node : cluster.nodes()) {
                 assertEquals("v", Steps.get(node, "k"));
-                Poll.until(node + " reaches all", Clusters.PATIENCE, () -> unreachable(node) == 0);
+                Poll.until(node + " reaches all", () -> unreachable(node) == 0);
             }
         }
     }
@@ -45,7 +44,7 @@ class WrongNamesIT {
     void when_aNodeOfAnEarlierReleaseIsAmongThem_then_itRecoversToo() {
         ClusterSpec spec =
                 ClusterSpec.of("wrong-names-mixed", 3).withOwn(Own.NAME).withTls();
-        try (LocalCluster cluster = LocalCluster.layOut(Path.of("target", "it"), spec)) {
+        try (LocalCluster cluster = Clusters.layOut(spec)) {
             HostNames names = cluster.names().orElseThrow();
             NodeProcess old = cluster.nodes().get(0);
             NodeProcess next = cluster.nodes().get(1);
@@ -66,7 +65,7 @@ class WrongNamesIT {
             next.start();
             next.await("recognizes the old node", Clusters.PATIENCE, () -> next.logged("leads to node1") > 0);
             names.correct();
-            Poll.until(next + " reaches all", Clusters.PATIENCE, () -> unreachable(next) == 0);
+            Poll.until(next + " reaches all", () -> unreachable(next) == 0);
         }
     }
 
