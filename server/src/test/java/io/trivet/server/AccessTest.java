@@ -100,8 +100,7 @@ class AccessTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = new TestNode(folder, "auth.root_token=" + ROOT, "auth.open_metrics=false");
-        node.awaitReady();
+        node = TestNode.ready(folder, "auth.root_token=" + ROOT, "auth.open_metrics=false");
         TOKENS.put("read", token("{'access':'read','prefix':'in/'}"));
         TOKENS.put("write", token("{'access':'write','prefix':'in/'}"));
         TOKENS.put("read everything", token("{'access':'read','prefix':''}"));

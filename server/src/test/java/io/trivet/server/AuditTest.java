@@ -57,9 +57,8 @@ class AuditTest {
     static void start() throws Exception {
         node = TestNode.settled(
                 folder.resolve("node"), "audit.file=" + folder.resolve("audit.log"), "audit.required=true");
-        curious = new TestNode(
+        curious = TestNode.ready(
                 folder.resolve("curious"), "audit.file=" + folder.resolve("reads.log"), "audit.reads=true");
-        curious.awaitReady();
     }
 
     static List<String> writingCalls() throws Exception {
@@ -205,9 +204,8 @@ class AuditTest {
     @Test
     void when_requestHasToken_then_lineSaysWhose_butNoSecret() throws Exception {
         Path file = folder.resolve("tokens.log");
-        try (TestNode guarded = new TestNode(
+        try (TestNode guarded = TestNode.ready(
                 folder.resolve("guarded"), "audit.file=" + file, "audit.required=true", "auth.root_token=" + SECRET)) {
-            guarded.awaitReady();
             String allow = "{\"name\":\"billing\",\"allow\":[{\"access\":\"write\",\"prefix\":\"a/\"}]}";
             JsonNode made =
                     JSON.readTree(guarded.send("POST", "/v1/auth/tokens", allow, "Authorization", "Bearer " + SECRET)
@@ -241,7 +239,7 @@ class AuditTest {
     @Test
     void when_backupIsTaken_then_itHasLine() throws Exception {
         int before = lines().size();
-        assertEquals(200, node.send("GET", "/v1/snapshot", null).statusCode());
+        assertEquals(200, node.status("GET", "/v1/snapshot", null));
         assertEquals("/v1/snapshot", linesFrom(before).get(0).path("path").textValue());
     }
 
@@ -250,19 +248,18 @@ class AuditTest {
         Path logs = Files.createDirectory(folder.resolve("logs"));
         Path away = folder.resolve("away");
         try (TestNode strict =
-                new TestNode(folder.resolve("strict"), "audit.file=" + logs.resolve("a"), "audit.required=true")) {
-            strict.awaitReady();
-            assertEquals(201, strict.send("PUT", "/v1/kv/a", "x").statusCode());
+                TestNode.ready(folder.resolve("strict"), "audit.file=" + logs.resolve("a"), "audit.required=true")) {
+            assertEquals(201, strict.status("PUT", "/v1/kv/a", "x"));
             Files.move(logs, away);
-            int underWay = strict.send("PUT", "/v1/kv/a", "y").statusCode();
+            int underWay = strict.status("PUT", "/v1/kv/a", "y");
             assertTrue(underWay == 504 || underWay == 503, "no success, but " + underWay);
             HttpResponse<String> refused = strict.send("PUT", "/v1/kv/a", "z");
             assertEquals(503, refused.statusCode());
             assertTrue(refused.body().contains("\"audit_unavailable\""), refused::body);
-            assertEquals(200, strict.send("GET", "/v1/kv/a", null).statusCode());
+            assertEquals(200, strict.status("GET", "/v1/kv/a", null));
             Files.move(away, logs);
             await(logs.resolve("a"), text -> text.contains("\"status\":503"));
-            assertEquals(204, strict.send("PUT", "/v1/kv/a", "z").statusCode());
+            assertEquals(204, strict.status("PUT", "/v1/kv/a", "z"));
             assertEquals(4, lines(logs.resolve("a")).size());
         }
     }
@@ -304,7 +301,7 @@ class AuditTest {
 
     /** The lines behind that many. A write that has succeeded is on disk, and all before it. */
     private static List<JsonNode> linesFrom(int before) throws Exception {
-        assertEquals(2, node.send("PUT", "/v1/kv/mark", "x").statusCode() / 100);
+        assertEquals(2, node.status("PUT", "/v1/kv/mark", "x") / 100);
         List<JsonNode> lines = lines();
         return lines.subList(before, lines.size() - 1);
     }

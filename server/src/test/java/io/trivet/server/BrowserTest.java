@@ -36,8 +36,7 @@ class BrowserTest {
     @BeforeAll
     static void start() throws Exception {
         assumeTrue(Browser.missing().isEmpty(), () -> Browser.missing().orElse(""));
-        node = new TestNode(folder.resolve("node"));
-        node.awaitReady();
+        node = TestNode.ready(folder.resolve("node"));
         browser = new Browser(Files.createDirectory(folder.resolve("browser")));
     }
 
@@ -350,8 +349,7 @@ class BrowserTest {
     @Test
     void when_tokensAreOn_then_thePageAsksForOne() throws Exception {
         String secret = "a-secret-of-32-characters-or-more";
-        try (TestNode locked = new TestNode(folder.resolve("locked"), "auth.root_token=" + secret)) {
-            locked.awaitReady();
+        try (TestNode locked = TestNode.ready(folder.resolve("locked"), "auth.root_token=" + secret)) {
             browser.open(locked.uri("/ui/#keys"));
             browser.see("A token is needed");
             browser.type("Token", secret);
@@ -366,7 +364,7 @@ class BrowserTest {
     }
 
     private static void put(String key, String value) {
-        int status = node.send("PUT", "/v1/kv/" + key, value).statusCode();
+        int status = node.status("PUT", "/v1/kv/" + key, value);
         assertEquals(2, status / 100, key);
     }
 

@@ -201,9 +201,7 @@ abstract class ChangingCluster {
     }
 
     Answer send(String method, String node, String path, String body) throws Exception {
-        return RawHttp.exchange(
-                address(node).http(),
-                method + " " + path + END + "Content-Length: " + body.length() + "\r\n\r\n" + body);
+        return RawHttp.ask(address(node).http(), method, path, body);
     }
 
     /** Too few members may answer a busy one at first, and the answer that it is done may be lost. */

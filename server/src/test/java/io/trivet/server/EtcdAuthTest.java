@@ -35,12 +35,6 @@ class EtcdAuthTest {
     @TempDir
     private Path folder;
 
-    private TestNode start(String... overrides) throws Exception {
-        TestNode node = new TestNode(folder, overrides);
-        node.awaitReady();
-        return node;
-    }
-
     /** In what is sent {@code <text>} stands for that text in base64. */
     private static HttpResponse<String> send(TestNode node, String token, String path, String body) {
         String sent = KEY.matcher(body.replace('\'', '"'))
@@ -86,11 +80,11 @@ class EtcdAuthTest {
 
     @Test
     void when_authIsEnabled_then_noDoorIsOpenWithoutAToken() throws Exception {
-        try (TestNode node = start()) {
+        try (TestNode node = TestNode.ready(folder)) {
             makeUsers(node, "");
             WatchClient watch = new WatchClient(node.port(), "prefix=a");
             watch.next();
-            assertEquals(201, node.send("PUT", "/v1/kv/a", "x").statusCode());
+            assertEquals(201, node.status("PUT", "/v1/kv/a", "x"));
             watch.next();
             call(node, "", "auth/enable", "{}");
             requireClosed(node);
@@ -103,20 +97,17 @@ class EtcdAuthTest {
             node.awaitReady();
             String root = login(node, "root", "r");
             call(node, root, "auth/disable", "{}");
-            assertEquals(200, node.send("GET", "/v1/kv/a", null).statusCode());
+            assertEquals(200, node.status("GET", "/v1/kv/a", null));
         }
     }
 
     private static void requireClosed(TestNode node) throws Exception {
         for (String path :
                 new String[] {"/get?key=a", "/v1/kv/a?consistency=stale", "/v1/kv", "/v1/watch", "/v1/snapshot"}) {
-            assertEquals(401, node.send("GET", path, null).statusCode(), path);
+            assertEquals(401, node.status("GET", path, null), path);
         }
-        assertEquals(401, node.send("PUT", "/v1/kv/a", "x").statusCode());
-        assertEquals(
-                401,
-                node.send("POST", TOKENS, "{\"allow\":[{\"access\":\"admin\"}]}")
-                        .statusCode());
+        assertEquals(401, node.status("PUT", "/v1/kv/a", "x"));
+        assertEquals(401, node.status("POST", TOKENS, "{\"allow\":[{\"access\":\"admin\"}]}"));
         requireError("user name is empty", node, "", "kv/range", "{'key':'<a>','serializable':true}");
         requireError("user name is empty", node, "", "kv/put", "{'key':'<a>'}");
         requireError("user name is empty", node, "", "auth/user/add", "{'name':'eve','password':'e'}");
@@ -124,7 +115,7 @@ class EtcdAuthTest {
 
     @Test
     void when_aUserLogsIn_then_itMayDoWhatItsRolesAllowThroughBothApis() throws Exception {
-        try (TestNode node = start()) {
+        try (TestNode node = TestNode.ready(folder)) {
             makeUsers(node, "");
             requireError(
                     "authentication is not enabled", node, "", "auth/authenticate", "{'name':'ann','password':'a'}");
@@ -165,7 +156,7 @@ class EtcdAuthTest {
 
     @Test
     void when_aUserOrItsRoleIsChanged_then_thatCountsAtOnce() throws Exception {
-        try (TestNode node = start()) {
+        try (TestNode node = TestNode.ready(folder)) {
             makeUsers(node, "");
             call(node, "", "auth/enable", "{}");
             String root = login(node, "root", "r");
@@ -194,7 +185,7 @@ class EtcdAuthTest {
     /** With no key and the end of all keys, a grant allows nothing in etcd 3.4, and fails in 3.5. */
     @Test
     void when_aRangeHasNoKey_then_itCannotBeGranted() throws Exception {
-        try (TestNode node = start()) {
+        try (TestNode node = TestNode.ready(folder)) {
             call(node, "", "auth/role/add", "{'name':'odd'}");
             for (String range : new String[] {
                 "'range_end':'AA=='",
@@ -212,7 +203,7 @@ class EtcdAuthTest {
     @Test
     void when_thereIsAnAuditLog_then_itNamesUsersAndRolesAndWhoChangedThem() throws Exception {
         Path log = folder.resolve("audit.log");
-        try (TestNode node = start("audit.file=" + log, "audit.required=true")) {
+        try (TestNode node = TestNode.ready(folder, "audit.file=" + log, "audit.required=true")) {
             makeUsers(node, "");
             call(node, "", "auth/enable", "{}");
             send(node, "", "auth/authenticate", "{'name':'ann','password':'guess'}");
@@ -232,7 +223,7 @@ class EtcdAuthTest {
     /** Clients of etcd give up a watch or a lease for good when its call ends like this. */
     @Test
     void when_aRoleAllowsMore_then_watchesAndLeasesGoOn() throws Exception {
-        try (TestNode node = start()) {
+        try (TestNode node = TestNode.ready(folder)) {
             makeUsers(node, "");
             call(node, "", "auth/enable", "{}");
             String root = login(node, "root", "r");
@@ -261,7 +252,7 @@ class EtcdAuthTest {
 
     @Test
     void when_authIsEnabled_then_watchesAndRenewalsThatHaveBegunGoOn_andNoOthersBegin() throws Exception {
-        try (TestNode node = start();
+        try (TestNode node = TestNode.ready(folder);
                 RawGrpc client = new RawGrpc(node.port())) {
             makeUsers(node, "");
             long lease = lease(node, "", "a");
@@ -291,7 +282,7 @@ class EtcdAuthTest {
 
     @Test
     void when_aUserGainsAndLosesARole_then_onlyTheLeasesAndWatchesOfThatRoleNotice() throws Exception {
-        try (TestNode node = start();
+        try (TestNode node = TestNode.ready(folder);
                 RawGrpc client = new RawGrpc(node.port())) {
             makeUsers(node, "");
             call(node, "", "auth/role/add", "{'name':'guest'}");
@@ -351,7 +342,7 @@ class EtcdAuthTest {
     /** They may have been made while every client could do so. */
     @Test
     void when_onlyTheConfigurationTurnsTokensOn_then_usersDoNotCount() throws Exception {
-        try (TestNode node = start("auth.root_token=" + ROOT)) {
+        try (TestNode node = TestNode.ready(folder, "auth.root_token=" + ROOT)) {
             makeUsers(node, ROOT);
             String failed = "authentication failed, invalid user ID or password";
             requireError(failed, node, "", "auth/authenticate", "{'name':'root','password':'r'}");
@@ -367,7 +358,7 @@ class EtcdAuthTest {
 
     @Test
     void when_tokensAreListed_then_usersAreAmongThem() throws Exception {
-        try (TestNode node = start()) {
+        try (TestNode node = TestNode.ready(folder)) {
             makeUsers(node, "");
             call(node, "", "auth/enable", "{}");
             String root = login(node, "root", "r");
@@ -385,10 +376,7 @@ class EtcdAuthTest {
             String secret = login(node, "ann", "a");
             String path = TOKENS + "/" + ann.path("id").asText();
             String allow = "{\"allow\":[{\"access\":\"admin\"}]}";
-            assertEquals(
-                    409,
-                    node.send("PUT", path, allow, "Authorization", "Bearer " + root)
-                            .statusCode());
+            assertEquals(409, node.status("PUT", path, allow, "Authorization", "Bearer " + root));
             assertEquals(204, as(root, node, "DELETE", path).statusCode());
             assertEquals(401, as(secret, node, "GET", "/v1/kv/b").statusCode());
             String last = TOKENS + "/" + admin.path("id").asText();

@@ -62,8 +62,7 @@ class EtcdConnectionTest {
     private void start(String name, String... more) throws Exception {
         List<String> settings = new ArrayList<>(List.of("limits.max_value=1MiB", "limits.max_inflight_bytes=16MiB"));
         settings.addAll(List.of(more));
-        node = new TestNode(folder.resolve(name), settings.toArray(String[]::new));
-        node.awaitReady();
+        node = TestNode.ready(folder.resolve(name), settings.toArray(String[]::new));
         client = new RawGrpc(node.port());
     }
 

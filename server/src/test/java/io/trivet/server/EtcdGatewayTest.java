@@ -140,7 +140,7 @@ class EtcdGatewayTest {
 
     @Test
     void when_updatesReadTheRecordOtherwise_then_theyShareLogEntries() throws Exception {
-        double before = logEntries();
+        double before = node.metric("trivet_log_entry_writes_count");
         List<CompletableFuture<HttpResponse<String>>> updates = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             String key = "'" + base64(prefix + i) + "'";
@@ -152,17 +152,7 @@ class EtcdGatewayTest {
             JsonNode done = JSON.readTree(update.get().body());
             assertTrue(done.path("succeeded").asBoolean(), done::toString);
         }
-        assertTrue(logEntries() - before < updates.size());
-    }
-
-    /** How many entries with writes this node has proposed. */
-    private static double logEntries() {
-        return node.send("GET", "/metrics", null)
-                .body()
-                .lines()
-                .filter(line -> line.startsWith("trivet_log_entry_writes_count"))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                .sum();
+        assertTrue(node.metric("trivet_log_entry_writes_count") - before < updates.size());
     }
 
     @Test
@@ -195,7 +185,7 @@ class EtcdGatewayTest {
         assertEquals(value, decoded(found.at("/responses/0/response_range/kvs/0/value")));
         JsonNode replaced = call("kv/put", "{'key':'<a>','prev_kv':true}");
         assertEquals(value, decoded(replaced.at("/prev_kv/value")));
-        assertEquals(413, node.send("POST", "/v1/txn", ownTransaction(value)).statusCode());
+        assertEquals(413, node.status("POST", "/v1/txn", ownTransaction(value)));
     }
 
     private String ownTransaction(String value) throws Exception {
@@ -208,7 +198,7 @@ class EtcdGatewayTest {
     void when_aRangeIsTooLargeForOneRevision_then_itIsDeletedInSteps() throws Exception {
         String value = "x".repeat(1_500_000);
         for (int i = 0; i < 46; i++) {
-            assertEquals(201, node.send("PUT", "/v1/kv/" + prefix + i, value).statusCode());
+            assertEquals(201, node.status("PUT", "/v1/kv/" + prefix + i, value));
         }
         String range = "{'key':'<>','range_end':'" + base64(prefix.replace('/', '0')) + "'}";
         JsonNode deleted = call("kv/deleterange", range);
@@ -297,8 +287,7 @@ class EtcdGatewayTest {
     /** On a node of its own, as other tests read the past. */
     @Test
     void when_aRevisionIsCompacted_then_allCallsAgreeOnIt(@TempDir Path other) throws Exception {
-        try (TestNode own = new TestNode(other)) {
-            own.awaitReady();
+        try (TestNode own = TestNode.ready(other)) {
             BiFunction<String, Integer, String> ask = (path, revision) -> own.send(
                             "POST", "/v3/" + path, "{\"key\":\"aw==\",\"revision\":" + revision + "}")
                     .body();

@@ -156,8 +156,7 @@ class EtcdLongRangeTest {
     @Test
     void when_theTokenEndsWhileAnAnswerIsSent_then_itIsCutOff() throws Exception {
         String[] root = {"Authorization", "Bearer " + ROOT};
-        try (TestNode guarded = new TestNode(folder.resolve("guarded"), "auth.root_token=" + ROOT)) {
-            guarded.awaitReady();
+        try (TestNode guarded = TestNode.ready(folder.resolve("guarded"), "auth.root_token=" + ROOT)) {
             for (int i = 0; i < RECORDS; i++) {
                 guarded.send("PUT", "/v1/kv/long/" + i, value('a', i), root);
             }

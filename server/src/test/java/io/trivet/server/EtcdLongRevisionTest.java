@@ -36,7 +36,7 @@ class EtcdLongRevisionTest {
     void deleteMuch(@TempDir Path folder) throws Exception {
         node = TestNode.settled(folder, "limits.max_value=1MiB", "limits.max_inflight_bytes=12MiB");
         for (int i = 0; i < RECORDS; i++) {
-            assertEquals(201, node.send("PUT", "/v1/kv/a" + i, VALUE).statusCode());
+            assertEquals(201, node.status("PUT", "/v1/kv/a" + i, VALUE));
         }
         deleted = node.send("DELETE", "/v1/kv?prefix=a", null)
                 .headers()

@@ -25,8 +25,7 @@ class EtcdMembersTest {
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
-        node = new TestNode(folder);
-        node.awaitReady();
+        node = TestNode.ready(folder);
     }
 
     @Test
@@ -60,6 +59,6 @@ class EtcdMembersTest {
     }
 
     private void add(String member) throws Exception {
-        Poll.until(() -> node.send("POST", "/v1/cluster/members", member).statusCode() == 201);
+        Poll.until(() -> node.status("POST", "/v1/cluster/members", member) == 201);
     }
 }

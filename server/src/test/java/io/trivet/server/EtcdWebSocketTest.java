@@ -44,9 +44,7 @@ class EtcdWebSocketTest {
 
     private static TestNode start(String name, String... settings) throws Exception {
         Stream<String> all = Stream.concat(Stream.of("auth.root_token=" + ROOT), Stream.of(settings));
-        TestNode started = new TestNode(folder.resolve(name), all.toArray(String[]::new));
-        started.awaitReady();
-        return started;
+        return TestNode.ready(folder.resolve(name), all.toArray(String[]::new));
     }
 
     /** However a test's clients have left. */
@@ -312,9 +310,8 @@ class EtcdWebSocketTest {
             Poll.until(() -> RawHttp.exchange(small.port(), "GET /metrics HTTP/1.0\r\n\r\n")
                     .text()
                     .contains("\ntrivet_watches 1.0"));
-            Poll.until(() -> small.send("PUT", "/v1/kv/long", "x".repeat(1_000), "Authorization", "Bearer " + ROOT)
-                            .statusCode()
-                    < 300);
+            Poll.until(() ->
+                    small.status("PUT", "/v1/kv/long", "x".repeat(1_000), "Authorization", "Bearer " + ROOT) < 300);
         }
     }
 }

@@ -39,8 +39,7 @@ class GeneratedClientTest {
         Ended install = run("npm", "install", "--no-audit", "--no-fund", GENERATOR);
         assumeTrue(install.code == 0, () -> "npm cannot install the generator: " + install.output);
 
-        try (TestNode node = new TestNode(folder.resolve("node"))) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder.resolve("node"))) {
             Files.writeString(
                     folder.resolve("openapi.json"),
                     node.send("GET", "/openapi.json", null).body());

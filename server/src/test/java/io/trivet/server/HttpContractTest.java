@@ -43,8 +43,7 @@ class HttpContractTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = new TestNode(folder, "limits.max_value=64KiB", "retention.revisions=1", "retention.interval=10ms");
-        node.awaitReady();
+        node = TestNode.ready(folder, "limits.max_value=64KiB", "retention.revisions=1", "retention.interval=10ms");
     }
 
     // ------------------------------------------------------------------ the original calls

@@ -33,8 +33,7 @@ class HttpExpiryTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = new TestNode(folder);
-        node.awaitReady();
+        node = TestNode.ready(folder);
     }
 
     private HttpResponse<String> send(String method, String path, String body, String... headers) throws Exception {

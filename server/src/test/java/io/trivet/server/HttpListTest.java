@@ -93,7 +93,7 @@ class HttpListTest {
 
     @Test
     void when_bytesAreNoText_then_theyStandInBase64() throws Exception {
-        assertEquals(201, node.send("PUT", "/v1/kv/" + prefix + "%FF/x", "a").statusCode());
+        assertEquals(201, node.status("PUT", "/v1/kv/" + prefix + "%FF/x", "a"));
         JsonNode page = list("prefix=" + prefix);
         assertFalse(page.get("items").get(0).has("key"));
         byte[] key = page.get("items").get(0).get("key_base64").binaryValue();
@@ -117,11 +117,8 @@ class HttpListTest {
         for (int pages = 1; page.get("more").booleanValue(); pages++) {
             put("k15a" + pages, "new");
             put("k3" + pages, "new");
-            assertEquals(
-                    204,
-                    node.send("DELETE", "/v1/kv/" + prefix + "k2" + pages, null).statusCode());
-            assertEquals(
-                    204, node.send("DELETE", "/v1/kv/" + prefix + "k29", null).statusCode());
+            assertEquals(204, node.status("DELETE", "/v1/kv/" + prefix + "k2" + pages, null));
+            assertEquals(204, node.status("DELETE", "/v1/kv/" + prefix + "k29", null));
             page = list("limit=10&cursor=" + page.get("cursor").textValue());
             assertEquals(revision, page.get("revision").longValue());
             page.get("items")
@@ -165,9 +162,7 @@ class HttpListTest {
             String puts = IntStream.range(first, first + 600)
                     .mapToObj(i -> "{\"op\":\"put\",\"key\":\"%sk%d\",\"value\":\"v\"}".formatted(prefix, i))
                     .collect(Collectors.joining(","));
-            assertEquals(
-                    200,
-                    node.send("POST", "/v1/txn", "{\"then\":[" + puts + "]}").statusCode());
+            assertEquals(200, node.status("POST", "/v1/txn", "{\"then\":[" + puts + "]}"));
         }
         HttpResponse<String> answer =
                 node.send("GET", "/v1/kv?prefix=" + prefix, null, "Accept", "application/x-ndjson");

@@ -33,8 +33,7 @@ class HttpLockTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = new TestNode(folder);
-        node.awaitReady();
+        node = TestNode.ready(folder);
     }
 
     private CompletableFuture<HttpResponse<String>> sending(

@@ -34,7 +34,7 @@ class HttpTransactionTest {
         node = TestNode.settled(folder, "limits.max_value=64KiB");
         // Records have their time from the first transaction on, which raises the cluster's level.
         String first = "{\"then\":[{\"op\":\"put\",\"key\":\"first\",\"value\":\"\"}]}";
-        assertEquals(200, node.send("POST", "/v1/txn", first).statusCode());
+        assertEquals(200, node.status("POST", "/v1/txn", first));
     }
 
     private HttpResponse<String> send(String method, String path, String body, String... headers) throws Exception {

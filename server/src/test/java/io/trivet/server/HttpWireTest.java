@@ -33,8 +33,7 @@ class HttpWireTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = new TestNode(folder, "limits.max_value=1MiB");
-        node.awaitReady();
+        node = TestNode.ready(folder, "limits.max_value=1MiB");
     }
 
     @ParameterizedTest
@@ -273,8 +272,7 @@ class HttpWireTest {
     @Test
     @Tag("gate")
     void when_limitIsTheLargest_then_aValueOfThatSizeIsKept(@TempDir Path other) throws Exception {
-        try (TestNode large = new TestNode(other, "limits.max_value=16MiB", "limits.max_inflight_bytes=256MiB")) {
-            large.awaitReady();
+        try (TestNode large = TestNode.ready(other, "limits.max_value=16MiB", "limits.max_inflight_bytes=256MiB")) {
             String value = "v".repeat(16 << 20);
             Answer put = RawHttp.exchange(
                     large.port(), "PUT /v1/kv/large" + END + "Content-Length: " + value.length() + "\r\n\r\n" + value);
@@ -290,8 +288,7 @@ class HttpWireTest {
     @Tag("gate")
     void when_clientsDoNotTakeTheirAnswers_then_memoryIsBoundedAndTheNodeServesOn(@TempDir Path other)
             throws Exception {
-        try (TestNode large = new TestNode(other, "limits.max_value=16MiB", "limits.max_inflight_bytes=100MiB")) {
-            large.awaitReady();
+        try (TestNode large = TestNode.ready(other, "limits.max_value=16MiB", "limits.max_inflight_bytes=100MiB")) {
             String value = "v".repeat(16 << 20);
             RawHttp.exchange(
                     large.port(), "PUT /v1/kv/large" + END + "Content-Length: " + value.length() + "\r\n\r\n" + value);

@@ -30,8 +30,7 @@ class IdleTimeoutTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = new TestNode(folder, "http.idle_timeout=1s");
-        node.awaitReady();
+        node = TestNode.ready(folder, "http.idle_timeout=1s");
     }
 
     @Test

@@ -62,16 +62,6 @@ class LogCallTest {
                 .toList();
     }
 
-    private double metric(String name) {
-        return node.send("GET", "/metrics", null)
-                .body()
-                .lines()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-                .findFirst()
-                .orElseThrow();
-    }
-
     @Test
     void when_aWriteIsAcknowledged_then_theNextPageHasIt() throws Exception {
         LogPage start = start();
@@ -88,10 +78,9 @@ class LogCallTest {
         assertTrue(page.isExact());
         assertFalse(page.hasMore());
         assertArrayEquals(new byte[] {7}, values(page).get(0));
-        assertEquals(
-                200, node.send("GET", "/v1/log?after=0&consistency=stale", null).statusCode());
+        assertEquals(200, node.status("GET", "/v1/log?after=0&consistency=stale", null));
         for (String query : List.of("after=-1", "after=", "after=x", "after=" + "9".repeat(19), "revision=1")) {
-            assertEquals(400, node.send("GET", "/v1/log?" + query, null).statusCode(), query);
+            assertEquals(400, node.status("GET", "/v1/log?" + query, null), query);
         }
     }
 
@@ -103,7 +92,7 @@ class LogCallTest {
 
         client.reportArchive(incarnation, null, TIMEOUT);
         assertNull(client.status().archive().complete());
-        assertTrue(metric("trivet_archive_first_report_timestamp_seconds") > 0);
+        assertTrue(node.metric("trivet_archive_first_report_timestamp_seconds") > 0);
 
         client.reportArchive(incarnation, Duration.ofHours(5), TIMEOUT);
         client.reportArchive(incarnation, Duration.ofMinutes(150), TIMEOUT);
@@ -112,13 +101,12 @@ class LogCallTest {
         ClusterStatus.Archive archive = client.status().archive();
         assertEquals(2, archive.age().toHours());
         assertEquals(
-                (double) archive.complete().getEpochSecond(), metric("trivet_archive_complete_timestamp_seconds"), 600);
+                (double) archive.complete().getEpochSecond(),
+                node.metric("trivet_archive_complete_timestamp_seconds"),
+                600);
         assertTrue(node.send("GET", "/v1/cluster", null).body().contains("\"archive\":{\"complete\":\""));
         for (String body : List.of("{}", "{'incarnation':'x','age':4}", "{'incarnation':'x','age':'999999999999h'}")) {
-            assertEquals(
-                    400,
-                    node.send("PUT", "/v1/archive", body.replace('\'', '"')).statusCode(),
-                    body);
+            assertEquals(400, node.status("PUT", "/v1/archive", body.replace('\'', '"')), body);
         }
         assertEquals(
                 400,
@@ -127,7 +115,7 @@ class LogCallTest {
 
         client.forgetArchive();
         assertNull(client.status().archive());
-        assertEquals(0, metric("trivet_archive_complete_timestamp_seconds"));
+        assertEquals(0, node.metric("trivet_archive_complete_timestamp_seconds"));
     }
 
     @Test
@@ -195,10 +183,10 @@ class LogCallTest {
             for (int begun = 0; begun < requests; ) {
                 begun += stalled.next().type() == RawHttp2.HEADERS ? 1 : 0;
             }
-            assertTrue(metric("trivet_http_unread_bytes") <= 16 * MIB);
+            assertTrue(node.metric("trivet_http_unread_bytes") <= 16 * MIB);
             client.put("other", "v");
             assertEquals(4, values(after(start)).size());
         }
-        Poll.until(() -> metric("trivet_http_unread_bytes") < MIB);
+        Poll.until(() -> node.metric("trivet_http_unread_bytes") < MIB);
     }
 }

@@ -50,8 +50,7 @@ class MetricsTest {
         List<String> settings = new ArrayList<>(TestTls.write(authority, folder, "raft"));
         settings.addAll(
                 List.of("raft.tls.ca=" + ca, "limits.max_value=1KiB", "audit.file=" + folder.resolve("audit.log")));
-        node = new TestNode(folder, settings.toArray(String[]::new));
-        node.awaitReady();
+        node = TestNode.ready(folder, settings.toArray(String[]::new));
         // The log begins with an entry of Raft's own; the next ones, which tell who is a member and the cluster's
         // level, may be on their way.
         Poll.until(() -> samples().get("trivet_raft_applied_index") >= 3);

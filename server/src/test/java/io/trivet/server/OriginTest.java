@@ -30,8 +30,7 @@ class OriginTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = new TestNode(folder, "http.allowed_origins=HTTPS://App.example.com:443/, http://localhost:3000");
-        node.awaitReady();
+        node = TestNode.ready(folder, "http.allowed_origins=HTTPS://App.example.com:443/, http://localhost:3000");
     }
 
     @ParameterizedTest

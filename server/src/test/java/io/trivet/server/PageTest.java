@@ -29,8 +29,7 @@ class PageTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = new TestNode(folder);
-        node.awaitReady();
+        node = TestNode.ready(folder);
     }
 
     @Test
@@ -38,7 +37,7 @@ class PageTest {
         HttpResponse<String> answer = node.send("GET", "/", null, "Accept", BROWSER);
         assertEquals(302, answer.statusCode());
         assertEquals("ui/", answer.headers().firstValue("Location").orElseThrow());
-        assertEquals(302, node.send("GET", "/ui", null).statusCode());
+        assertEquals(302, node.status("GET", "/ui", null));
     }
 
     @Test
@@ -46,7 +45,7 @@ class PageTest {
         HttpResponse<String> answer = node.send("GET", "/", null, "Accept", "*/*");
         assertEquals(404, answer.statusCode());
         assertTrue(answer.body().contains("\"code\":\"no_such_route\""), answer::body);
-        assertEquals(404, node.send("GET", "/", null).statusCode());
+        assertEquals(404, node.status("GET", "/", null));
     }
 
     @Test
@@ -97,8 +96,8 @@ class PageTest {
     @Test
     void when_fileIsNotOfThePage_then_itIsNotServed() {
         for (String path : List.of("/ui/x", "/ui/..%2Flogback.xml", "/ui/%2Fetc%2Fpasswd", "/ui/index.html/")) {
-            assertEquals(404, node.send("GET", path, null).statusCode(), path);
+            assertEquals(404, node.status("GET", path, null), path);
         }
-        assertEquals(405, node.send("PUT", "/ui/", "x").statusCode());
+        assertEquals(405, node.status("PUT", "/ui/", "x"));
     }
 }

@@ -33,14 +33,13 @@ class QuietClientTest {
     }
 
     private void start(String name, String idleTimeout) throws Exception {
-        node = new TestNode(
+        node = TestNode.ready(
                 folder.resolve(name),
                 "limits.max_value=1MiB",
                 "limits.max_inflight_bytes=16MiB",
                 "http.max_connections=" + MAX_CONNECTIONS,
                 "http.request_body_timeout=1s",
                 "http.idle_timeout=" + idleTimeout);
-        node.awaitReady();
     }
 
     @AfterEach

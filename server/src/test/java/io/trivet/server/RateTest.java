@@ -20,30 +20,28 @@ class RateTest {
     @Test
     @Tag("gate")
     void when_anAddressAsksTooOften_then_itIsToldToWaitAndTheNodeCanStillBeWatched() throws Exception {
-        try (TestNode node = new TestNode(folder, "limits.rate=2")) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder, "limits.rate=2")) {
             HttpResponse<String> answer = askUntil(refused -> refused.statusCode() != 404, node, "/v1/kv/a");
             assertEquals(429, answer.statusCode());
             assertEquals("1", answer.headers().firstValue("Retry-After").orElseThrow());
             assertTrue(answer.body().contains("\"code\":\"rate_exceeded\""), answer.body());
             for (String path : List.of("/livez", "/readyz", "/metrics")) {
                 for (int i = 0; i < 5; i++) {
-                    assertEquals(200, node.send("GET", path, null).statusCode(), path);
+                    assertEquals(200, node.status("GET", path, null), path);
                 }
             }
             Thread.sleep(1000); // as it was told
-            assertEquals(404, node.send("GET", "/v1/kv/a", null).statusCode());
+            assertEquals(404, node.status("GET", "/v1/kv/a", null));
         }
     }
 
     @Test
     void when_strangersAskTooOften_then_whoHasATokenIsServed() throws Exception {
         String root = "root-token-of-the-tests";
-        try (TestNode node = new TestNode(folder, "limits.rate=2", "auth.root_token=" + root)) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder, "limits.rate=2", "auth.root_token=" + root)) {
             String[] header = {"Authorization", "Bearer " + root};
             askUntil(refused -> refused.statusCode() == 429, node, "/v1/kv/a");
-            assertEquals(404, node.send("GET", "/v1/kv/a", null, header).statusCode());
+            assertEquals(404, node.status("GET", "/v1/kv/a", null, header));
             askUntil(refused -> refused.statusCode() == 429, node, "/v1/kv/a", header);
         }
     }
@@ -51,8 +49,7 @@ class RateTest {
     /** It gives up for good after every status but 200. */
     @Test
     void when_aBrowserWatchesTooOften_then_itIsToldToComeBack() throws Exception {
-        try (TestNode node = new TestNode(folder, "limits.rate=2")) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder, "limits.rate=2")) {
             HttpResponse<String> answer =
                     askUntil(refused -> refused.body().startsWith("retry: 1000"), node, "/v1/watch?until=now");
             assertEquals(200, answer.statusCode());

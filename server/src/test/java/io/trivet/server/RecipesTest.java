@@ -31,8 +31,7 @@ class RecipesTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = new TestNode(folder.resolve("node"));
-        node.awaitReady();
+        node = TestNode.ready(folder.resolve("node"));
     }
 
     static Stream<String> sections() throws IOException {

@@ -40,8 +40,7 @@ class RequestLoadTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new TestNode(folder.resolve("node"), "http.slow_request=20ms");
-        node.awaitReady();
+        node = TestNode.ready(folder.resolve("node"), "http.slow_request=20ms");
     }
 
     /** What a client does, which is slow. */
@@ -79,9 +78,7 @@ class RequestLoadTest {
         String line = line(
                 "late",
                 () -> assertEquals(
-                        504,
-                        node.send("GET", "/v1/kv/late%0Aline%22%E2%80%AE?timeout=50ms", null, FUTURE)
-                                .statusCode()));
+                        504, node.status("GET", "/v1/kv/late%0Aline%22%E2%80%AE?timeout=50ms", null, FUTURE)));
         requireLine(
                 "GET /v1/kv/\\{key} took \\d+ ms: .*barrier \\d+ ms.*; status 504, client 127\\.0\\.0\\.1, \\{.*}",
                 line);
@@ -113,9 +110,7 @@ class RequestLoadTest {
                     .mapToObj(
                             k -> "{\"op\":\"put\",\"key\":\"" + page + k + "\",\"value\":\"" + "v".repeat(500) + "\"}")
                     .collect(Collectors.joining(","));
-            assertEquals(
-                    200,
-                    node.send("POST", "/v1/txn", "{\"then\":[" + puts + "]}").statusCode());
+            assertEquals(200, node.status("POST", "/v1/txn", "{\"then\":[" + puts + "]}"));
         }
         String lines = line(
                 "GET /v1/kv took.*listed/",
@@ -141,8 +136,7 @@ class RequestLoadTest {
     void when_aReadWaitsForAChange_then_itIsNotSlow() throws Exception {
         try (RecordedLog log = new RecordedLog(LOGGER)) {
             line("next", () -> {
-                assertEquals(
-                        404, node.send("GET", "/v1/kv/awaited?wait=60ms", null).statusCode());
+                assertEquals(404, node.status("GET", "/v1/kv/awaited?wait=60ms", null));
                 node.send("GET", "/v1/kv/next?timeout=50ms", null, FUTURE);
             });
             assertFalse(log.events().toString().contains("awaited"), log.events()::toString);
@@ -164,16 +158,14 @@ class RequestLoadTest {
 
     @Test
     void when_aClientIsRefused_then_theLoadNamesIt(@TempDir Path own) throws Exception {
-        try (TestNode limited = new TestNode(own, "limits.rate=5")) {
-            limited.awaitReady();
+        try (TestNode limited = TestNode.ready(own, "limits.rate=5")) {
             assertEquals(
                     "[]",
                     JSON.readTree(limited.send("GET", "/v1/load", null).body())
                             .path("refused_clients")
                             .toString());
             for (int refused = 0; refused < 20; ) {
-                refused +=
-                        limited.send("GET", "/v1/kv/a?consistency=stale", null).statusCode() == 429 ? 1 : 0;
+                refused += limited.status("GET", "/v1/kv/a?consistency=stale", null) == 429 ? 1 : 0;
             }
             Poll.until(() -> limited.send("GET", "/v1/load", null)
                     .body()

@@ -35,8 +35,7 @@ class RestartTest {
     @Test
     @Tag("gate")
     void when_readComesRightAfterACrash_then_itSeesEveryAcknowledgedWrite() throws Exception {
-        try (TestNode node = new TestNode(folder)) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder)) {
             for (int round = 0; round < 3; round++) {
                 String value = "round " + round;
                 for (int i = 0; i < 10; i++) {
@@ -55,8 +54,7 @@ class RestartTest {
 
     @Test
     void when_nodeRestarts_then_revisionsGoOn() throws Exception {
-        try (TestNode node = new TestNode(folder)) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder)) {
             assertEquals("2", put(node, "k", "one").header("Kv-Revision"));
             node.restart();
             node.awaitReady();
@@ -91,8 +89,7 @@ class RestartTest {
     @Test
     @Tag("gate")
     void when_nodeHasTakenSnapshots_then_restartKeepsEverything() throws Exception {
-        try (TestNode node = new TestNode(folder, "raft.snapshot_log_entries=100")) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder, "raft.snapshot_log_entries=100")) {
             int writes = 300;
             for (int i = 0; i < writes; i++) {
                 put(node, "k" + i % 100, "value " + i);
@@ -112,9 +109,8 @@ class RestartTest {
     @Test
     @Tag("gate")
     void when_onlyOneKeyIsOverwritten_then_thePastIsCompacted() throws Exception {
-        try (TestNode node =
-                new TestNode(folder, "retention.revisions=100", "retention.min_age=200ms", "retention.interval=50ms")) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(
+                folder, "retention.revisions=100", "retention.min_age=200ms", "retention.interval=50ms")) {
             for (int i = 0; i < 500; i++) {
                 put(node, "k", "value " + i);
             }
@@ -127,8 +123,7 @@ class RestartTest {
     @Test
     @Tag("gate")
     void when_nodeStops_then_requestsUnderWayAreAnsweredAndNewOnesRefused() throws Exception {
-        TestNode node = new TestNode(folder);
-        node.awaitReady();
+        TestNode node = TestNode.ready(folder);
         try (RawHttp waiting = new RawHttp(node.port());
                 RawHttp asking = new RawHttp(node.port())) {
             awaitInFlight(asking, 1); // a request counts until a moment after its answer, on another I/O thread
@@ -221,8 +216,7 @@ class RestartTest {
     /** A full disk must not keep a node from starting only because it says once more whose folder this is. */
     @Test
     void when_nodeRestarts_then_itsIdentityIsNotWrittenAgain() throws Exception {
-        TestNode node = new TestNode(folder);
-        node.awaitReady();
+        TestNode node = TestNode.ready(folder);
         node.close();
         Path identity = node.config().dataDir().resolve("node.json");
         Object file = Files.readAttributes(identity, BasicFileAttributes.class).fileKey();
@@ -246,8 +240,7 @@ class RestartTest {
     @Test
     @Tag("gate")
     void when_storeIsDamaged_then_nodeEndsAndNeverServesOtherBytes() throws Exception {
-        TestNode node = new TestNode(folder);
-        node.awaitReady();
+        TestNode node = TestNode.ready(folder);
         for (int i = 0; i < 500; i++) {
             put(node, "k" + i, ("value " + i + " ").repeat(20));
         }
@@ -339,8 +332,7 @@ class RestartTest {
     }
 
     private TestNode stoppedWithRecord() throws Exception {
-        TestNode node = new TestNode(folder);
-        node.awaitReady();
+        TestNode node = TestNode.ready(folder);
         put(node, "k", "v");
         node.close();
         return node;
@@ -349,8 +341,7 @@ class RestartTest {
     @Test
     @Tag("gate")
     void when_theOnlyNodeCannotOpenItsStore_then_itMakesItAnewFromItsLog() throws Exception {
-        try (TestNode node = new TestNode(folder)) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder)) {
             put(node, "k", "kept");
             node.abandon();
             Files.writeString(node.config().dataDir().resolve("store/CURRENT"), "MANIFEST-999999\n");

@@ -74,7 +74,7 @@ class ScarceMemoryTest {
         for (int i = 0; i < 21; i++) {
             uploads.request("PUT", "/v1/kv/upload", MIB / 2);
         }
-        Poll.until(() -> metric("trivet_http_requests_in_flight") == 22);
+        Poll.until(() -> node.metric("trivet_http_requests_in_flight") == 22);
         try (RawGrpc client = new RawGrpc(node.port())) {
             int stream = client.request(
                     RawGrpc.PUT,
@@ -105,7 +105,7 @@ class ScarceMemoryTest {
                 client.send(RawHttp2.DATA, 0, last, "\0\0\u000f\0\0abc");
             }
             put("w" + resets, 30_000);
-            Poll.until(() -> metric("trivet_http_unread_bytes") > 5 * MIB);
+            Poll.until(() -> node.metric("trivet_http_unread_bytes") > 5 * MIB);
             for (int stream = 1; resets && stream <= last; stream += 2) {
                 client.reset(stream);
             }
@@ -114,7 +114,7 @@ class ScarceMemoryTest {
             }
             for (String name :
                     List.of("trivet_http_unread_bytes", "trivet_watches", "trivet_http_requests_in_flight")) {
-                Poll.until(name + ", resets: " + resets, Duration.ofSeconds(40), () -> metric(name) <= 1);
+                Poll.until(name + ", resets: " + resets, Duration.ofSeconds(40), () -> node.metric(name) <= 1);
             }
         }
     }
@@ -122,14 +122,13 @@ class ScarceMemoryTest {
     @Test
     void when_waitersFillTheirPart_then_aFreeLockIsTakenWithoutWaiting() throws Exception {
         String lock = "{\"ttl\":\"60s\",\"value\":\"" + "x".repeat(1_000_000) + "\"";
-        assertEquals(
-                200, node.send("POST", "/v1/locks/busy", "{\"ttl\":\"60s\"}").statusCode());
+        assertEquals(200, node.status("POST", "/v1/locks/busy", "{\"ttl\":\"60s\"}"));
         for (int i = 0; i < 6; i++) {
             CompletableFuture.runAsync(
                     () -> node.send("POST", "/v1/locks/busy", lock + ",\"wait\":\"20s\"}"),
                     task -> new Thread(task).start());
         }
-        Poll.until(() -> metric("trivet_locks_waiting") == 6);
+        Poll.until(() -> node.metric("trivet_locks_waiting") == 6);
 
         HttpResponse<String> free = node.send("POST", "/v1/locks/free", lock + "}");
 
@@ -222,16 +221,6 @@ class ScarceMemoryTest {
                 .start();
     }
 
-    private double metric(String name) {
-        return node.send("GET", "/metrics", null)
-                .body()
-                .lines()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-                .findFirst()
-                .orElseThrow();
-    }
-
     private RawHttp2 connect() throws IOException {
         RawHttp2 client = new RawHttp2(TestTls.connect(node.port()));
         clients.add(client);
@@ -245,6 +234,6 @@ class ScarceMemoryTest {
     }
 
     private void put(String key, int bytes) {
-        assertEquals(201, node.send("PUT", "/v1/kv/" + key, "x".repeat(bytes)).statusCode());
+        assertEquals(201, node.status("PUT", "/v1/kv/" + key, "x".repeat(bytes)));
     }
 }

@@ -17,8 +17,7 @@ class SlowClientTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = new TestNode(folder, "http.request_header_timeout=1s", "http.request_body_timeout=1s");
-        node.awaitReady();
+        node = TestNode.ready(folder, "http.request_header_timeout=1s", "http.request_body_timeout=1s");
     }
 
     @Test

@@ -53,8 +53,7 @@ class SnapshotCallTest {
     @EnumSource
     void when_backupIsTaken_then_itIsWholeAndLeavesNothingBehind(HttpClient.Version version) throws Exception {
         HttpClient client = HttpClient.newBuilder().version(version).build();
-        try (TestNode node = new TestNode(folder)) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder)) {
             fill(node, 3);
             Path file = folder.resolve("file");
             HttpRequest request =
@@ -83,8 +82,7 @@ class SnapshotCallTest {
     @Test
     @Tag("gate")
     void when_oneBackupIsUnderWay_then_theNextIs429AndWritesGoOn() throws Exception {
-        try (TestNode node = new TestNode(folder)) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder)) {
             fill(node, LARGE_VALUES);
             try (RawHttp first = new RawHttp(node.port())) {
                 first.send(GET);
@@ -102,8 +100,7 @@ class SnapshotCallTest {
     @Test
     @Tag("gate")
     void when_clientGoesAway_then_nothingIsLeftBehind() throws Exception {
-        try (TestNode node = new TestNode(folder)) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder)) {
             fill(node, LARGE_VALUES);
             try (RawHttp client = new RawHttp(node.port())) {
                 client.send(GET);
@@ -119,8 +116,7 @@ class SnapshotCallTest {
     void when_tokenIsDeleted_then_itsBackupIsCutOff() throws Exception {
         String root = "r".repeat(40);
         String[] asRoot = {"Authorization", "Bearer " + root};
-        try (TestNode node = new TestNode(folder)) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder)) {
             fill(node, LARGE_VALUES);
             node.restartWith("auth.root_token=" + root);
             JsonNode token = new ObjectMapper()
@@ -131,7 +127,7 @@ class SnapshotCallTest {
                         "Host", "Authorization: Bearer " + token.get("token").textValue() + "\r\nHost"));
                 assertEquals(200, client.status());
                 String path = "/v1/auth/tokens/" + token.get("id").textValue();
-                assertEquals(204, node.send("DELETE", path, null, asRoot).statusCode());
+                assertEquals(204, node.status("DELETE", path, null, asRoot));
                 assertThrows(IOException.class, () -> client.skipFully(LARGE_VALUES * 1_048_576L));
             }
             Poll.until(() -> !Files.exists(backup));
@@ -142,41 +138,29 @@ class SnapshotCallTest {
     @Test
     @Tag("gate")
     void when_clientTakesAWholeBackup_then_theNodeTellsWhenAndHowLongItTook() throws Exception {
-        try (TestNode node = new TestNode(folder)) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder)) {
             fill(node, LARGE_VALUES);
             try (RawHttp client = new RawHttp(node.port())) {
                 client.send(GET);
                 assertEquals(200, client.status());
             }
             Poll.until(() -> !Files.exists(backup));
-            assertEquals(0, metric(node, "trivet_backup_last_timestamp_seconds"), "the client went away");
-            assertEquals(0, metric(node, "trivet_backup_last_duration_seconds"));
+            assertEquals(0, node.metric("trivet_backup_last_timestamp_seconds"), "the client went away");
+            assertEquals(0, node.metric("trivet_backup_last_duration_seconds"));
             awaitBackup(node);
             Poll.until(() -> !Files.exists(backup));
             BackupFile taken = BackupFile.inspect(folder.resolve("next"));
             assertEquals(
                     taken.manifest().created().toEpochMilli() / 1e3,
-                    metric(node, "trivet_backup_last_timestamp_seconds"));
-            assertTrue(metric(node, "trivet_backup_last_duration_seconds") > 0);
+                    node.metric("trivet_backup_last_timestamp_seconds"));
+            assertTrue(node.metric("trivet_backup_last_duration_seconds") > 0);
         }
-    }
-
-    private static double metric(TestNode node, String name) throws IOException {
-        String all = RawHttp.exchange(node.port(), GET.replace("/v1/snapshot", "/metrics"))
-                .text();
-        return all.lines()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-                .findAny()
-                .orElseThrow();
     }
 
     @Test
     @Tag("gate")
     void when_clientTakesNothing_then_itIsCutOff() throws Exception {
-        try (TestNode node = new TestNode(folder)) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder)) {
             fill(node, LARGE_VALUES);
             node.restartWith("http.idle_timeout=500ms");
             try (Socket client = new Socket("127.0.0.1", node.port())) {
@@ -197,8 +181,7 @@ class SnapshotCallTest {
 
     @Test
     void when_http2ClientOpensNoWindow_then_itsStreamIsReset() throws Exception {
-        try (TestNode node = new TestNode(folder)) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder)) {
             fill(node, 1);
             node.restartWith("http.idle_timeout=500ms");
             try (RawHttp2 client = new RawHttp2(TestTls.connect(node.port()))) {
@@ -211,8 +194,7 @@ class SnapshotCallTest {
 
     @Test
     void when_nodeStops_then_theBackupIsCutOffAndNothingIsLeft() throws Exception {
-        TestNode node = new TestNode(folder);
-        node.awaitReady();
+        TestNode node = TestNode.ready(folder);
         fill(node, LARGE_VALUES);
         try (RawHttp client = new RawHttp(node.port())) {
             client.send(GET);
@@ -236,8 +218,7 @@ class SnapshotCallTest {
 
     @Test
     void when_checkpointCannotBeMade_then_itIs500AndTheNextOneWorks() throws Exception {
-        try (TestNode node = new TestNode(folder)) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder)) {
             Files.writeString(backup, "in the way");
             Answer answer = RawHttp.exchange(node.port(), GET);
             assertEquals(500, answer.status());

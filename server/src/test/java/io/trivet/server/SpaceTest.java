@@ -42,14 +42,13 @@ class SpaceTest {
 
                 String usage = node.send("GET", "/v1/usage", null).body();
                 assertTrue(usage.contains("{\"prefix\":\"large/\",\"keys\":" + keys + ","), usage);
-                assertEquals(200, node.send("GET", "/v1/kv/large/0", null).statusCode());
-                assertEquals(
-                        204, node.send("DELETE", "/v1/kv?prefix=large/", null).statusCode());
+                assertEquals(200, node.status("GET", "/v1/kv/large/0", null));
+                assertEquals(204, node.status("DELETE", "/v1/kv?prefix=large/", null));
                 Poll.until(
                         "writes come back",
                         Duration.ofNanos(PATIENCE),
                         () -> put(node, 0).statusCode() == 201);
-                assertEquals(204, node.send("DELETE", "/v1/kv/large/0", null).statusCode());
+                assertEquals(204, node.status("DELETE", "/v1/kv/large/0", null));
             }
         }
     }

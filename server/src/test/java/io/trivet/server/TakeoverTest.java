@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +56,7 @@ class TakeoverTest extends ChangingCluster {
         assertFalse(plan.path("newest").asText().equals("b1") || status("b1").has("takeover"));
 
         List<CompletableFuture<JsonNode>> atOnce = List.of("b1", "b2", "b3").stream()
-                .map(id -> CompletableFuture.supplyAsync(() -> takenOver(id, "a2", "a1"), OwnThread::run))
+                .map(id -> OwnThread.call(() -> takenOver(id, "a2", "a1")))
                 .toList();
         JsonNode done = atOnce.get(0).join();
         atOnce.forEach(answer -> assertEquals(done, answer.join()));
@@ -379,14 +378,10 @@ class TakeoverTest extends ChangingCluster {
         return post(node, PATH, JSON.writeValueAsString(Map.of("lost", lost)));
     }
 
-    private JsonNode takenOver(String node, String... lost) {
-        try {
-            Answer answer = await(() -> takeOver(node, lost), TakeoverTest::isSettled);
-            assertEquals(200, answer.status(), answer::text);
-            return json(answer);
-        } catch (Exception e) {
-            throw new CompletionException(e);
-        }
+    private JsonNode takenOver(String node, String... lost) throws Exception {
+        Answer answer = await(() -> takeOver(node, lost), TakeoverTest::isSettled);
+        assertEquals(200, answer.status(), answer::text);
+        return json(answer);
     }
 
     private static boolean isSettled(Answer answer) {
@@ -434,9 +429,6 @@ class TakeoverTest extends ChangingCluster {
     }
 
     private Answer as(String token, String method, String path, String body) throws Exception {
-        return RawHttp.exchange(
-                address("b1").http(),
-                method + " " + path + END + "Authorization: Bearer " + token + "\r\nContent-Length: " + body.length()
-                        + "\r\n\r\n" + body);
+        return RawHttp.ask(address("b1").http(), method, path, body, "Authorization", "Bearer " + token);
     }
 }

@@ -60,12 +60,7 @@ final class TestCluster implements AutoCloseable {
      * @param headers names and values
      */
     Answer ask(int node, String method, String target, String body, String... headers) throws Exception {
-        StringBuilder request =
-                new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n");
-        for (int i = 0; i < headers.length; i += 2) {
-            request.append(headers[i]).append(": ").append(headers[i + 1]).append("\r\n");
-        }
-        return RawHttp.exchange(port(node), request + "Content-Length: " + body.length() + "\r\n\r\n" + body);
+        return RawHttp.ask(port(node), method, target, body, headers);
     }
 
     void stop(int node) {

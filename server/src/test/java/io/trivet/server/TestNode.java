@@ -25,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -60,12 +61,20 @@ final class TestNode implements AutoCloseable {
      * may take half a second longer than {@link #awaitReady}.
      */
     static TestNode settled(Path folder, String... overrides) throws Exception {
-        TestNode node = new TestNode(folder, overrides);
+        return new TestNode(folder, overrides).after(EmbeddedCluster::awaitSettled);
+    }
+
+    /** A node that serves linearizable reads. */
+    static TestNode ready(Path folder, String... overrides) throws Exception {
+        return new TestNode(folder, overrides).after(EmbeddedCluster::awaitReady);
+    }
+
+    private TestNode after(Consumer<EmbeddedCluster> wait) {
         try {
-            node.cluster.awaitSettled();
-            return node;
-        } catch (Exception | AssertionError e) {
-            node.abandon();
+            wait.accept(cluster);
+            return this;
+        } catch (RuntimeException e) {
+            abandon();
             throw e;
         }
     }
@@ -198,6 +207,11 @@ final class TestNode implements AutoCloseable {
         return sending(method, path, body, headers).join();
     }
 
+    /** The status of what {@link #send} returns. */
+    int status(String method, String path, String body, String... headers) {
+        return send(method, path, body, headers).statusCode();
+    }
+
     /** @param body null for none */
     CompletableFuture<HttpResponse<String>> sending(String method, String path, String body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(uri(path))
@@ -219,6 +233,17 @@ final class TestNode implements AutoCloseable {
     /** Blocks until the cluster has a level. */
     void awaitLevel(int level) throws Exception {
         await("/v1/cluster", answer -> answer.text().contains("\"level\":" + level + ",\"members\""));
+    }
+
+    /** The value of a sample, whose name includes its labels. */
+    double metric(String name) {
+        return send("GET", "/metrics", null)
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Blocks until the metrics have this line. The request for them counts as one in flight. */

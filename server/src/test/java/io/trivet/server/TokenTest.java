@@ -41,15 +41,9 @@ class TokenTest {
         return JSON.readTree(made.body());
     }
 
-    private TestNode start(String... overrides) throws Exception {
-        TestNode node = new TestNode(folder, overrides);
-        node.awaitReady();
-        return node;
-    }
-
     @Test
     void when_tokenIsMade_then_onlyItsHolderKnowsTheSecret() throws Exception {
-        try (TestNode node = start("auth.root_token=" + ROOT)) {
+        try (TestNode node = TestNode.ready(folder, "auth.root_token=" + ROOT)) {
             JsonNode made = created(
                     node,
                     "{'name':'Büro','allow':[{'access':'write','prefix':'a/'},{'access':'read','key_base64':'/w=='}],'ttl':'720h'}");
@@ -77,7 +71,7 @@ class TokenTest {
 
     @Test
     void when_tokenIsChangedOrDeleted_then_thatCountsAtOnce() throws Exception {
-        try (TestNode node = start("auth.root_token=" + ROOT)) {
+        try (TestNode node = TestNode.ready(folder, "auth.root_token=" + ROOT)) {
             JsonNode made = created(node, "{'allow':[{'access':'write','prefix':'a/'}]}");
             String path = TOKENS + "/" + made.get("id").textValue();
             String secret = made.get("token").textValue();
@@ -108,7 +102,7 @@ class TokenTest {
     /** It is decided anew, as this node may not have heard yet that the token was changed. */
     @Test
     void when_somethingIsForbidden_then_itCountsOnceForTheRate() throws Exception {
-        try (TestNode node = start("auth.root_token=" + ROOT, "limits.rate=2")) {
+        try (TestNode node = TestNode.ready(folder, "auth.root_token=" + ROOT, "limits.rate=2")) {
             for (String path : new String[] {"/v1/kv/b", "/v1/kv?prefix=b"}) { // refused before and by the handler
                 String secret = created(node, "{'allow':[{'access':'read','key':'a'}]}")
                         .get("token")
@@ -123,7 +117,7 @@ class TokenTest {
     /** They wait for long, and must neither get anything nor tell when something happens. */
     @Test
     void when_tokenIsRevoked_then_requestsThatWaitEnd() throws Exception {
-        try (TestNode node = start("auth.root_token=" + ROOT)) {
+        try (TestNode node = TestNode.ready(folder, "auth.root_token=" + ROOT)) {
             JsonNode made = created(node, "{'allow':[{'access':'write','prefix':'a/'}]}");
             String secret = made.get("token").textValue();
             HttpResponse<String> held = send(node, ROOT, "POST", "/v1/locks/a/lock", "{'ttl':'60s'}");
@@ -147,7 +141,7 @@ class TokenTest {
 
     @Test
     void when_leaseGetsKeysOfOthers_then_aLockThatWaitsWithItIsRefused() throws Exception {
-        try (TestNode node = start("auth.root_token=" + ROOT)) {
+        try (TestNode node = TestNode.ready(folder, "auth.root_token=" + ROOT)) {
             String secret = created(node, "{'allow':[{'access':'write','prefix':'a/'}]}")
                     .get("token")
                     .textValue();
@@ -161,9 +155,7 @@ class TokenTest {
             awaitMetric(node, "trivet_locks_waiting 1");
             send(node, ROOT, "PUT", "/v1/kv/after", "x");
             assertEquals(
-                    201,
-                    node.send("PUT", "/v1/kv/b", "x", "Authorization", "Bearer " + ROOT, "Kv-Lease", lease)
-                            .statusCode());
+                    201, node.status("PUT", "/v1/kv/b", "x", "Authorization", "Bearer " + ROOT, "Kv-Lease", lease));
             assertEquals(204, send(node, ROOT, "DELETE", "/v1/kv/a/lock", "").statusCode());
             assertEquals(403, waiting.get(20, TimeUnit.SECONDS).statusCode());
         }
@@ -175,7 +167,7 @@ class TokenTest {
 
     @Test
     void when_itsTimeIsOver_then_aTokenEndsAndIsRemoved() throws Exception {
-        try (TestNode node = start("auth.root_token=" + ROOT)) {
+        try (TestNode node = TestNode.ready(folder, "auth.root_token=" + ROOT)) {
             JsonNode lasting = created(node, "{'allow':[{'access':'admin'}],'ttl':'1h'}");
             JsonNode ending = created(node, "{'allow':[{'access':'admin'}],'ttl':'1ms'}");
             Poll.until(() -> status(node, ending) == 401);
@@ -197,7 +189,7 @@ class TokenTest {
     void when_rootTokenIsInAFile_then_itIsReadAgain() throws Exception {
         Path file = folder.resolve("root");
         Files.writeString(file, "\uFEFFfirst-token-of-the-file\r\n");
-        try (TestNode node = start("auth.root_token_file=" + file)) {
+        try (TestNode node = TestNode.ready(folder, "auth.root_token_file=" + file)) {
             assertEquals(
                     404,
                     send(node, "first-token-of-the-file", "GET", "/v1/kv/a", "").statusCode());
@@ -228,7 +220,7 @@ class TokenTest {
 
     @Test
     void when_tokensAreOff_then_theyAreIgnoredAndNoneCanBeMade() throws Exception {
-        try (TestNode node = start()) {
+        try (TestNode node = TestNode.ready(folder)) {
             assertEquals(201, send(node, "anything", "PUT", "/v1/kv/a", "x").statusCode());
             HttpResponse<String> refused = send(node, "anything", "POST", TOKENS, "{'allow':[{'access':'admin'}]}");
             assertEquals(404, refused.statusCode());

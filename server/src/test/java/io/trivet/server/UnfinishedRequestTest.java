@@ -16,8 +16,7 @@ class UnfinishedRequestTest {
 
     @Test
     void when_theClientLeaves_then_itsRequestsEndAtOnce_andCountAsLeft() throws Exception {
-        try (TestNode node = new TestNode(folder, "http.request_body_timeout=10m")) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder, "http.request_body_timeout=10m")) {
             try (RawGrpc client = new RawGrpc(node.port())) {
                 client.begin(RawGrpc.PUT);
                 client.http2.send(RawHttp2.DATA, 0, client.begin(RawGrpc.RANGE), "\0\0\0\0\7part");
@@ -42,8 +41,7 @@ class UnfinishedRequestTest {
 
     @Test
     void when_theClientStays_then_itsCallCountsAsLate_andNotAsOverload() throws Exception {
-        try (TestNode node = new TestNode(folder, "http.request_body_timeout=100ms")) {
-            node.awaitReady();
+        try (TestNode node = TestNode.ready(folder, "http.request_body_timeout=100ms")) {
             try (RawGrpc client = new RawGrpc(node.port())) {
                 assertEquals(
                         "8 etcdserver: too many requests",

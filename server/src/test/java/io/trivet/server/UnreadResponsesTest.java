@@ -26,8 +26,7 @@ class UnreadResponsesTest {
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
-        node = new TestNode(folder, "limits.max_value=1MiB", "limits.max_inflight_bytes=" + LIMIT_MIB + "MiB");
-        node.awaitReady();
+        node = TestNode.ready(folder, "limits.max_value=1MiB", "limits.max_inflight_bytes=" + LIMIT_MIB + "MiB");
         put("large", MIB);
     }
 
@@ -43,7 +42,7 @@ class UnreadResponsesTest {
     void when_largeResponsesAreUnread_then_aShortOneIsSent() throws Exception {
         put("short", 20_000);
         fill();
-        assertEquals(200, node.send("GET", "/v1/kv/short", null).statusCode());
+        assertEquals(200, node.status("GET", "/v1/kv/short", null));
     }
 
     /** The transaction succeeds if the stalled clients are gone in time. */
@@ -52,12 +51,12 @@ class UnreadResponsesTest {
     void when_thereIsNoRoomForWhatATransactionReturns_then_itsOutcomeIsKnown() throws Exception {
         String get = "{\"op\":\"get\",\"key\":\"large\"}";
         fill();
-        int read = node.send("POST", "/v1/txn", "{\"then\":[" + get + "]}").statusCode();
+        int read = node.status("POST", "/v1/txn", "{\"then\":[" + get + "]}");
         HttpResponse<String> write =
                 node.send("POST", "/v1/txn", "{\"then\":[{\"op\":\"put\",\"key\":\"k\",\"value\":\"v\"}," + get + "]}");
 
         assertTrue(read == 200 || read == 503, "status " + read);
-        boolean isApplied = node.send("GET", "/v1/kv/k", null).statusCode() == 200;
+        boolean isApplied = node.status("GET", "/v1/kv/k", null) == 200;
         assertEquals(isApplied ? 200 : 503, write.statusCode());
     }
 
@@ -82,7 +81,7 @@ class UnreadResponsesTest {
         }
 
         Poll.until(() -> {
-            assertEquals(200, node.send("GET", "/v1/kv/large", null).statusCode());
+            assertEquals(200, node.status("GET", "/v1/kv/large", null));
             client.request("GET", "/v1/kv/tiny", 0);
             return hasReset();
         });
@@ -132,6 +131,6 @@ class UnreadResponsesTest {
     }
 
     private void put(String key, int bytes) {
-        assertEquals(201, node.send("PUT", "/v1/kv/" + key, "x".repeat(bytes)).statusCode());
+        assertEquals(201, node.status("PUT", "/v1/kv/" + key, "x".repeat(bytes)));
     }
 }

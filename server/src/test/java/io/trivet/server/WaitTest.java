@@ -193,8 +193,7 @@ class WaitTest {
 
     @Test
     void when_nodeStops_then_waitsEndInOrder(@TempDir Path other) throws Exception {
-        TestNode stopped = new TestNode(other);
-        stopped.awaitReady();
+        TestNode stopped = TestNode.ready(other);
         try (RawHttp waiting = new RawHttp(stopped.port())) {
             waiting.send("GET " + path + "?wait=60s" + END + "\r\n");
             stopped.awaitMetric("trivet_reads_waiting 1.0");

@@ -359,8 +359,7 @@ class WatchTest {
 
     @Test
     void when_nodeStops_then_watchesEndInOrder(@TempDir Path other) throws Exception {
-        TestNode stopped = new TestNode(other);
-        stopped.awaitReady();
+        TestNode stopped = TestNode.ready(other);
         try (WatchClient watch = new WatchClient(stopped.port(), "")) {
             watch.next();
             stopped.close();
@@ -372,8 +371,7 @@ class WatchTest {
     @Test
     void when_revisionsAreCompacted_then_aWatchFromThemIsRefused(@TempDir Path other) throws Exception {
         try (TestNode small =
-                new TestNode(other, "retention.revisions=4", "retention.min_age=0ms", "retention.interval=10ms")) {
-            small.awaitReady();
+                TestNode.ready(other, "retention.revisions=4", "retention.min_age=0ms", "retention.interval=10ms")) {
             for (String value : List.of("1", "2", "3")) {
                 put(small, "k", value);
             }
