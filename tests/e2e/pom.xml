@@ -17,6 +17,12 @@
       <artifactId>trivet-torture</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-junit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Starts clusters of etcd, and brings gRPC. -->
     <dependency>
       <groupId>io.trivet</groupId>

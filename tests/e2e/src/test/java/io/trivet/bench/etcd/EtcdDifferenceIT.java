@@ -35,7 +35,7 @@ class EtcdDifferenceIT {
     @BeforeAll
     static void start() {
         systems = new Systems();
-        apis = Map.of("etcd", systems.etcd("etcd"), "trivet", systems.trivet("beside-etcd"));
+        apis = Map.of("etcd", systems.etcd("etcd"), "trivet", systems.trivet(3));
         comparison = new Comparison(apis.get("etcd"), apis.get("trivet"), KnownDifference.ALL);
     }
 

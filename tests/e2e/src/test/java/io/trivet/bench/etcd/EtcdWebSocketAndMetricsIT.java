@@ -3,16 +3,10 @@ package io.trivet.bench.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.trivet.bench.cluster.EtcdCluster;
-import io.trivet.testing.Poll;
-import io.trivet.torture.client.KvClient;
-import io.trivet.torture.cluster.ClusterSpec;
-import io.trivet.torture.cluster.LocalCluster;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -20,7 +14,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +34,6 @@ import org.junit.jupiter.api.Test;
 @Tag("release:etcd")
 class EtcdWebSocketAndMetricsIT {
 
-    private static final Path FOLDER = Path.of("target", "it");
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP =
@@ -52,29 +44,21 @@ class EtcdWebSocketAndMetricsIT {
             Pattern.compile("(?!\\w+_max )(etcd_|grpc_|process_resident_|process_\\w+_fds ).*");
 
     @AutoClose
-    private static EtcdCluster etcd;
+    private static Systems systems;
 
-    @AutoClose
-    private static LocalCluster trivet;
+    private static URI etcd;
+    private static URI trivet;
 
     @BeforeAll
     static void start() {
-        assumeTrue(EtcdCluster.installed(), "etcd and etcdctl are not on the path");
-        etcd = EtcdCluster.layOut(FOLDER, "websocket-etcd", 1);
-        etcd.startAll();
-        trivet = LocalCluster.start(FOLDER, ClusterSpec.of("websocket-trivet", 1));
-        etcd.awaitHealthy(PATIENCE);
-        trivet.awaitReady(PATIENCE);
-        KvClient node = trivet.nodes().get(0).client();
-        Poll.until(
-                "the new store is at revision 1, as etcd's",
-                () -> node.metric("trivet_store_revision").orElse(0) == 1);
+        systems = new Systems();
+        etcd = systems.etcd("websocket-etcd").nodes().get(0);
+        trivet = systems.trivet(1).nodes().get(0);
     }
 
     @Test
     void when_aClientWatchesAsVitastorDoes_then_itGetsTheSameMessages() throws Exception {
-        assertEquals(
-                watched(etcd.endpoints().get(0)), watched(trivet.nodes().get(0).http()));
+        assertEquals(watched(etcd), watched(trivet));
     }
 
     /** The keys are a and b, in base64. */
@@ -103,8 +87,8 @@ class EtcdWebSocketAndMetricsIT {
 
     @Test
     void when_aMetricHasANameOfEtcd_then_itHasItsLabelsAndBuckets() throws Exception {
-        Set<String> etcds = series(etcd.endpoints().get(0));
-        Set<String> ours = series(trivet.nodes().get(0).http());
+        Set<String> etcds = series(etcd);
+        Set<String> ours = series(trivet);
         List<String> needed = List.of(
                 "etcd_server_has_leader",
                 "etcd_server_leader_changes_seen_total",

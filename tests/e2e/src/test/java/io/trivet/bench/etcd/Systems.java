@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.bench.cluster.EtcdCluster;
-import io.trivet.torture.cluster.ClusterSpec;
-import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.junit.TrivetCluster;
+import io.trivet.torture.it.InProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -41,14 +40,10 @@ final class Systems implements AutoCloseable {
         return api(cluster.endpoints());
     }
 
-    /** Three nodes. */
-    Api trivet(String name) {
-        LocalCluster cluster =
-                LocalCluster.start(FOLDER, ClusterSpec.of(name, 3).steady());
+    Api trivet(int nodes) {
+        TrivetCluster cluster = InProcess.cluster(nodes).start();
         ends.push(cluster::close);
-        cluster.awaitReady(PATIENCE);
-        cluster.awaitRaisedLevel(PATIENCE);
-        return api(cluster.nodes().stream().map(NodeProcess::http).toList());
+        return api(InProcess.uris(cluster));
     }
 
     private Api api(List<URI> nodes) {

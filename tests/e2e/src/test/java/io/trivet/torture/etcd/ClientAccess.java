@@ -1,16 +1,16 @@
 package io.trivet.torture.etcd;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.junit.TrivetCluster;
+import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Tool;
-import io.trivet.torture.it.Clusters;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -30,26 +30,39 @@ record ClientAccess(List<URI> addresses, String authority, String secret) {
         return new ClientAccess(List.of(address), "", "");
     }
 
-    /** Makes a token where the cluster has TLS and tokens: for all keys, and to operate the cluster. */
+    /** Makes a token where the cluster has TLS and tokens. */
     static ClientAccess to(LocalCluster cluster) throws IOException {
         List<URI> addresses = cluster.nodes().stream().map(NodeProcess::http).toList();
-        NodeProcess node = cluster.nodes().get(0);
-        if (!addresses.get(0).getScheme().equals("https")) {
+        List<String> options = cluster.nodes().get(0).endpoint();
+        return to(addresses, options.contains("--ca") ? options.get(options.indexOf("--ca") + 1) : "");
+    }
+
+    /** Makes a token unless the authority is empty: for all keys, and to operate the cluster. */
+    static ClientAccess to(List<URI> addresses, String authority) throws IOException {
+        if (authority.isEmpty()) {
             return new ClientAccess(addresses, "", "");
         }
-        List<String> command = List.of(
-                "curl",
-                "-sSf",
-                "--cacert",
-                authority(node),
-                "-H",
-                "Authorization: Bearer " + rootToken(node),
-                node.http() + "/v1/auth/tokens",
-                "-d",
-                "{\"name\": \"" + USER + "\", \"allow\": " + ALLOWED + "}");
-        String answer = Tool.run(Clusters.PATIENCE, Map.of(), command).checked().output();
-        String secret = new ObjectMapper().readTree(answer).path("token").asText();
-        return new ClientAccess(addresses, authority(node), secret);
+        String root = "Authorization: Bearer " + ClusterSpec.ROOT_TOKEN;
+        String token = "{\"name\": \"" + USER + "\", \"allow\": " + ALLOWED + "}";
+        String tokens = addresses.get(0) + "/v1/auth/tokens";
+        Tool made = Tool.of("curl", "-sSf", "--cacert", authority, "-H", root, tokens, "-d", token)
+                .checked();
+        String secret = new ObjectMapper().readTree(made.output()).path("token").asText();
+        return new ClientAccess(addresses, authority, secret);
+    }
+
+    /** Gives a cluster TLS and tokens before its start. Returns the file with the CA's certificate. */
+    static String protect(TrivetCluster cluster, Path folder) throws IOException {
+        String members = "members: [{id: all, raft: '127.0.0.1:1', http: '127.0.0.1:2'}]";
+        Path config = Files.writeString(folder.resolve("members.yaml"), members);
+        Tool.of("bin/trivet", "certs", folder, "--config", config).checked();
+        for (String port : List.of("http", "raft")) {
+            cluster.set(port + ".tls.certificate", folder.resolve("all.crt"));
+            cluster.set(port + ".tls.key", folder.resolve("all.key"));
+        }
+        String authority = folder.resolve("ca.crt").toString();
+        cluster.set("raft.tls.ca", authority).set("auth.root_token", ClusterSpec.ROOT_TOKEN);
+        return authority;
     }
 
     boolean isProtected() {
@@ -68,18 +81,5 @@ record ClientAccess(List<URI> addresses, String authority, String secret) {
                 ? ", protocol: https, cacert: " + authority + ", username: " + USER + ", password: " + secret
                 : "";
         return "{hosts: [" + hosts + "]" + more + "}";
-    }
-
-    /** The file with the certificate of the CA. */
-    static String authority(NodeProcess node) {
-        return option(node, "--ca");
-    }
-
-    static String rootToken(NodeProcess node) throws IOException {
-        return Files.readString(Path.of(option(node, "--token-file")));
-    }
-
-    private static String option(NodeProcess node, String name) {
-        return node.endpoint().get(node.endpoint().indexOf(name) + 1);
     }
 }

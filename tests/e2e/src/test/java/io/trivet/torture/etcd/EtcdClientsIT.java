@@ -3,10 +3,10 @@ package io.trivet.torture.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.trivet.torture.cluster.ClusterSpec;
-import io.trivet.torture.cluster.LocalCluster;
+import io.trivet.junit.TrivetCluster;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Clusters;
+import io.trivet.torture.it.InProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;
@@ -31,17 +31,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass(name = "protected: {0}")
 @ValueSource(booleans = {false, true})
 class EtcdClientsIT {
-    private static LocalCluster cluster;
+    private static TrivetCluster cluster;
     private static ClientAccess access;
 
     @Parameter
     private boolean isProtected;
 
     @BeforeParameterizedClassInvocation
-    static void start(boolean isProtected) throws IOException {
-        ClusterSpec spec = ClusterSpec.of("etcd-clients", 3).steady();
-        cluster = Clusters.start(isProtected ? spec.withTls().withTokens() : spec);
-        access = ClientAccess.to(cluster);
+    static void start(boolean isProtected, @TempDir Path folder) throws IOException {
+        cluster = InProcess.cluster(3);
+        String authority = isProtected ? ClientAccess.protect(cluster, folder) : "";
+        access = ClientAccess.to(InProcess.uris(cluster.start()), authority);
     }
 
     @AfterParameterizedClassInvocation
@@ -67,7 +67,7 @@ class EtcdClientsIT {
     @Test
     void when_aPythonProgramIsGivenANode_then_itWorks() throws Exception {
         assumeTrue(Python.has("etcd3"), "Python has no module etcd3: apt-get install python3-etcd3");
-        URI node = cluster.nodes().get(1).http();
+        URI node = InProcess.uris(cluster).get(1);
         List<String> command =
                 new ArrayList<>(List.of(Python.PROGRAM, file("client.py"), node.getHost(), "" + node.getPort()));
         if (isProtected) {

@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.junit.TrivetCluster;
+import io.trivet.junit.TrivetNode;
 import io.trivet.torture.cluster.ClusterSpec;
-import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Backups;
 import io.trivet.torture.it.Clusters;
+import io.trivet.torture.it.InProcess;
 import io.trivet.torture.it.Page;
 import java.io.IOException;
 import java.net.URI;
@@ -42,27 +43,31 @@ class EtcdPageIT {
 
     @Test
     void when_thePageIsTried_then_bothApisHaveTheSameRecords() {
-        try (LocalCluster cluster =
-                Clusters.start(ClusterSpec.of("etcd-page", 3).steady())) {
+        try (TrivetCluster cluster = InProcess.cluster(3).start()) {
             Page page = Page.section(PAGE, "Try it").asScript();
             for (int i = 0; i < cluster.nodes().size(); i++) {
                 page = page.replace(
-                        "127.0.0.1:800" + (i + 1), cluster.nodes().get(i).http().getAuthority());
+                        "127.0.0.1:800" + (i + 1),
+                        InProcess.uris(cluster).get(i).getAuthority());
             }
             assertEquals("OK\nprimary=db1config/db\nprimary=db2", page.run(0, Map.of()), page::toString);
         }
     }
 
     @Test
-    void when_theClusterIsProtected_then_thePageGivesAccess() throws IOException {
-        try (LocalCluster cluster =
-                Clusters.start(ClusterSpec.of("etcd-token", 1).withTls().withTokens())) {
-            NodeProcess node = cluster.nodes().get(0);
+    void when_theClusterIsProtected_then_thePageGivesAccess(@TempDir Path folder) throws IOException {
+        try (TrivetCluster cluster = InProcess.cluster(1)) {
+            String authority = ClientAccess.protect(cluster, folder);
+            URI node = InProcess.uris(cluster.start()).get(0);
             Map<String, String> variables = Map.of(
-                    "NODE", node.http().getAuthority(),
-                    "CA", ClientAccess.authority(node),
-                    "ROOT", ClientAccess.rootToken(node),
-                    "ETCDCTL_DIAL_TIMEOUT", "60s"); // for the login, which a busy node may not answer within 2 s
+                    "NODE",
+                    node.getAuthority(),
+                    "CA",
+                    authority,
+                    "ROOT",
+                    ClusterSpec.ROOT_TOKEN,
+                    "ETCDCTL_DIAL_TIMEOUT",
+                    "60s"); // for the login, which a busy node may not answer within 2 s
             assertEquals("OK", Page.section(PAGE, "TLS and tokens").run(0, variables));
         }
     }
@@ -70,9 +75,8 @@ class EtcdPageIT {
     @Test
     void when_recordsMoveFromEtcdAndBack_then_theyKeepRevisionsLeasesAndUsers(@TempDir Path folder) throws IOException {
         try (Etcd etcd = Etcd.start(folder);
-                LocalCluster cluster =
-                        Clusters.start(ClusterSpec.of("etcd-move", 3).steady())) {
-            URI node = cluster.nodes().get(0).http();
+                TrivetCluster cluster = InProcess.cluster(3).start()) {
+            URI node = InProcess.uris(cluster).get(0);
             fill(etcd.address());
             finish(etcd.address(), node, "root:secret");
             assertEquals(Etcd.content(etcd.address(), ROOT), Etcd.content(node, ROOT));
@@ -119,14 +123,14 @@ class EtcdPageIT {
                     ROOT); // commits the member's file too
             content = Etcd.content(etcd.address(), ROOT);
         }
-        try (LocalCluster cluster = Clusters.start(ClusterSpec.of("etcd-gone", 3))) {
-            cluster.nodes().forEach(NodeProcess::kill9);
-            for (NodeProcess node : cluster.nodes()) {
-                Backups.restore(folder.resolve(name), node, "--move-aside", "--bump-revision=0")
+        try (TrivetCluster cluster = InProcess.cluster(3).start()) {
+            cluster.nodes().forEach(TrivetNode::stop);
+            for (TrivetNode node : cluster.nodes()) {
+                Backups.restore(folder.resolve(name), node.configFile(), "--move-aside", "--bump-revision=0")
                         .checked();
             }
-            Clusters.revive(cluster);
-            URI node = cluster.nodes().get(2).http();
+            cluster.start();
+            URI node = InProcess.uris(cluster).get(2);
             assertEquals(content, Etcd.content(node, ROOT));
             requireUsersAndLease(node);
         }
@@ -174,10 +178,10 @@ class EtcdPageIT {
     void when_patroniMovesFromEtcd_then_itKeepsItsLeaderLock(@TempDir Path folder) throws IOException {
         assumeTrue(Postgres.missing().isEmpty(), () -> Postgres.missing().orElseThrow());
         try (Etcd etcd = Etcd.start(folder);
-                LocalCluster cluster = Clusters.start(ClusterSpec.of("patroni-moves", 1));
+                TrivetCluster cluster = InProcess.cluster(1).start();
                 PostgresPair pair =
                         PostgresPair.start(folder, ClientAccess.open(etcd.address()), Clusters.LONG_PATIENCE)) {
-            URI node = cluster.nodes().get(0).http();
+            URI node = InProcess.uris(cluster).get(0);
             Postgres leader = pair.leader();
             String life = leader.life();
             String lock = lock(etcd.address());

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.torture.cluster.ClusterSpec;
-import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.junit.TrivetCluster;
+import io.trivet.junit.TrivetNode;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Backups;
 import io.trivet.torture.it.Clusters;
+import io.trivet.torture.it.InProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -93,9 +93,9 @@ class EtcdPermissionsIT {
     @Test
     void when_randomRolesMove_then_eachUserMayDoWhatItCouldInEtcd() throws Exception {
         try (Etcd etcd = Etcd.start(folder);
-                LocalCluster cluster =
-                        Clusters.start(ClusterSpec.of("etcd-permissions", 1).longLived())) {
-            NodeProcess node = cluster.nodes().get(0);
+                TrivetCluster cluster = InProcess.cluster(1).start()) {
+            TrivetNode node = cluster.nodes().get(0);
+            URI trivet = URI.create(node.endpoint());
             Client open = new Client(etcd.address(), "");
             List<String> emptyRanges = addAccounts(open);
             Tool migrated = Tool.of(
@@ -105,19 +105,20 @@ class EtcdPermissionsIT {
                             "--quiet-for=1s",
                             "--from=" + etcd.address(),
                             "--from-user=root:root",
-                            "--endpoint=" + node.http())
+                            "--endpoint=" + trivet)
                     .checked();
             open.as("root").call("auth/user/add", Map.of("name", "api", "options", Map.of("no_password", true)));
             Path snapshot = folder.resolve("snapshot.db");
             Etcd.etcdctl(etcd.address(), "snapshot", "save", snapshot.toString(), "--user=root:root");
             Set<String> before = allowed(etcd.address());
-            requireSame(before, allowed(node.http()));
+            requireSame(before, allowed(trivet));
 
-            node.kill9();
-            Tool restored = Backups.restore(snapshot, node, "--move-aside").checked();
-            Clusters.revive(cluster);
-            requireSame(before, allowed(node.http()));
-            for (URI address : List.of(etcd.address(), node.http())) {
+            node.stop();
+            Tool restored =
+                    Backups.restore(snapshot, node.configFile(), "--move-aside").checked();
+            cluster.start();
+            requireSame(before, allowed(trivet));
+            for (URI address : List.of(etcd.address(), trivet)) {
                 Response login =
                         new Client(address, "").send("auth/authenticate", Map.of("name", "api", "password", ""));
                 assertTrue(login.statusCode() != 200, login.body());

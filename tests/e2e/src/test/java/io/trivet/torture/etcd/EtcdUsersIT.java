@@ -2,10 +2,10 @@ package io.trivet.torture.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.torture.cluster.ClusterSpec;
-import io.trivet.torture.cluster.LocalCluster;
+import io.trivet.junit.TrivetCluster;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Clusters;
+import io.trivet.torture.it.InProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdUsersIT {
     @Test
     void when_usersAreSetUp_then_etcdctlPrintsWhatItPrintsWithEtcd(@TempDir Path folder) throws Exception {
-        // Long-lived, as such a JVM takes less time for the hash of a password, which nearly every call needs.
         try (Etcd etcd = Etcd.start(folder);
-                LocalCluster cluster =
-                        Clusters.start(ClusterSpec.of("etcd-users", 3).steady().longLived())) {
+                TrivetCluster cluster = InProcess.cluster(3).start()) {
             String expected = run(etcd.address().toString());
-            assertEquals(expected, run(ClientAccess.to(cluster).endpoints()));
+            assertEquals(expected, run(String.join(",", cluster.endpoints())));
         }
     }
 

@@ -3,6 +3,7 @@ package io.trivet.torture.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.junit.TrivetCluster;
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
@@ -11,6 +12,7 @@ import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.cluster.Unchecked;
 import io.trivet.torture.it.Clusters;
+import io.trivet.torture.it.InProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,13 +21,11 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,18 +56,14 @@ class MigrateIT {
         }
     }
 
-    private String[] arguments(LocalCluster cluster, String... more) {
-        String nodes =
-                cluster.nodes().stream().map(node -> node.http().toString()).collect(Collectors.joining(","));
-        return Stream.concat(Stream.of("migrate", "--from=" + etcd.address(), "--endpoint=" + nodes), Stream.of(more))
-                .toArray(String[]::new);
+    private Tool finish(String nodes) {
+        return Tool.of("bin/trivet", "migrate", "--from", etcd.address(), "--endpoint", nodes, "--finish")
+                .checked();
     }
 
-    private void follow(LocalCluster cluster) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(ProjectRoot.find().folder().resolve("bin/trivet").toString()));
-        command.addAll(List.of(arguments(cluster)));
-        migrate = new ProcessBuilder(command)
+    private void follow(String nodes) throws IOException {
+        String launcher = ProjectRoot.find().launcher().toString();
+        migrate = new ProcessBuilder(launcher, "migrate", "--from=" + etcd.address(), "--endpoint=" + nodes)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         folder.resolve("migrate.log").toFile()))
@@ -126,8 +122,9 @@ class MigrateIT {
         String lease = etcdctl("lease", "grant", "3600").split(" ", -1)[1];
         etcdctl("put", "lock", "mine", "--lease=" + lease);
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("migrate", 3))) {
+            String nodes = ClientAccess.to(cluster).endpoints();
             URI node = cluster.nodes().get(0).http();
-            follow(cluster);
+            follow(nodes);
             fill("live/", 20, 10);
             etcdctl("del", "--prefix", "old/");
             awaitEqual(node);
@@ -143,7 +140,7 @@ class MigrateIT {
             etcdctl("del", "--prefix", "live/1");
             fill("new/", 3, 10);
             etcdctl("compaction", revision());
-            follow(cluster);
+            follow(nodes);
             awaitEqual(node);
 
             fill("many/", 1_010, 0); // more than one revision may delete here
@@ -155,8 +152,7 @@ class MigrateIT {
                     this::log);
 
             String before = Etcd.content(etcd.address());
-            Tool.project(Clusters.PATIENCE, "bin/trivet", arguments(cluster, "--finish"))
-                    .checked();
+            finish(nodes);
             assertTrue(migrate.waitFor(1, TimeUnit.MINUTES) && migrate.exitValue() == 0, this::log);
             assertEquals(before, Etcd.content(etcd.address()));
             cluster.nodes().forEach(NodeProcess::kill9);
@@ -180,21 +176,20 @@ class MigrateIT {
         fill("long/" + "x".repeat(13_000), 1, 0);
         etcdctl("del", "--prefix", "long/");
         etcdctl("put", "k", "v");
-        try (LocalCluster cluster = Clusters.start(ClusterSpec.of("migrate-overlong", 1))) {
-            Tool.project(Clusters.PATIENCE, "bin/trivet", arguments(cluster, "--finish"))
-                    .checked();
-            assertEquals(
-                    Etcd.content(etcd.address()),
-                    Etcd.content(cluster.nodes().get(0).http()));
+        try (TrivetCluster cluster = InProcess.cluster(1).start()) {
+            String nodes = cluster.endpoints()[0];
+            finish(nodes);
+            assertEquals(Etcd.content(etcd.address()), Etcd.content(URI.create(nodes)));
         }
     }
 
     @Test
     void when_etcdWasReplacedBehindTheCopy_then_theComparisonFindsIt() throws Exception {
         etcdctl("put", "k", "first");
-        try (LocalCluster cluster = Clusters.start(ClusterSpec.of("migrate-differs", 1))) {
-            URI node = cluster.nodes().get(0).http();
-            follow(cluster);
+        try (TrivetCluster cluster = InProcess.cluster(1).start()) {
+            String nodes = cluster.endpoints()[0];
+            URI node = URI.create(nodes);
+            follow(nodes);
             Poll.until("all is copied", () -> log().contains("all records are copied"));
             kill9();
             etcd.kill9();
@@ -202,8 +197,7 @@ class MigrateIT {
             etcd = etcd.again();
             etcdctl("put", "k", "other");
 
-            Tool finish = Tool.project(Clusters.PATIENCE, "bin/trivet", arguments(cluster, "--finish"))
-                    .checked();
+            Tool finish = finish(nodes);
             assertTrue(finish.output().contains("the key 'k' differs"), finish.output());
             assertEquals(Etcd.content(etcd.address()), Etcd.content(node));
         }

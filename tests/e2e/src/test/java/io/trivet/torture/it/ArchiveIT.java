@@ -199,7 +199,7 @@ class ArchiveIT {
                     "--bump-revision (\\d+)",
                     archive("extract", chosen).checked().output());
             Restarts.terminate(cluster.nodes());
-            Backups.restore(backup, node, "--move-aside", "--bump-revision", bump)
+            Backups.restore(backup, node.config(), "--move-aside", "--bump-revision", bump)
                     .checked();
             Clusters.revive(cluster);
             assertEquals(SECRET, text(cluster, "in-the-base"));

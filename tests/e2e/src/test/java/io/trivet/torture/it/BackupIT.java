@@ -1,21 +1,26 @@
 package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.trivet.junit.TrivetCluster;
+import io.trivet.junit.TrivetNode;
+import io.trivet.testing.Poll;
 import io.trivet.testing.Rounds;
+import io.trivet.torture.client.Endpoint;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
-import io.trivet.torture.cluster.ClusterSpec;
-import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.NodeProcess;
+import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.history.History;
 import io.trivet.torture.history.PastState;
 import io.trivet.torture.workload.Burst;
 import io.trivet.torture.workload.Seed;
 import io.trivet.torture.workload.Workload;
 import io.trivet.torture.workload.WorkloadSpec;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +47,7 @@ class BackupIT {
     private final History history = new History();
 
     @Test
-    void when_savedUnderLoad_then_restoredClusterHoldsExactlyTheStateAtItsRevision() {
+    void when_savedUnderLoad_then_restoredClusterHoldsExactlyTheStateAtItsRevision() throws IOException {
         List<Path> files = saveUnderLoad();
         for (Path file : files) {
             JsonNode backup = Backups.verify(file);
@@ -51,14 +56,16 @@ class BackupIT {
             if (expected.living() >= 0) {
                 assertEquals(expected.living(), backup.path("keys").longValue(), "keys of the backup");
             }
-            try (LocalCluster restored =
-                    Clusters.layOut(ClusterSpec.of("backup-restored", 3).steady())) {
-                restored.nodes().forEach(node -> Backups.restore(file, node).checked());
-                Clusters.revive(restored);
+            try (TrivetCluster cluster = InProcess.cluster(3).start()) {
+                InProcess.destroy(cluster);
+                cluster.nodes()
+                        .forEach(
+                                node -> Backups.restore(file, node.configFile()).checked());
+                List<Endpoint> restored = InProcess.clients(cluster.start());
                 assertEquals(revision + BUMP, Restarts.revision(restored), "revision of the restored cluster");
-                restored.nodes().forEach(node -> assertState(node, expected, revision + BUMP));
+                restored.forEach(node -> assertState(node, expected, revision + BUMP));
                 assertGoesOn(restored, revision);
-                Steps.assertSound(restored.nodes());
+                assertSound(cluster);
             }
             System.out.println("  restored revision " + revision + " with " + backup.path("keys") + " keys");
         }
@@ -66,14 +73,15 @@ class BackupIT {
 
     private List<Path> saveUnderLoad() {
         List<Path> files = new ArrayList<>();
-        ClusterSpec spec =
-                ClusterSpec.of("backup", 3).with("retention.revisions", "1000").with("retention.min_age", "0ms");
-        try (LocalCluster cluster = Clusters.start(spec);
-                Workload load = Workload.start(cluster, LOAD, history, seed, 0)) {
+        try (TrivetCluster cluster = InProcess.cluster(3)
+                        .set("retention.revisions", 1000)
+                        .set("retention.min_age", "0ms")
+                        .start();
+                Workload load = Workload.start(InProcess.clients(cluster), LOAD, history, seed, 0)) {
             for (int round = 0; round < ROUNDS; round++) {
                 load.awaitAcknowledged(1 + random.nextInt(MOST_BETWEEN), Clusters.PATIENCE);
                 Path file = Backups.file("backup-" + round);
-                Backups.save(cluster.nodes().get(random.nextInt(cluster.nodes().size())), file);
+                Backups.save(cluster.endpoints()[random.nextInt(cluster.nodes().size())], file);
                 files.add(file);
             }
             load.awaitAcknowledged(1, Clusters.PATIENCE);
@@ -83,7 +91,7 @@ class BackupIT {
     }
 
     /** Reads every key from the node's own store. */
-    private void assertState(NodeProcess node, PastState expected, long storeRevision) {
+    private void assertState(Endpoint node, PastState expected, long storeRevision) {
         Queue<String> wrong = new ConcurrentLinkedQueue<>();
         List<String> keys =
                 history.writes().stream().map(write -> write.key()).distinct().toList();
@@ -94,7 +102,7 @@ class BackupIT {
                 i -> node.client().getAsync(keys.get(i), local).whenComplete((reply, failure) -> {
                     if (reply == null || !expected.allows(keys.get(i), reply)) {
                         String text = reply instanceof Reply.Answered answer ? " \"" + answer.text() + "\"" : "";
-                        wrong.add(keys.get(i) + " through " + node + " is " + reply + text + ", but "
+                        wrong.add(keys.get(i) + " through " + node.id() + " is " + reply + text + ", but "
                                 + expected.describe(keys.get(i)));
                     }
                 }));
@@ -102,13 +110,24 @@ class BackupIT {
     }
 
     /** Revisions go on above the bump, and those of the old cluster are compacted. */
-    private static void assertGoesOn(LocalCluster restored, long revision) {
-        NodeProcess node = restored.nodes().get(0);
+    private static void assertGoesOn(List<Endpoint> restored, long revision) {
+        Endpoint node = restored.get(0);
         assertEquals(
                 410,
                 node.client().get("hot/0", ReadOptions.atRevision(revision)).status());
         Reply write = node.client().put("after", "restore", WriteOptions.PLAIN);
         long etag = write instanceof Reply.Answered answer ? answer.etag() : 0;
         assertEquals(revision + BUMP + 1, etag, () -> "revision of the first write, which was answered " + write);
+    }
+
+    /** A node that finds corruption stops, and one that has repaired itself keeps a record. */
+    private static void assertSound(TrivetCluster cluster) {
+        String endpoint = "--endpoint=" + cluster.endpoints()[0];
+        Poll.until(
+                "all pass a check",
+                () -> Tool.of("bin/trivet", "check", endpoint).exitCode() == 0);
+        for (TrivetNode node : cluster.nodes()) {
+            assertTrue(node.isRunning() && Files.notExists(node.dataDirectory().resolve("raft/repairs.json")));
+        }
     }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.cluster.Unchecked;
 import java.nio.file.Files;
@@ -27,9 +26,9 @@ public final class Backups {
     }
 
     /** {@code bin/snapshot save} from a running node. It says nothing on standard error, or cron would send a mail. */
-    static void save(NodeProcess node, Path file) {
+    static void save(String endpoint, Path file) {
         Tool saved =
-                Tool.of("bin/snapshot", "save", file, "--endpoint", node.http()).checked();
+                Tool.of("bin/snapshot", "save", file, "--endpoint", endpoint).checked();
         assertEquals("", saved.messages());
     }
 
@@ -40,8 +39,8 @@ public final class Backups {
     }
 
     /** {@code bin/restore}; the node must not run. */
-    public static Tool restore(Path file, NodeProcess node, String... options) {
-        return Tool.of(Stream.concat(Stream.of("bin/restore", file, "--config", node.config()), Stream.of(options))
+    public static Tool restore(Path file, Path config, String... options) {
+        return Tool.of(Stream.concat(Stream.of("bin/restore", file, "--config", config), Stream.of(options))
                 .toArray());
     }
 }

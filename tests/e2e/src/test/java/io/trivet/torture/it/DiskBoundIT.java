@@ -2,13 +2,14 @@ package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.junit.TrivetCluster;
 import io.trivet.testing.Poll;
 import io.trivet.testing.Rounds;
-import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.torture.client.Endpoint;
 import io.trivet.torture.cluster.DiskUse;
-import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.workload.DataSet;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,29 +25,29 @@ class DiskBoundIT {
 
     @Test
     void when_keysAreOverwrittenForLong_then_theDataFolderStaysBelowTheBound() {
-        ClusterSpec spec = ClusterSpec.of("disk-bound", 1)
-                .longLived()
-                .with("raft.snapshot_log_entries", Integer.toString(DATA.keys()))
-                .with("retention.revisions", Integer.toString(RETAINED_REVISIONS))
-                .with("retention.min_age", "0ms")
-                .with("retention.interval", "100ms")
-                .with("storage.write_buffer", "1MiB");
+        TrivetCluster cluster = InProcess.cluster(1)
+                .set("raft.snapshot_log_entries", DATA.keys())
+                .set("retention.revisions", RETAINED_REVISIONS)
+                .set("retention.min_age", "0ms")
+                .set("retention.interval", "100ms")
+                .set("storage.write_buffer", "1MiB");
         long bound = bound();
         assertTrue(
                 ROUNDS * DATA.bytes() > bound, "what is written does not reach the bound of " + bound / MIB + " MiB");
-        try (LocalCluster cluster = Clusters.start(spec)) {
-            NodeProcess node = cluster.nodes().get(0);
+        try (cluster) {
+            List<Endpoint> nodes = InProcess.clients(cluster.start());
+            Path data = cluster.nodes().get(0).dataDirectory();
             long most = 0;
             long before = 0;
             for (int round = 0; round < ROUNDS; round++) {
-                DATA.put(cluster.nodes(), round, IN_FLIGHT);
-                long now = DiskUse.bytes(node.dataDir());
+                DATA.put(nodes, round, IN_FLIGHT);
+                long now = DiskUse.bytes(data);
                 assertTrue(
                         now <= bound,
                         () -> "the data folder has " + now / MIB + " MiB, the bound is " + bound / MIB + " MiB");
                 most = Math.max(most, now);
-                awaitSnapshot(node, before);
-                before = lastEntry(node);
+                awaitSnapshot(data, before);
+                before = lastEntry(nodes.get(0));
             }
             System.out.println("  wrote " + ROUNDS * DATA.bytes() / MIB + " MiB, of which " + DATA.bytes() / MIB
                     + " MiB live; the data folder had " + most / MIB + " MiB at most, the bound is " + bound / MIB);
@@ -57,13 +58,13 @@ class DiskBoundIT {
      * Waits for a snapshot with all rounds but the last. The node looks twice a second whether one is due, and a fast disk takes
      * many rounds meanwhile.
      */
-    private static void awaitSnapshot(NodeProcess node, long entry) {
-        Poll.until("a snapshot that has entry " + entry, () -> SnapshotFiles.newest(node) >= entry);
+    private static void awaitSnapshot(Path data, long entry) {
+        Poll.until("a snapshot that has entry " + entry, () -> SnapshotFiles.newest(data) >= entry);
     }
 
-    private static long lastEntry(NodeProcess node) {
+    private static long lastEntry(Endpoint node) {
         return Poll.untilPresent(
-                        node + " tells its last entry",
+                        "the node tells its last entry",
                         Clusters.PATIENCE,
                         () -> node.client().cluster())
                 .members()

@@ -2,86 +2,61 @@ package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.testing.Poll;
-import io.trivet.torture.client.Reply;
-import io.trivet.torture.client.WriteOptions;
-import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.junit.TrivetCluster;
+import io.trivet.junit.TrivetNode;
+import io.trivet.torture.client.Endpoint;
 import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.NodeProcess;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.OptionalInt;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Restores that must not become one cluster: nodes from different backups, a node that was forgotten. */
 @Tag("gate:backup")
 class MixedRestoreIT {
+    private final Path one = Backups.file("mixed-one");
+    private final Path other = Backups.file("mixed-other");
 
-    private static final int UNUSABLE_FOLDER = 4;
-    private static final Path ONE = Backups.file("mixed-one");
-    private static final Path OTHER = Backups.file("mixed-other");
-
-    @BeforeAll
-    static void saveTwoBackups() {
-        try (LocalCluster source = Clusters.start(ClusterSpec.of("mixed-source", 1))) {
-            NodeProcess node = source.nodes().get(0);
-            node.client().put("key", "one", WriteOptions.PLAIN);
-            Backups.save(node, ONE);
-            node.client().put("key", "other", WriteOptions.PLAIN);
-            Backups.save(node, OTHER);
-        }
-    }
+    @AutoClose
+    private final TrivetCluster cluster = InProcess.cluster(3);
 
     @Test
-    void when_nodesComeFromDifferentBackups_then_theyRefuseToStart() {
-        try (LocalCluster cluster = layOut()) {
-            Backups.restore(ONE, cluster.node("node1")).checked();
-            Backups.restore(ONE, cluster.node("node2")).checked();
-            Backups.restore(OTHER, cluster.node("node3")).checked();
-            assertRefused(cluster);
-        }
+    void when_aNodeWasForgottenOrHasAnotherBackup_then_theyRefuseToStartUntilItIsRestored() throws IOException {
+        List<Endpoint> nodes = InProcess.clients(cluster.start());
+        Steps.put(nodes.get(0), "key", "one");
+        Backups.save(cluster.endpoints()[0], one);
+        Steps.put(nodes.get(0), "key", "other");
+        Backups.save(cluster.endpoints()[0], other);
+        InProcess.destroy(cluster);
+
+        restore(one, "node1");
+        restore(one, "node2");
+        restore(other, "node3");
+        assertRefused("restored from different backups");
+
+        LocalCluster.deleteTree(cluster.node("node3").dataDirectory());
+        assertRefused("empty");
+
+        restore(one, "node3", "--move-aside");
+        cluster.start();
+        nodes.forEach(node -> assertEquals("one", Steps.get(node, "key")));
     }
 
-    @Test
-    void when_oneNodeWasForgotten_then_theyRefuseToStartUntilItIsRestored() {
-        try (LocalCluster cluster = layOut()) {
-            Backups.restore(ONE, cluster.node("node1")).checked();
-            Backups.restore(ONE, cluster.node("node2")).checked();
-            assertRefused(cluster);
-            Backups.restore(ONE, cluster.node("node3"), "--move-aside").checked();
-            assertServes(cluster);
-        }
+    private void restore(Path backup, String id, String... options) {
+        Backups.restore(backup, cluster.node(id).configFile(), options).checked();
     }
 
-    private static LocalCluster layOut() {
-        return Clusters.layOut(ClusterSpec.of("mixed", 3).steady());
-    }
-
-    /** Starts all nodes: at least one must say why it refuses and end, and none may serve. */
-    private static void assertRefused(LocalCluster cluster) {
-        cluster.startAll();
-        Poll.until("a node refuses to start", () -> cluster.nodes().stream().anyMatch(node -> !node.alive()));
-        for (NodeProcess node : cluster.nodes()) {
-            assertFalse(node.alive() && node.client().ready(), () -> node + " serves");
-            if (!node.alive()) {
-                assertEquals(OptionalInt.of(UNUSABLE_FOLDER), node.awaitExit(Clusters.PATIENCE), node::logTail);
-                List<String> log = node.logLines();
-                System.out.println("  " + node + " refused: " + log.get(log.size() - 1));
-            }
-        }
-        cluster.killAll();
-    }
-
-    private static void assertServes(LocalCluster cluster) {
-        Clusters.revive(cluster);
-        for (NodeProcess node : cluster.nodes()) {
-            Reply reply = node.client().get("key");
-            assertTrue(
-                    reply instanceof Reply.Answered answer && answer.text().equals("one"), () -> node + ": " + reply);
-        }
+    /** Starts all nodes: at least one must say why it refuses, and none may serve. */
+    private void assertRefused(String why) {
+        String refusal =
+                assertThrows(IllegalStateException.class, cluster::start).getMessage();
+        assertTrue(refusal.contains(why), refusal);
+        InProcess.clients(cluster).forEach(node -> assertFalse(node.client().ready(), node.id()));
+        cluster.nodes().forEach(TrivetNode::stop);
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.testing.Poll;
 import io.trivet.torture.client.ClusterView;
+import io.trivet.torture.client.Endpoint;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
@@ -81,13 +82,17 @@ final class Restarts {
 
     /** The revision of the store, once all nodes of the cluster tell the same. */
     static long revision(LocalCluster cluster) {
+        return revision(cluster.nodes());
+    }
+
+    static long revision(List<? extends Endpoint> nodes) {
         return Poll.untilPresent("all nodes tell the same revision", Clusters.PATIENCE, () -> {
-            List<Long> told = cluster.nodes().stream()
+            List<Long> told = nodes.stream()
                     .flatMap(node -> node.client().cluster().stream())
                     .map(ClusterView::revision)
                     .toList();
-            boolean same = told.size() == cluster.nodes().size()
-                    && told.stream().distinct().count() == 1;
+            boolean same =
+                    told.size() == nodes.size() && told.stream().distinct().count() == 1;
             return same ? told.stream().findFirst() : Optional.empty();
         });
     }

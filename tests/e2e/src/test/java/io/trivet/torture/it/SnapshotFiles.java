@@ -23,7 +23,11 @@ final class SnapshotFiles {
 
     /** The log index of the newest snapshot, 0 when there is none. */
     static long newest(NodeProcess node) {
-        try (Stream<Path> files = Files.list(folder(node))) {
+        return newest(node.dataDir());
+    }
+
+    static long newest(Path dataDir) {
+        try (Stream<Path> files = Files.list(dataDir.resolve("raft/snapshot"))) {
             return files.map(path -> path.getFileName().toString())
                     .filter(name -> name.startsWith(PREFIX))
                     .mapToLong(name -> Long.parseLong(name.substring(PREFIX.length())))

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.testing.Poll;
+import io.trivet.torture.client.Endpoint;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.NodeProcess;
@@ -29,11 +30,11 @@ final class Steps {
                         : Optional.empty());
     }
 
-    static void put(NodeProcess node, String key, String value) {
+    static void put(Endpoint node, String key, String value) {
         done("a put of " + key + " at " + node, () -> node.client().put(key, value, WriteOptions.PLAIN));
     }
 
-    static String get(NodeProcess node, String key) {
+    static String get(Endpoint node, String key) {
         return done("a get of " + key + " at " + node, () -> node.client().get(key))
                 .text();
     }

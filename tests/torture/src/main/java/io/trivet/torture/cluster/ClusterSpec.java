@@ -27,7 +27,8 @@ public record ClusterSpec(
         List<Preload> preloads,
         boolean tls) {
 
-    private static final String ROOT_TOKEN = "root-token-of-a-cluster-for-tests";
+    public static final String ROOT_TOKEN = "root-token-of-a-cluster-for-tests";
+
     private static final String SMALL_HEAP = "-Xmx256m";
 
     /** The launchers of earlier releases do not unlock the diagnostic options. */

@@ -1,6 +1,7 @@
 package io.trivet.torture.cluster;
 
 import io.trivet.testing.Poll;
+import io.trivet.torture.client.Endpoint;
 import io.trivet.torture.client.KvClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * One node as a process on this machine. It can be started and stopped repeatedly, always with the same data folder and
  * log file. Safe for use by many threads, one signal at a time.
  */
-public final class NodeProcess {
+public final class NodeProcess implements Endpoint {
 
     private static final Duration DEATH = Duration.ofSeconds(60);
     private static final int TAIL_LINES = 40;
@@ -39,11 +40,12 @@ public final class NodeProcess {
         this.release = release;
     }
 
+    @Override
     public String id() {
         return setup.id();
     }
 
-    /** The client of this node, usable whether or not the node runs. */
+    @Override
     public KvClient client() {
         return setup.client();
     }

@@ -1,9 +1,9 @@
 package io.trivet.torture.workload;
 
+import io.trivet.torture.client.Endpoint;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
-import io.trivet.torture.cluster.NodeProcess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +53,7 @@ public record DataSet(String name, int keys, int valueBytes) {
      * @return how long it took
      * @throws IllegalStateException when a put is not acknowledged
      */
-    public Duration put(List<NodeProcess> nodes, int version, int inFlight) {
+    public Duration put(List<? extends Endpoint> nodes, int version, int inFlight) {
         Queue<String> refused = new ConcurrentLinkedQueue<>();
         Duration took = Burst.run(
                 keys,
@@ -77,7 +77,7 @@ public record DataSet(String name, int keys, int valueBytes) {
      *
      * @return a sentence for each key that does not have the version
      */
-    public List<String> differences(NodeProcess node, int version, long minRevision, int inFlight) {
+    public List<String> differences(Endpoint node, int version, long minRevision, int inFlight) {
         Queue<String> wrong = new ConcurrentLinkedQueue<>();
         ReadOptions local = ReadOptions.staleAtLeast(minRevision);
         Burst.run(

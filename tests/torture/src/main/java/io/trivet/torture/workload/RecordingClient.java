@@ -1,12 +1,12 @@
 package io.trivet.torture.workload;
 
+import io.trivet.torture.client.Endpoint;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.RecordCalls;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.client.WriteResult;
-import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.history.History;
 import io.trivet.torture.history.Operation;
 import io.trivet.torture.history.Operation.Kind;
@@ -51,12 +51,12 @@ public final class RecordingClient {
     }
 
     /** Creates a client of a node, for histories in which the client does not matter. */
-    public RecordingClient(NodeProcess node, History history) {
+    public RecordingClient(Endpoint node, History history) {
         this(0, node, history);
     }
 
     /** Creates a client of a node. */
-    public RecordingClient(int process, NodeProcess node, History history) {
+    public RecordingClient(int process, Endpoint node, History history) {
         this(process, node.id(), node.client(), history);
     }
 
@@ -193,7 +193,8 @@ public final class RecordingClient {
 
     /** Reads the value from an answer; null when the answer does not show it. */
     private interface Shown {
-        @Nullable String in(Reply.Answered answer);
+        @Nullable
+        String in(Reply.Answered answer);
     }
 
     private Reply recordRead(Operation read, Reply reply, Shown value) {

@@ -1,10 +1,10 @@
 package io.trivet.torture.workload;
 
 import io.trivet.testing.Poll;
+import io.trivet.torture.client.Endpoint;
 import io.trivet.torture.client.ReadOptions;
 import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.history.History;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ public final class Workload implements AutoCloseable {
     private final List<Future<?>> clients = new ArrayList<>();
     private volatile boolean stopped;
 
-    private Workload(List<NodeProcess> nodes, WorkloadSpec spec, History history) {
+    private Workload(List<? extends Endpoint> nodes, WorkloadSpec spec, History history) {
         this.spec = spec;
         this.history = history;
         this.nodes =
@@ -42,7 +42,7 @@ public final class Workload implements AutoCloseable {
 
     /** The same for some nodes of a cluster. */
     public static Workload start(
-            List<NodeProcess> nodes, WorkloadSpec spec, History history, Seed seed, int firstClient) {
+            List<? extends Endpoint> nodes, WorkloadSpec spec, History history, Seed seed, int firstClient) {
         Workload load = new Workload(nodes, spec, history);
         for (int i = firstClient; i < firstClient + spec.clients(); i++) {
             LoadClient client = new LoadClient(i, spec, load.nodes, seed.stream(i), () -> load.stopped);
@@ -52,7 +52,7 @@ public final class Workload implements AutoCloseable {
     }
 
     /** As {@link #readAll(Duration)}, without any load before it. */
-    public static void readAll(List<NodeProcess> nodes, WorkloadSpec spec, History history, Duration limit) {
+    public static void readAll(List<? extends Endpoint> nodes, WorkloadSpec spec, History history, Duration limit) {
         try (Workload readers = new Workload(nodes, spec, history)) {
             readers.readAll(limit);
         }

@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.torture.cluster.ClusterSpec;
-import io.trivet.torture.cluster.LocalCluster;
+import io.trivet.junit.TrivetExtension;
 import io.trivet.torture.cluster.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,11 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,15 +26,8 @@ class BenchIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Path REPORTS = Path.of("target", "it", "bench").toAbsolutePath();
 
-    @AutoClose
-    private static LocalCluster cluster;
-
-    @BeforeAll
-    static void start() {
-        cluster = LocalCluster.start(
-                Path.of("target", "it"), ClusterSpec.of("bench-nodes", 3).steady());
-        cluster.awaitReady(LIMIT);
-    }
+    @RegisterExtension
+    static final TrivetExtension TRIVET = TrivetExtension.nodes(3).set("raft.election_timeout", "30s");
 
     @ParameterizedTest
     @CsvSource({
@@ -122,8 +112,7 @@ class BenchIT {
     }
 
     private static void run(String workload, String option) {
-        String endpoints =
-                cluster.nodes().stream().map(node -> node.http().toString()).collect(Collectors.joining(","));
+        String endpoints = String.join(",", TRIVET.endpoints());
         String sizes = " --clients 8 --keys 300 --seconds 1 --warm-up 0 ";
         bench("run --workload " + workload + sizes + option + " --endpoints " + endpoints, workload);
     }
