@@ -35,8 +35,7 @@ public final class MemberNetwork implements AutoCloseable {
         PeerConnections connections();
 
         /** An entry that this node's log has synced; null for any other. */
-        @Nullable
-        RaftEntry entry(long index);
+        @Nullable RaftEntry entry(long index);
 
         /**
          * A member has synced these entries of this leader. Must not block.

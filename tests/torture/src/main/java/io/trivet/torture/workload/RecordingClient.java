@@ -193,8 +193,7 @@ public final class RecordingClient {
 
     /** Reads the value from an answer; null when the answer does not show it. */
     private interface Shown {
-        @Nullable
-        String in(Reply.Answered answer);
+        @Nullable String in(Reply.Answered answer);
     }
 
     private Reply recordRead(Operation read, Reply reply, Shown value) {
