@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.cli.Main;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.JavaProcess;
 import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,25 +25,15 @@ class CancelledRequestsTest {
     void when_aClientCancelsOnAndOn_then_itLosesItsConnection_andTheNodeServes(@TempDir Path folder) throws Exception {
         int port = FreePorts.one();
         Path log = folder.resolve("log");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
+        ProcessBuilder server = JavaProcess.of(
+                List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError"),
+                Main.class,
                 "server",
-                "--set",
-                "data_dir=" + folder.resolve("data"),
-                "--set",
-                "http.listen=127.0.0.1:" + port,
-                "--set",
-                "members[0].raft=127.0.0.1:" + FreePorts.one()));
-        TestTls.overrides(folder).forEach(setting -> command.addAll(List.of("--set", setting)));
-        Process node = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+                "--set=data_dir=" + folder.resolve("data"),
+                "--set=http.listen=127.0.0.1:" + port,
+                "--set=members[0].raft=127.0.0.1:" + FreePorts.one());
+        TestTls.overrides(folder).forEach(setting -> server.command().add("--set=" + setting));
+        Process node = server.redirectOutput(log.toFile()).start();
         try {
             Poll.until(() -> serves(port));
             cancel(port);

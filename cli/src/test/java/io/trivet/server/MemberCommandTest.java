@@ -9,6 +9,7 @@ import io.trivet.server.PlayedNodes.Answer;
 import io.trivet.server.cli.Main;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.testing.FreePorts;
+import io.trivet.testing.JavaProcess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -321,20 +322,15 @@ class MemberCommandTest {
     /** The exit code of a process of its own, and what it says in the end, since the JVM reads the proxies and the hosts once. */
     private static String lastLine(Path hosts, String... command) throws Exception {
         String nobody = Integer.toString(FreePorts.one());
-        List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> options = List.of(
                 "-Djdk.net.hosts.file=" + hosts,
                 "-Dhttp.proxyHost=127.0.0.1",
                 "-Dhttp.proxyPort=" + nobody,
                 "-Dhttp.nonProxyHosts=",
                 "-DsocksProxyHost=127.0.0.1",
                 "-DsocksProxyPort=" + nobody,
-                "-DsocksNonProxyHosts=",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
-        line.addAll(List.of(command));
-        Process tool = new ProcessBuilder(line).redirectErrorStream(true).start();
+                "-DsocksNonProxyHosts=");
+        Process tool = JavaProcess.of(options, Main.class, command).start();
         List<String> told = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
                 .lines()
                 .toList();

@@ -2,10 +2,11 @@ package io.trivet.server.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trivet.testing.JavaProcess;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,15 +16,7 @@ class HeapGrowthTest {
 
     @Test
     void when_garbageOutlivesYoungCollections_then_itIsCollectedLongBeforeTheHeapIsFull() throws Exception {
-        Process jvm = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-Xms64m",
-                        "-Xmx512m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Garbage.class.getName())
-                .redirectErrorStream(true)
+        Process jvm = JavaProcess.of(List.of("-XX:+UseSerialGC", "-Xms64m", "-Xmx512m"), Garbage.class)
                 .start();
         String output = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, jvm.waitFor(), output);
