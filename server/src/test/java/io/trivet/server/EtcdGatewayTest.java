@@ -322,6 +322,12 @@ class EtcdGatewayTest {
     }
 
     @Test
+    void when_base64HasWrongPadding_then_itIsRead() throws Exception {
+        send("kv/txn", "{'success':[{'requestPut':{'key':'cGFkcw=','value':'YWJj='}}]}");
+        assertTrue(send("kv/range", "{'key':'cGFkcw==='}").body().contains("\"YWJj\""));
+    }
+
+    @Test
     void when_aKeyIsNotBase64_then_theErrorSaysSo() throws Exception {
         assertTrue(send("kv/range", "{'key':'hello'}").body().contains("written in base64"));
         assertFalse(send("kv/range", "{'limit':'many'}").body().contains("base64"));

@@ -5,6 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.CharMatcher;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -39,7 +43,9 @@ public final class GatewayJson {
         try (MappingIterator<JsonNode> values = READER.readValues(body)) {
             while (values.hasNextValue()) {
                 Message.Builder message = prototype.newBuilderForType();
-                PARSER.merge(values.nextValue().toString(), message);
+                JsonNode json = values.nextValue();
+                removePadding(json, prototype.getDescriptorForType());
+                PARSER.merge(json.toString(), message);
                 @SuppressWarnings("unchecked")
                 M whole = (M) message.build();
                 all.add(whole);
@@ -53,6 +59,23 @@ public final class GatewayJson {
             throw malformed(isOfBase64 ? "keys and values are written in base64" : e.getMessage());
         } catch (IOException e) {
             throw malformed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Base64 may have any padding, but the parser takes only the exact one, or none. */
+    private static void removePadding(JsonNode json, Descriptor type) {
+        if (json.isArray()) {
+            json.forEach(element -> removePadding(element, type));
+        } else if (json instanceof ObjectNode object) {
+            for (FieldDescriptor field : type.getFields()) {
+                String name = object.has(field.getName()) ? field.getName() : field.getJsonName();
+                JsonNode value = object.path(name);
+                if (field.getType() == FieldDescriptor.Type.MESSAGE) {
+                    removePadding(value, field.getMessageType());
+                } else if (field.getType() == FieldDescriptor.Type.BYTES && value.isTextual()) {
+                    object.put(name, CharMatcher.is('=').trimTrailingFrom(value.textValue()));
+                }
+            }
         }
     }
 
