@@ -147,7 +147,9 @@ public final class Node implements AutoCloseable {
             failed(e);
         } finally {
             try {
-                closeParts();
+                if (host.exit() == null || !(failure.get() instanceof Error)) { // or the process exits as it is
+                    closeParts();
+                }
             } finally {
                 started.completeExceptionally(
                         failure().orElseGet(() -> new CancellationException("the node was stopped")));
@@ -169,12 +171,11 @@ public final class Node implements AutoCloseable {
 
     private void failed(Throwable e) {
         if (e instanceof InterruptedException && control.mustStop()) {
+            LOG.info("{} is stopping", config.nodeId());
             return;
         } else if (!started.isDone()) {
             failure.compareAndSet(null, e);
-            if (e instanceof Error) { // the parts may never close
-                started.completeExceptionally(e);
-            }
+
             return;
         }
         closeParts();
@@ -235,6 +236,7 @@ public final class Node implements AutoCloseable {
     private final class SelfStop implements FatalErrorHandler {
         @Override
         public void halt(String message, @Nullable Throwable cause) {
+            control.transfersLeadership = false; // it would serve meanwhile
             stopFor(Reason.STORAGE.because(message, cause));
         }
 

@@ -81,7 +81,7 @@ class JavaManualTest {
                 .build();
     }
 
-    /** But for the first, which has a whole program: ClientInstallIT runs that. */
+    /** But for the first, which has a whole program: LibrariesIT runs that. */
     static Stream<String> sections() throws IOException {
         List<String> sections = Stream.of(
                         Files.readString(Path.of("..", "docs", "java.md")).split("(?m)^## ", -1))

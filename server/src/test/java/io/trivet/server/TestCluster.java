@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /** Three nodes in this process. Its leader changes only when a test has it changed: a busy machine is seldom silent for so long. */
@@ -23,6 +24,7 @@ final class TestCluster implements AutoCloseable {
             new EmbeddedCluster("test", id -> data(IDS.indexOf(id)), FreePorts::one, Host.DEFAULT);
     private final List<String> settings = new ArrayList<>(
             List.of("storage.row_cache=1MiB", "limits.default_timeout=30s", "raft.election_timeout=10s"));
+    private final List<Node> begun = new CopyOnWriteArrayList<>();
     private final Path folder;
 
     /** Blocks until each node is ready, and everything works that needs all of them. */
@@ -75,13 +77,14 @@ final class TestCluster implements AutoCloseable {
     String awaitExit(int node) {
         String why = Poll.untilPresent("it stops", Duration.ofMinutes(1), node(node)::failure)
                 .getMessage();
+        begun.remove(node(node));
         stop(node);
         return why;
     }
 
     /** Why nodes that had started have stopped by themselves, by their numbers. */
     Map<Integer, String> exits() {
-        return cluster.nodes().values().stream()
+        return begun.stream()
                 .filter(node -> node.failure().isPresent() && !node.started().isCompletedExceptionally())
                 .collect(Collectors.toMap(
                         node -> IDS.indexOf(node.config().nodeId()),
@@ -91,7 +94,8 @@ final class TestCluster implements AutoCloseable {
     /** Starts a node that was stopped. The future completes when it takes part in Raft. */
     CompletableFuture<Void> begin(int node, String... more) throws Exception {
         List<String> all = TestTls.overrides(folder.resolve("tls" + node), settings, List.of(more));
-        return cluster.start(cluster.configure(IDS.get(node), IDS, all)).started();
+        begun.add(cluster.start(cluster.configure(IDS.get(node), IDS, all)));
+        return node(node).started();
     }
 
     /** Stops all nodes, starts them again, and blocks until each is ready. */

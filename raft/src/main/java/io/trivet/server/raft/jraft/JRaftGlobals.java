@@ -22,14 +22,12 @@ public final class JRaftGlobals {
     static {
         Properties before = (Properties) System.getProperties().clone();
         Map<String, String> settings = Map.of(
-                // Parts of a snapshot are read into a buffer of this size. It grows by the same size and is copied each
-                // time:
-                // with JRaft's default of 1 KiB, a thousand times for one message.
+                // Parts of a snapshot are read into a buffer of this size. It grows by the same size and
+                // is copied each time: with the default of 1 KiB, a thousand times for one message.
                 "jraft.byte_buf.size",
                 Integer.toString(Snapshots.PART_BYTES),
-                // JRaft would keep the buffers of sent entries for reuse, 256 for each thread and each as large as it
-                // ever was:
-                // a leader that replicates long values would hold hundreds of megabytes.
+                // JRaft would keep the buffers of sent entries, 256 for each thread and each as large as it
+                // ever was: a leader that replicates long values would hold hundreds of megabytes.
                 "jraft.max_collector_size_per_thread",
                 "0");
         System.getProperties().putAll(settings);
