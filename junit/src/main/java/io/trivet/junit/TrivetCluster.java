@@ -28,13 +28,14 @@ public interface TrivetCluster extends AutoCloseable {
      *
      * @param key such as {@code raft.election_timeout}
      * @param value a text such as {@code "500ms"}, or a number, boolean, {@link java.time.Duration} or {@link java.nio.file.Path}
+     * @throws IllegalArgumentException when the key or the value is invalid
      */
     TrivetCluster set(String key, Object value);
 
     /**
      * Starts the nodes that do not run, and waits until all are ready. A closed cluster starts empty, on the same ports if they are free.
      *
-     * @throws IllegalArgumentException when a setting is invalid
+     * @throws IllegalArgumentException when settings contradict each other
      */
     TrivetCluster start();
 

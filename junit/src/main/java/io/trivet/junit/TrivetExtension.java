@@ -8,6 +8,8 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * A {@link TrivetCluster} that JUnit starts and closes.
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * </pre>
  *
  * <p>In a static field, the tests of a class share the cluster and its data. Stopped nodes start again before each test. In an instance
- * field, each test has a cluster of its own.
+ * field, each test instance has a cluster of its own. In a static field of a base class, the cluster runs until the JVM exits.
  */
 public final class TrivetExtension
         implements TrivetCluster, BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -70,6 +72,12 @@ public final class TrivetExtension
 
     @Override
     public void beforeAll(ExtensionContext context) {
+        Class<?> base = context.getRequiredTestClass().getSuperclass();
+        if (AnnotationSupport.findAnnotatedFieldValues(base, RegisterExtension.class)
+                .contains(this)) {
+            // Spring keeps its context, with clients and watches, for the next subclass.
+            enter(context.getRoot());
+        }
         enter(context);
     }
 

@@ -28,7 +28,7 @@ public interface TrivetNode {
     /**
      * Starts the node unless it runs. If most nodes run then, waits until they are ready.
      *
-     * @throws IllegalArgumentException when a setting is invalid
+     * @throws IllegalArgumentException when settings contradict each other
      * @throws IllegalStateException when the node does not start, or is not ready within a minute
      */
     void start();

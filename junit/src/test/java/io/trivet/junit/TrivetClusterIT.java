@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.testing.Poll;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -15,6 +16,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TrivetClusterIT {
     private static TrivetClient client(String... endpoints) {
@@ -52,7 +55,7 @@ class TrivetClusterIT {
         assertFails(
                 IllegalArgumentException.class,
                 "max_value",
-                TrivetCluster.nodes(1).set("limits.max_valeu", 1)::start);
+                () -> TrivetCluster.nodes(1).set("limits.max_valeu", 1));
     }
 
     @Test
@@ -61,10 +64,11 @@ class TrivetClusterIT {
             TrivetNode node = trivet.leader();
             node.stop();
             try (ServerSocket other = new ServerSocket()) {
-                other.bind(new InetSocketAddress(
-                        "127.0.0.1", URI.create(node.endpoint()).getPort()));
+                URI endpoint = URI.create(node.endpoint());
+                other.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), endpoint.getPort()));
                 assertFails(IllegalStateException.class, "cannot listen on the http address", node::start);
             }
+            trivet.awaitReady(); // the failure is reported once
             node.start();
             assertEquals(node, trivet.leader());
         }
@@ -88,7 +92,7 @@ class TrivetClusterIT {
     @Test
     @Tag("gate")
     void when_allStopAndStartOneByOne_then_noneWaitsForTheNext() {
-        try (TrivetCluster trivet = TrivetCluster.nodes(3);
+        try (TrivetCluster trivet = TrivetCluster.nodes(3).set("raft.election_timeout", "5s");
                 TrivetClient client = client(trivet.endpoints())) {
             client.put("key", "value");
             trivet.nodes().forEach(TrivetNode::stop);
@@ -98,12 +102,16 @@ class TrivetClusterIT {
     }
 
     /** A server would exit with code 7. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Tag("gate")
-    void when_aMemberIsRemoved_then_onlyItStops() {
-        try (TrivetCluster trivet = TrivetCluster.nodes(3);
+    void when_aMemberIsRemoved_then_onlyItStops(boolean isDown) {
+        try (TrivetCluster trivet = TrivetCluster.nodes(3).set("raft.election_timeout", "5s");
                 TrivetClient client = client(trivet.leader().endpoint())) {
             TrivetNode removed = trivet.followers().get(0);
+            if (isDown) {
+                removed.stop();
+            }
             client.removeMember(removed.id());
             Poll.until(() -> !removed.isRunning());
             assertEquals(1, trivet.start().followers().size());

@@ -39,6 +39,13 @@ public final class ConfigLoader {
         return values(file, overrides).changes();
     }
 
+    /** Checks the key and the value of one override, but not how it fits the other settings. */
+    public static void check(String override) throws ConfigException {
+        Values values = new Values();
+        Overrides.apply(List.of(override), values);
+        values.problems.throwIfAny("settings");
+    }
+
     /** Whether {@link #load} finds a list of members. Without one, the node is a cluster of its own. */
     public static boolean listsMembers(@Nullable Path file, List<String> overrides) throws ConfigException {
         return values(file, overrides).memberLines() != null;

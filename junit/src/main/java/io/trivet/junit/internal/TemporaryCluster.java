@@ -4,14 +4,12 @@ import io.trivet.junit.TrivetCluster;
 import io.trivet.junit.TrivetNode;
 import io.trivet.server.Host;
 import io.trivet.server.Node;
+import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.embed.EmbeddedCluster;
 import io.trivet.server.embed.Ports;
-import io.trivet.server.failure.ExitCode;
-import io.trivet.server.failure.Refusal;
-import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,18 +63,24 @@ public final class TemporaryCluster implements TrivetCluster {
             throw new IllegalArgumentException(
                     key + " cannot be set: the cluster chooses IDs, directories and addresses");
         }
-        return key + "="
+        String setting = key + "="
                 + (value instanceof Duration time ? time.toMillis() + "ms" : Objects.requireNonNull(value, key));
+        try {
+            ConfigLoader.check(setting);
+            return setting;
+        } catch (ConfigException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     @Override
     public synchronized TrivetCluster start() {
         if (open != null) {
-            members.stream().filter(member -> !member.isRemoved()).forEach(Member::launch);
+            members.forEach(Member::launch);
             awaitReady();
             return this;
         }
-        Path directory = newDirectory();
+        Path directory = DataDirectories.create();
         Host host = Host.sharing(ids.size() + 1);
         open = new Open(directory, new EmbeddedCluster("test", directory::resolve, ports, host));
         try {
@@ -89,14 +93,6 @@ public final class TemporaryCluster implements TrivetCluster {
         }
     }
 
-    private static Path newDirectory() {
-        try {
-            return Files.createTempDirectory("trivet-data");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     private synchronized EmbeddedCluster cluster() {
         if (open == null && !wasClosed) {
             start();
@@ -104,7 +100,7 @@ public final class TemporaryCluster implements TrivetCluster {
         if (open == null) {
             throw new IllegalStateException("the cluster is closed");
         }
-        members.stream().filter(Member::isRemoved).forEach(Member::stop); // that is no failure
+
         return open.cluster();
     }
 
@@ -139,7 +135,7 @@ public final class TemporaryCluster implements TrivetCluster {
             members.forEach(member -> member.own.clear());
             try (ports) {
                 closing.cluster().close();
-                Disk.deleteTree(closing.directory());
+                DataDirectories.delete(closing.directory());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -193,12 +189,6 @@ public final class TemporaryCluster implements TrivetCluster {
                     && !node().stopped().isDone();
         }
 
-        boolean isRemoved() {
-            return latest != null
-                    && node().failure().orElse(null) instanceof Refusal why
-                    && why.exitCode() == ExitCode.REMOVED;
-        }
-
         boolean leads() {
             return node().isLeader() && node().readiness().ok();
         }
@@ -216,7 +206,11 @@ public final class TemporaryCluster implements TrivetCluster {
             synchronized (TemporaryCluster.this) {
                 launch();
                 CompletableFuture<Void> started = node().started();
-                cluster().await(id + " to start", () -> started.isDone() && !started.isCompletedExceptionally());
+                cluster().await(id + " to start", started::isDone);
+                node().failure().ifPresent(failure -> {
+                    stop();
+                    throw new IllegalStateException(id + " has stopped: " + failure.getMessage(), failure);
+                });
                 if (members.stream().filter(Member::isRunning).count() > ids.size() / 2) {
                     awaitReady();
                 }

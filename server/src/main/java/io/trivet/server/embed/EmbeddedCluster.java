@@ -9,6 +9,8 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +33,7 @@ import java.util.stream.Collectors;
 public final class EmbeddedCluster implements AutoCloseable {
     static final String HOST = "127.0.0.1";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Set<Reason> REMOVALS = Set.of(Reason.REMOVED, Reason.REMOVED_BEFORE);
 
     private final String clusterId;
     private final Function<String, Path> dataDirs;
@@ -121,16 +126,24 @@ public final class EmbeddedCluster implements AutoCloseable {
     public void await(String what, BooleanSupplier condition) {
         long end = SystemScheduler.INSTANCE.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
-            nodes.forEach((id, node) -> node.failure().ifPresent(failure -> {
-                throw new IllegalStateException(id + " has stopped: " + failure.getMessage(), failure);
-            }));
+            nodes.keySet().forEach(this::dropIfFailed);
             if (SystemScheduler.INSTANCE.nanoTime() - end > 0
                     || Thread.currentThread().isInterrupted()) {
-                throw new IllegalStateException("gave up waiting for " + what + ": "
+                throw new IllegalStateException("gave up waiting for " + what + "; running nodes: "
                         + Maps.transformValues(nodes(), node -> node.readiness().reason()));
             }
             LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
         }
+    }
+
+    /** Throws a node's failure once. A removal from the cluster is none. */
+    private void dropIfFailed(String id) {
+        Optional.ofNullable(nodes.get(id)).flatMap(Node::failure).ifPresent(failure -> {
+            stop(id);
+            if (!(failure instanceof Refusal refusal && REMOVALS.contains(refusal.reason()))) {
+                throw new IllegalStateException(id + " has stopped: " + failure.getMessage(), failure);
+            }
+        });
     }
 
     /** Does nothing for a node that does not run. */

@@ -1,5 +1,6 @@
 package io.trivet.server.embed;
 
+import com.google.common.net.InetAddresses;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -40,7 +41,7 @@ public final class Ports implements IntSupplier, AutoCloseable {
                     ? released.remove()
                     : RANGE.get(Math.floorMod(NEXT.getAndIncrement(), RANGE.size()));
             try {
-                reserve(new InetSocketAddress(EmbeddedCluster.HOST, port));
+                reserve(new InetSocketAddress(InetAddresses.forString(EmbeddedCluster.HOST), port));
                 return port;
             } catch (IOException e) {
                 failure = e;

@@ -71,9 +71,10 @@ class LibrariesIT {
         Files.writeString(directory.resolve("shop/src/test/java/FailoverTest.java"), block("junit.md", "java"));
 
         for (String java : List.of("$(command -v java)", System.getProperty("java.home") + "/bin/java")) {
-            String output =
-                    shell("cd shop; mvn test -Djvm=\"" + java + "\" -Dtrivet.repository=" + repository + " 2>&1");
-            assertTrue(output.contains("Tests run: 3, Failures: 0, Errors: 0, Skipped: 0"), output);
+            String output = shell("cd shop; mkdir -p tmp; mvn test -DargLine=-Djava.io.tmpdir=$PWD/tmp -Djvm=\"" + java
+                    + "\" -Dtrivet.repository=" + repository + " 2>&1");
+            assertTrue(output.contains("Tests run: 5, Failures: 0, Errors: 0, Skipped: 0"), output);
+            assertEquals("", shell("find shop/tmp -name 'trivet*'"));
             assertTrue(output.contains("Started ShopTest"), "Spring's log is silent: " + output);
             assertFalse(output.contains("alipay") || output.contains("XNIO") || output.contains("SLF4J"), output);
         }
