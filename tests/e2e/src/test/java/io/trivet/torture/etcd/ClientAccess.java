@@ -6,6 +6,7 @@ import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Tool;
+import io.trivet.torture.it.Page;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -74,12 +75,16 @@ record ClientAccess(List<URI> addresses, String authority, String secret) {
         return addresses.stream().map(URI::toString).collect(Collectors.joining(","));
     }
 
-    /** The section {@code etcd3} of Patroni's configuration. */
+    /** The section {@code etcd3} of Patroni's configuration. With TLS, it is that of the manual. */
     String patroni() {
         String hosts = addresses.stream().map(URI::getAuthority).collect(Collectors.joining(", "));
-        String more = isProtected()
-                ? ", protocol: https, cacert: " + authority + ", username: " + USER + ", password: " + secret
-                : "";
-        return "{hosts: [" + hosts + "]" + more + "}";
+        if (!isProtected()) {
+            return "etcd3: {hosts: [" + hosts + "]}";
+        }
+        return Page.block("docs/etcd.md", "yaml")
+                .replaceAll("hosts: .*", "hosts: [" + hosts + "]")
+                .replace("/etc/patroni/trivet-ca.crt", authority)
+                .replace("username: patroni", "username: " + USER)
+                .replace("SECRET", secret);
     }
 }

@@ -67,7 +67,7 @@ final class Postgres {
                 scope: shop
                 name: %1$s
                 restapi: {listen: "%2$s", connect_address: "%2$s"}
-                etcd3: %3$s
+                %3$s
                 bootstrap:
                   dcs: {ttl: %8$d, loop_wait: 1, retry_timeout: 10, postgresql: {use_pg_rewind: true}}
                   initdb: [encoding: UTF8, locale: C.UTF-8]
