@@ -39,6 +39,9 @@ public final class SegmentedLog implements RecordSource, Closeable {
     static final int DISCARDED = -1;
 
     private final Path folder;
+    /** Most appends fit into it, and then allocate nothing. */
+    private final ByteBuffer appendBuffer = ByteBuffer.allocate(512 << 10);
+
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final List<Segment> segments = new ArrayList<>();
     private final RecordPositions positions = new RecordPositions();
@@ -380,7 +383,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
         }
         Segment segment = newest();
         int position = segment.end();
-        segment.append(records, bytes);
+        segment.append(records, bytes, appendBuffer);
         lock.writeLock().lock();
         try {
             for (LogRecord record : records) {
