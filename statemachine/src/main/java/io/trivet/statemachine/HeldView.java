@@ -80,7 +80,7 @@ public final class HeldView implements AutoCloseable {
 
     /** Null if the view has ended. */
     private <T> @Nullable T ifHeld(Function<OpenStore, T> read) {
-        return store.<@Nullable T>use(live -> {
+        return store.<@Nullable T>serve(live -> {
             synchronized (this) {
                 return !isClosed && live.database() == database ? read.apply(live) : null;
             }

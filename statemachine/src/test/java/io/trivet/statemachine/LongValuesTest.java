@@ -143,6 +143,24 @@ class LongValuesTest {
     }
 
     @Test
+    void when_theStoreIsChecked_then_onlyClientsCountAsReads() {
+        apply(new Command.RaiseLevel(Level.NEWEST));
+        apply(put("k", LONG));
+        store.flush();
+        long before = store.reads();
+        try (ContentDigest digest = store.beginDigest()) {
+            digest.advance(1 << 20);
+        }
+        store.files().forEach(store::scrub);
+        assertEquals(before, store.reads());
+        store.read(key("k"));
+        store.tryRead(key("k"), false);
+        store.readAt(key("k"), 2);
+        store.view(StoreView::digest);
+        assertEquals(before + 4, store.reads());
+    }
+
+    @Test
     void when_anotherStoreIsInstalled_then_noCachedValueStays() {
         apply(new Command.RaiseLevel(Level.NEWEST));
         apply(put("k", LONG));

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.check;
 
+import com.google.common.collect.Comparators;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.Installation;
 import io.trivet.server.folder.CopyMarker;
@@ -47,6 +48,7 @@ final class CheckRun {
     private final long index;
     private final boolean scrubs;
     private final ContentDigest content;
+    private final CheckPace pace;
     private final Map<String, Check> told = new HashMap<>();
     private final Set<String> unreliable = new HashSet<>();
 
@@ -57,11 +59,18 @@ final class CheckRun {
     private final AtomicLong workNanos = new AtomicLong();
 
     /** @param before the verdict of the last check */
-    CheckRun(ReplicaCheck.Replica replica, long index, boolean scrubs, ContentDigest content, Verdict before) {
+    CheckRun(
+            ReplicaCheck.Replica replica,
+            long index,
+            boolean scrubs,
+            ContentDigest content,
+            CheckPace pace,
+            Verdict before) {
         this.replica = replica;
         this.index = index;
         this.scrubs = scrubs;
         this.content = content;
+        this.pace = pace;
         this.state = new Check(index, scrubs, true, Loading.NONE, "", false, before);
     }
 
@@ -93,7 +102,7 @@ final class CheckRun {
         }
     }
 
-    /** Takes half of a core, unless an operator waits for it. */
+    /** Takes at most half of a core, unless an operator waits for it. It keeps deleted data, so it does not yield while space is tight. */
     private Duration digestSome() {
         long begun = replica.scheduler().nanoTime();
         String found = content.advance(STEP_BYTES);
@@ -105,12 +114,15 @@ final class CheckRun {
             content.close();
         }
         showProgress();
-        return scrubs ? Duration.ZERO : Duration.ofNanos(nanos);
+        Duration shortest = scrubs ? Duration.ZERO : Duration.ofNanos(nanos);
+        return replica.isSpaceTight().getAsBoolean() ? shortest : Comparators.max(shortest, pace.pauseAfter(nanos));
     }
 
     private Duration scrubSome() throws IOException {
+        long begun = replica.scheduler().nanoTime();
         if (pass != null && replica.scrubber().step(pass)) {
             showProgress();
+            return pace.pauseAfter(replica.scheduler().nanoTime() - begun);
         } else if (pass != null && pass.hasGaps()) {
             throw new IOException("a file was not scrubbed"); // without a digest, no member calls it sound
         } else {

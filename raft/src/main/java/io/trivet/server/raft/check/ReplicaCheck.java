@@ -13,6 +13,7 @@ import io.trivet.statemachine.command.Command;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public final class ReplicaCheck implements ChangeListener, AutoCloseable {
             String self,
             Path snapshots,
             DiskHealth health,
+            BooleanSupplier isSpaceTight,
             Scrubber scrubber,
             Supplier<List<MemberView>> voters,
             Consumer<Damage> stop) {}
@@ -44,6 +46,7 @@ public final class ReplicaCheck implements ChangeListener, AutoCloseable {
     private final Replica replica;
     private final Store store;
     private final TimerThread thread;
+    private final int cores = Runtime.getRuntime().availableProcessors();
     private volatile @Nullable CheckRun run;
 
     public ReplicaCheck(Replica replica, Store store) {
@@ -78,6 +81,7 @@ public final class ReplicaCheck implements ChangeListener, AutoCloseable {
                 index,
                 check.scrubs() || (before.scrubs() && before.isRunning()),
                 store.beginDigest(),
+                new CheckPace(replica.scheduler()::nanoTime, () -> store.reads() + store.revision(), cores),
                 before.verdict());
         run = next;
         schedule(next, Duration.ZERO);

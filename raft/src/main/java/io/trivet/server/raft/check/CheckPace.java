@@ -1,0 +1,43 @@
+package io.trivet.server.raft.check;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Makes a check yield to clients. The pause after each step grows with the store's load, up to a limit, so a check always finishes. Used by
+ * one thread.
+ */
+final class CheckPace {
+    /** Each so many reads and writes per second add a step's duration to the pause. */
+    private static final double OPERATIONS_PER_SECOND = 10;
+    /** A check always gets this part of the machine, and at least a twentieth of a core. */
+    private static final double PARTS_OF_MACHINE = 40;
+    /** A step may have taken long because the disk or the process was stalled. */
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+
+    private final LongSupplier nanoTime;
+    private final LongSupplier operations;
+    private final double maxFactor;
+    private long countedAt;
+    private long counted;
+
+    /** @param operations counts the store's reads and writes */
+    CheckPace(LongSupplier nanoTime, LongSupplier operations, int cores) {
+        this.nanoTime = nanoTime;
+        this.operations = operations;
+        this.maxFactor = PARTS_OF_MACHINE / Math.max(2, cores) - 1;
+        this.countedAt = nanoTime.getAsLong();
+        this.counted = operations.getAsLong();
+    }
+
+    /** The pause after a step that has just ended, by the load since the previous one ended. */
+    Duration pauseAfter(long stepNanos) {
+        long now = nanoTime.getAsLong();
+        long count = operations.getAsLong();
+        double perSecond = 1e9 * (double) (count - counted) / (double) Math.max(1, now - countedAt);
+        countedAt = now;
+        counted = count;
+        double factor = Math.max(0, Math.min(maxFactor, perSecond / OPERATIONS_PER_SECOND));
+        return Duration.ofNanos(Math.min(LONGEST_PAUSE.toNanos(), Math.round(factor * (double) stepNanos)));
+    }
+}
