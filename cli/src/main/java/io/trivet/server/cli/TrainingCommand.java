@@ -1,5 +1,8 @@
 package io.trivet.server.cli;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Iterators;
+import io.trivet.client.http.Answer;
 import io.trivet.client.http.Call;
 import io.trivet.client.http.Transport;
 import io.trivet.server.Host;
@@ -24,7 +27,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import javax.net.SocketFactory;
 import picocli.CommandLine.Command;
@@ -40,6 +46,10 @@ import picocli.CommandLine.Option;
 final class TrainingCommand implements Callable<Integer> {
     private static final List<String> NODES = List.of("node0", "node1", "node2");
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    /** Only this node requires tokens. The others ignore them, so the JVM learns both ways. */
+    private static final int GUARDED = 2;
+
+    private final String rootToken = UUID.randomUUID().toString();
 
     @Option(names = "--seconds", description = "how long the nodes are under load")
     private int seconds;
@@ -54,7 +64,11 @@ final class TrainingCommand implements Callable<Integer> {
                 EmbeddedCluster cluster = new EmbeddedCluster("training", folder::resolve, ports, host)) {
             Certificates certificates = new Certificates(folder);
             for (String id : NODES) {
-                cluster.start(cluster.configure(id, NODES, certificates.settings()));
+                List<String> settings = new ArrayList<>(certificates.settings());
+                if (id.equals(NODES.get(GUARDED))) {
+                    settings.add("auth.root_token=" + rootToken);
+                }
+                cluster.start(cluster.configure(id, NODES, settings));
             }
             cluster.awaitReady();
             run(
@@ -69,7 +83,17 @@ final class TrainingCommand implements Callable<Integer> {
     }
 
     private void run(List<URI> addresses, SocketFactory tls) throws Exception {
-        new Load(addresses, tls).run(Duration.ofSeconds(seconds));
+        URI guarded = addresses.get(GUARDED);
+        byte[] created =
+                use("POST", guarded, "/v1/auth/tokens", "{\"allow\":[{\"access\":\"write\",\"prefix\":\"\"}]}");
+        Iterator<String> leaders = Iterators.cycle(NODES);
+        Callable<?> transfer = () -> use("POST", guarded, "/v1/cluster/leader", "{\"to\":\"" + leaders.next() + "\"}");
+        transfer.call(); // this one may lead already, but the next does not
+        new Load(
+                        addresses,
+                        tls,
+                        new ObjectMapper().readTree(created).required("token").asText())
+                .run(Duration.ofSeconds(seconds), transfer);
         useClient(addresses.get(0));
         String node = addresses.get(0).getAuthority();
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
@@ -78,7 +102,7 @@ final class TrainingCommand implements Callable<Integer> {
     }
 
     /** Loads the classes of the client, which the tools use, and those for a backup. */
-    private static void useClient(URI node) throws Exception {
+    private void useClient(URI node) throws Exception {
         use("GET", node, "/readyz", "");
         use("PUT", node, "/v1/kv/training", "some text");
         use("GET", node, "/v1/snapshot", "");
@@ -97,15 +121,18 @@ final class TrainingCommand implements Callable<Integer> {
         }
     }
 
-    /** Repeats a request until it is served: on a slow machine there may be an election at any moment. */
-    private static void use(String method, URI node, String path, String body) throws Exception {
+    /** Repeats a request until it is served, and returns the body: on a slow machine there may be an election at any moment. */
+    private byte[] use(String method, URI node, String path, String body) throws Exception {
         Call call = new Call(Call.Kind.REPEATABLE_WRITE, method, path, PATIENCE)
                 .withoutTimeoutParameter()
                 .body(body.getBytes(StandardCharsets.UTF_8));
         Patience patience = new Patience(PATIENCE);
-        try (Transport transport = new Transport(List.of(node), null, PATIENCE, () -> "", true, false)) {
-            while (transport.send(call).get().status() / 100 != 2) {
-                if (!patience.pause()) {
+        try (Transport transport = new Transport(List.of(node), null, PATIENCE, () -> rootToken, true, false)) {
+            while (true) {
+                Answer response = transport.send(call).get();
+                if (response.status() / 100 == 2) {
+                    return response.body();
+                } else if (!patience.pause()) {
                     throw new ClusterException(
                             method + " " + path + " is not served within " + PATIENCE.toSeconds() + " s");
                 }

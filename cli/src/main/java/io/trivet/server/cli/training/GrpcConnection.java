@@ -55,6 +55,7 @@ final class GrpcConnection implements Closeable {
     private static final int HEADER_TABLE_BYTES = 4096;
 
     private final URI node;
+    private final String token;
     private final Socket socket;
     private final DataInputStream in;
     private final DataOutputStream out;
@@ -66,7 +67,8 @@ final class GrpcConnection implements Closeable {
     private int lastStream = -1;
     private boolean awaitsPing;
 
-    GrpcConnection(URI node, SocketFactory sockets) throws IOException {
+    GrpcConnection(URI node, SocketFactory sockets, String token) throws IOException {
+        this.token = token;
         this.node = node;
         socket = sockets.createSocket(node.getHost(), node.getPort());
         if (socket instanceof SSLSocket encrypted) {
@@ -132,6 +134,7 @@ final class GrpcConnection implements Closeable {
                 .put(new HttpString("content-type"), "application/grpc")
                 .put(new HttpString("user-agent"), "trivet-training")
                 .put(new HttpString("te"), "trailers")
+                .put(new HttpString("token"), token)
                 .put(new HttpString("client-api-version"), "3.5.5");
         if (flags != END_STREAM) {
             headers.put(new HttpString("hasleader"), "true");

@@ -19,10 +19,12 @@ final class HttpWorkload implements Workload {
     private static final int KEYS = 30;
 
     private final List<URI> nodes;
+    private final String token;
     private int requests;
 
-    HttpWorkload(List<URI> nodes) {
+    HttpWorkload(List<URI> nodes, String token) {
         this.nodes = nodes;
+        this.token = token;
     }
 
     @Override
@@ -93,6 +95,7 @@ final class HttpWorkload implements Workload {
         request.setReadTimeout(TIMEOUT_MILLIS);
         request.setRequestMethod(method);
         request.setRequestProperty("Accept", "*/*");
+        request.setRequestProperty("Authorization", "Bearer " + token);
         for (int i = 0; i < headers.length; i += 2) {
             request.setRequestProperty(headers[i], headers[i + 1]);
         }

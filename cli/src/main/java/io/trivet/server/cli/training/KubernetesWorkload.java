@@ -37,21 +37,23 @@ final class KubernetesWorkload implements Workload {
 
     private final List<URI> nodes;
     private final SocketFactory tls;
+    private final String token;
     private final List<GrpcConnection> connections = new ArrayList<>();
     private int calls;
 
     /** @param tls opens connections with TLS; each node gets one with and one without */
-    KubernetesWorkload(List<URI> nodes, SocketFactory tls) {
+    KubernetesWorkload(List<URI> nodes, SocketFactory tls, String token) {
         this.nodes = nodes;
         this.tls = tls;
+        this.token = token;
     }
 
     @Override
     public void pass(String prefix) throws IOException {
         try {
             for (URI node : nodes) {
-                connections.add(new GrpcConnection(node, SocketFactory.getDefault()));
-                connections.add(new GrpcConnection(node, tls));
+                connections.add(new GrpcConnection(node, SocketFactory.getDefault(), token));
+                connections.add(new GrpcConnection(node, tls, token));
             }
             use("/registry/configmaps/" + prefix);
         } finally {

@@ -24,23 +24,34 @@ public final class Load {
 
     private final List<URI> nodes;
     private final SocketFactory tls;
+    private final String token;
     private final AtomicInteger passes = new AtomicInteger();
 
-    /** @param tls opens connections with TLS */
-    public Load(List<URI> nodes, SocketFactory tls) {
+    /**
+     * @param tls opens connections with TLS
+     * @param token may write all keys
+     */
+    public Load(List<URI> nodes, SocketFactory tls, String token) {
         this.nodes = nodes;
         this.tls = tls;
+        this.token = token;
     }
 
-    /** Runs for about this time, but each workload at least once. */
-    public void run(Duration time) throws IOException, InterruptedException, ExecutionException {
+    /**
+     * Runs for about this time, but each workload at least once.
+     *
+     * @param transfer makes another node the leader; called in each round, while a client is running
+     */
+    public void run(Duration time, Callable<?> transfer) throws IOException, InterruptedException, ExecutionException {
         long end = System.nanoTime() + time.toNanos();
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             do {
+                Future<?> transferred = threads.submit(transfer);
                 for (Workload workload : workloads()) {
                     pass(workload);
                 }
+                transferred.get();
                 for (int i = 0; i < ROUNDS_AT_ONCE && System.nanoTime() - end < 0; i++) {
                     passAtOnce(threads);
                 }
@@ -51,7 +62,10 @@ public final class Load {
     }
 
     private List<Workload> workloads() {
-        return List.of(new KubernetesWorkload(nodes, tls), new HttpWorkload(nodes));
+        return List.of(
+                new KubernetesWorkload(nodes, tls, token),
+                new EtcdWorkload(nodes, token),
+                new HttpWorkload(nodes, token));
     }
 
     private void passAtOnce(ExecutorService threads) throws InterruptedException, ExecutionException {
