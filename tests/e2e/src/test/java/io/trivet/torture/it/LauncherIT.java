@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -154,6 +155,54 @@ class LauncherIT {
                 optionsOfNode(kernel, groups, files).stream()
                         .filter(line -> line.startsWith("-Xmx"))
                         .toList());
+    }
+
+    @EnabledOnOs(OS.LINUX)
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0::/ | cpu.max=max 100000 | 9
+            0::/ | cpu.max=200000 100000 | 9
+            0::/ | cpu.max=150000 100000 | 15
+            0::/team/trivet | team/cpu.max=5000 100000,team/trivet/cpu.max=400000 100000 | 15
+            5:cpu:/pod,3:cpuset:/other | cpu/pod/cpu.cfs_quota_us=50000,cpu/pod/cpu.cfs_period_us=100000 | 15
+            5:cpu:/pod | cpu/pod/cpu.cfs_quota_us=-1,cpu/pod/cpu.cfs_period_us=100000 | 9
+            """)
+    void when_aNodeHasNoCoreToSpare_then_theSecondCompilerWaitsLonger(
+            String groups, String limits, int calls, @TempDir Path kernel) throws IOException {
+        assumeTrue(Runtime.getRuntime().availableProcessors() >= 2, "this machine has one core");
+        Map<String, String> files = new HashMap<>();
+        for (String limit : limits.split(",", -1)) {
+            files.put(limit.substring(0, limit.indexOf('=')), limit.substring(limit.indexOf('=') + 1));
+        }
+        List<String> options = optionsOfNode(kernel, groups, files);
+        assertTrue(options.contains("-XX:Tier2InvokeNotifyFreqLog=" + calls), options::toString);
+    }
+
+    /** With the real JVM, which warns of sizes that do not fit together. Its default is a third of the heap. */
+    @ParameterizedTest
+    @CsvSource({
+        "-Xmx512m, 96",
+        "-Xmx2G, 96",
+        "-Xmx1g -Xmx128m, 24",
+        "-Xmx64m, 12",
+        "-Xmn40m, 40",
+        "-Xms600m -Xmx600m, 200",
+        "-Xmx98304k, 32"
+    })
+    void when_theHeapIsSized_then_theYoungGenerationFitsIt(String options, long mib) {
+        Tool tool = Tool.run(
+                        Checkout.LIMIT,
+                        Map.of("TRIVET_JAVA_OPTS", options + " -XX:+PrintFlagsFinal -version"),
+                        List.of("bin/trivet", "server"))
+                .checked();
+        assertEquals(
+                List.of(Long.toString(mib << 20)),
+                Pattern.compile(" MaxNewSize += (\\d+)")
+                        .matcher(tool.messages())
+                        .results()
+                        .map(found -> found.group(1))
+                        .toList());
+        assertFalse(tool.messages().contains("[warning]"), tool::toString);
     }
 
     /** What JDK 25 is given for a node. The script sees made-up files in place of the kernel's, in a namespace of its own. */
