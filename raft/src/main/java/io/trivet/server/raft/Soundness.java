@@ -75,7 +75,7 @@ final class Soundness {
                         context.self(),
                         DataFiles.snapshots(folder.raft()),
                         storage.health(),
-                        storage.space()::isTight,
+                        storage.space(),
                         scrubber,
                         voters,
                         stop),

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.check;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -10,30 +11,42 @@ import java.util.function.LongSupplier;
 final class CheckPace {
     /** Each so many reads and writes per second add a step's duration to the pause. */
     private static final double OPERATIONS_PER_SECOND = 10;
-    /** A check always gets this part of the machine, and at least a twentieth of a core. */
-    private static final double PARTS_OF_MACHINE = 40;
+    /** A check may always take one such part of all cores, and a tenth of a single one. */
+    private static final double PARTS_OF_MACHINE = 20;
     /** A step may have taken long because the disk or the process was stalled. */
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
+    /** @param operations counts the store's reads and writes */
+    record Load(LongSupplier operations, LongSupplier storeBytes, BooleanSupplier isSpaceTight) {}
+
     private final LongSupplier nanoTime;
-    private final LongSupplier operations;
+    private final Load load;
+    private final long maxStoreBytes;
     private final double maxFactor;
     private long countedAt;
     private long counted;
 
-    /** @param operations counts the store's reads and writes */
-    CheckPace(LongSupplier nanoTime, LongSupplier operations, int cores) {
+    CheckPace(LongSupplier nanoTime, Load load, int cores) {
         this.nanoTime = nanoTime;
-        this.operations = operations;
+        this.load = load;
+        this.maxStoreBytes = load.storeBytes().getAsLong() / 4 * 5;
         this.maxFactor = PARTS_OF_MACHINE / Math.max(2, cores) - 1;
         this.countedAt = nanoTime.getAsLong();
-        this.counted = operations.getAsLong();
+        this.counted = load.operations().getAsLong();
+    }
+
+    /** A digest keeps deleted data on disk. So it does not yield while space is tight, or the store has grown by a quarter. */
+    Duration pauseAfterDigesting(long stepNanos) {
+        Duration pause = pauseAfter(stepNanos);
+        return load.isSpaceTight().getAsBoolean() || load.storeBytes().getAsLong() > maxStoreBytes
+                ? Duration.ZERO
+                : pause;
     }
 
     /** The pause after a step that has just ended, by the load since the previous one ended. */
     Duration pauseAfter(long stepNanos) {
         long now = nanoTime.getAsLong();
-        long count = operations.getAsLong();
+        long count = load.operations().getAsLong();
         double perSecond = 1e9 * (double) (count - counted) / (double) Math.max(1, now - countedAt);
         countedAt = now;
         counted = count;

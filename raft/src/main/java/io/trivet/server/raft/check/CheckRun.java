@@ -102,20 +102,22 @@ final class CheckRun {
         }
     }
 
-    /** Takes at most half of a core, unless an operator waits for it. It keeps deleted data, so it does not yield while space is tight. */
+    /** Takes at most half of a core, unless an operator waits for it. */
     private Duration digestSome() {
         long begun = replica.scheduler().nanoTime();
         String found = content.advance(STEP_BYTES);
         long nanos = replica.scheduler().nanoTime() - begun;
         workNanos.addAndGet(nanos);
-        pass = scrubs && pass == null ? replica.scrubber().begin() : pass;
+        if (scrubs
+                && (pass == null || found != null)) { // the first only tells the size: its files may be gone by the end
+            pass = replica.scrubber().begin();
+        }
         if (found != null) {
             digest = found;
             content.close();
         }
         showProgress();
-        Duration shortest = scrubs ? Duration.ZERO : Duration.ofNanos(nanos);
-        return replica.isSpaceTight().getAsBoolean() ? shortest : Comparators.max(shortest, pace.pauseAfter(nanos));
+        return Comparators.max(scrubs ? Duration.ZERO : Duration.ofNanos(nanos), pace.pauseAfterDigesting(nanos));
     }
 
     private Duration scrubSome() throws IOException {

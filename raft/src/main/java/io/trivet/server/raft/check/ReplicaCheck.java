@@ -6,6 +6,7 @@ import io.trivet.server.folder.Damage;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity.Check;
 import io.trivet.server.raft.storage.DiskHealth;
+import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.statemachine.ChangeListener;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.changes.KeyChange;
@@ -13,7 +14,6 @@ import io.trivet.statemachine.command.Command;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ public final class ReplicaCheck implements ChangeListener, AutoCloseable {
             String self,
             Path snapshots,
             DiskHealth health,
-            BooleanSupplier isSpaceTight,
+            StorageSpace space,
             Scrubber scrubber,
             Supplier<List<MemberView>> voters,
             Consumer<Damage> stop) {}
@@ -72,17 +72,17 @@ public final class ReplicaCheck implements ChangeListener, AutoCloseable {
         return Duration.ofNanos(last == null ? 0 : last.workNanos());
     }
 
-    /** An operator who waits for the run before gets this one. */
+    /** An operator who waits for the run before gets this one. It does not yield then, or frequent requests could keep all from finishing. */
     @Override
     public void checked(long index, Command.Check check) {
         Check before = state();
-        CheckRun next = new CheckRun(
-                replica,
-                index,
-                check.scrubs() || (before.scrubs() && before.isRunning()),
-                store.beginDigest(),
-                new CheckPace(replica.scheduler()::nanoTime, () -> store.reads() + store.revision(), cores),
-                before.verdict());
+        boolean isAwaited = before.scrubs() && before.isRunning();
+        StorageSpace space = replica.space();
+        CheckPace.Load load = new CheckPace.Load(
+                () -> isAwaited ? 0 : store.reads() + store.revision(), space::storeBytes, space::isTight);
+        CheckPace pace = new CheckPace(replica.scheduler()::nanoTime, load, cores);
+        CheckRun next =
+                new CheckRun(replica, index, check.scrubs() || isAwaited, store.beginDigest(), pace, before.verdict());
         run = next;
         schedule(next, Duration.ZERO);
     }

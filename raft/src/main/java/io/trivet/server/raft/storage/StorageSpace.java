@@ -66,6 +66,7 @@ public final class StorageSpace implements AutoCloseable {
     private final TimerThread reclaimer;
     private volatile String shortage = "";
     private volatile boolean tight;
+    private volatile long storeBytes;
     private volatile long reserve;
     private long flushed; // the reclaimer's
     private boolean closed; // guarded by this
@@ -122,6 +123,11 @@ public final class StorageSpace implements AutoCloseable {
         return shortage;
     }
 
+    /** What the store's files took at the last look. */
+    public long storeBytes() {
+        return storeBytes;
+    }
+
     /** Whether there is no space for more data, or soon will be none. */
     public boolean isTight() {
         return tight;
@@ -148,6 +154,7 @@ public final class StorageSpace implements AutoCloseable {
         Inodes files = inodes.refresh();
         StoreFigures figures = store.figures();
         long taken = figures.tableBytes();
+        storeBytes = taken;
         long kept = reserveBeside(taken, limits, disk);
         store.limitCompactions(() -> forCompactions(figures, kept));
         long free = freeBytes();

@@ -12,10 +12,11 @@ class CheckPaceTest {
 
     private long now = 1_000;
     private long operations = 1_000_000;
+    private long storeBytes = 400;
+    private boolean isSpaceTight;
 
     @ParameterizedTest
-    @CsvSource({"2, 0, 0", "2, 10, 10", "2, 100, 100", "2, 50000, 190", "1, 50000, 190", "8, 50000, 40", "64, 50000, 0"
-    })
+    @CsvSource({"2, 0, 0", "2, 10, 10", "2, 50, 50", "2, 50000, 90", "1, 50000, 90", "4, 50000, 40", "64, 50000, 0"})
     void when_theLoadGrows_then_soDoesThePause_upToALimit(int cores, int perSecond, int millis) {
         assertEquals(Duration.ofMillis(millis), pauseAfterASecond(pace(cores), perSecond, STEP));
     }
@@ -23,22 +24,32 @@ class CheckPaceTest {
     @Test
     void when_theClientsStop_then_soDoThePauses() {
         CheckPace pace = pace(2);
-        assertEquals(STEP.multipliedBy(19), pauseAfterASecond(pace, 5_000, STEP));
+        assertEquals(STEP.multipliedBy(9), pauseAfterASecond(pace, 5_000, STEP));
         assertEquals(Duration.ZERO, pauseAfterASecond(pace, 0, STEP));
     }
 
     @Test
     void when_aStepWasStalled_then_theCheckGoesOnSoon() {
-        assertEquals(Duration.ofSeconds(10), pauseAfterASecond(pace(2), 5_000, Duration.ofSeconds(1)));
+        assertEquals(Duration.ofSeconds(10), pauseAfterASecond(pace(2), 5_000, Duration.ofSeconds(2)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, false, 90", "501, false, 0", "400, true, 0"})
+    void when_aDigestKeepsTooMuchSpace_then_itDoesNotYield(long bytes, boolean isTight, int millis) {
+        CheckPace pace = pace(2);
+        storeBytes = bytes;
+        isSpaceTight = isTight;
+        assertEquals(Duration.ofMillis(millis), pauseAfterASecond(pace, 5_000, STEP));
     }
 
     private CheckPace pace(int cores) {
-        return new CheckPace(() -> now, () -> operations, cores);
+        return new CheckPace(
+                () -> now, new CheckPace.Load(() -> operations, () -> storeBytes, () -> isSpaceTight), cores);
     }
 
     private Duration pauseAfterASecond(CheckPace pace, int served, Duration step) {
         now += Duration.ofSeconds(1).toNanos();
         operations += served;
-        return pace.pauseAfter(step.toNanos());
+        return pace.pauseAfterDigesting(step.toNanos());
     }
 }
