@@ -11,8 +11,8 @@ import javax.management.NotificationEmitter;
  * waits until the heap has reached its limit, so a node would take 512 MB in the end for 20 MB that it needs. Other collectors are left alone.
  */
 final class HeapGrowth {
-    /** A smaller old generation is not worth a pause. */
-    private static final long MIN_BYTES = 64 << 20;
+    /** A smaller old generation is not worth a pause. The young one gets the same size, so this counts twice. */
+    private static final long MIN_BYTES = 48 << 20;
 
     private HeapGrowth() {}
 

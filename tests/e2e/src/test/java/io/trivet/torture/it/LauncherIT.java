@@ -182,7 +182,7 @@ class LauncherIT {
     @ParameterizedTest
     @CsvSource({
         "-Xmx512m, 96",
-        "-Xmx2G, 96",
+        "-Xmx2G, 384",
         "-Xmx1g -Xmx128m, 24",
         "-Xmx64m, 12",
         "-Xmn40m, 40",
