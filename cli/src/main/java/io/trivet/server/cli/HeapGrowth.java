@@ -11,8 +11,10 @@ import javax.management.NotificationEmitter;
  * waits until the heap has reached its limit, so a node would take 512 MB in the end for 20 MB that it needs. Other collectors are left alone.
  */
 final class HeapGrowth {
-    /** A smaller old generation is not worth a pause. The young one gets the same size, so this counts twice. */
+    /** A smaller old generation is not worth a pause. */
     private static final long MIN_BYTES = 48 << 20;
+    /** Nor is less growth since the last one. */
+    private static final long MIN_GROWTH_BYTES = 32 << 20;
 
     private HeapGrowth() {}
 
@@ -22,7 +24,7 @@ final class HeapGrowth {
             if (pool.getName().equals("Tenured Gen")) {
                 for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
                     if (collector.getName().equals("Copy") && collector instanceof NotificationEmitter young) {
-                        young.addNotificationListener((collection, none) -> collectIfDoubled(pool), null, null);
+                        young.addNotificationListener((collection, none) -> collectIfGrown(pool), null, null);
                     }
                 }
             }
@@ -30,10 +32,11 @@ final class HeapGrowth {
     }
 
     /** What {@code -Xms} has set aside may always be filled. */
-    private static void collectIfDoubled(MemoryPoolMXBean old) {
+    private static void collectIfGrown(MemoryPoolMXBean old) {
         MemoryUsage now = old.getUsage();
         long live = old.getCollectionUsage().getUsed();
-        if (now.getUsed() > Math.max(2 * live, Math.max(MIN_BYTES, now.getInit()))) {
+        long grown = live + Math.max(MIN_GROWTH_BYTES, live / 2);
+        if (now.getUsed() > Math.max(grown, Math.max(MIN_BYTES, now.getInit()))) {
             System.gc();
         }
     }

@@ -181,10 +181,11 @@ class LauncherIT {
     /** With the real JVM, which warns of sizes that do not fit together. Its default is a third of the heap. */
     @ParameterizedTest
     @CsvSource({
-        "-Xmx512m, 96",
-        "-Xmx2G, 384",
-        "-Xmx1g -Xmx128m, 24",
-        "-Xmx64m, 12",
+        "-Xmx512m, 80",
+        "-Xmx2G, 320",
+        "-Xmx1g -Xmx128m, 20",
+        "-Xmx64m, 10",
+        "-Xmx96m -XX:MaxHeapFreeRatio=50, 32",
         "-Xmn40m, 40",
         "-Xms600m -Xmx600m, 200",
         "-Xmx98304k, 32"
