@@ -86,14 +86,11 @@ final class TrainingCommand implements Callable<Integer> {
         URI guarded = addresses.get(GUARDED);
         byte[] created =
                 use("POST", guarded, "/v1/auth/tokens", "{\"allow\":[{\"access\":\"write\",\"prefix\":\"\"}]}");
+        String token = new ObjectMapper().readTree(created).required("token").asText();
         Iterator<String> leaders = Iterators.cycle(NODES);
         Callable<?> transfer = () -> use("POST", guarded, "/v1/cluster/leader", "{\"to\":\"" + leaders.next() + "\"}");
         transfer.call(); // this one may lead already, but the next does not
-        new Load(
-                        addresses,
-                        tls,
-                        new ObjectMapper().readTree(created).required("token").asText())
-                .run(Duration.ofSeconds(seconds), transfer);
+        new Load(addresses, tls, token).run(Duration.ofSeconds(seconds), transfer);
         useClient(addresses.get(0));
         String node = addresses.get(0).getAuthority();
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());

@@ -108,8 +108,8 @@ final class CheckRun {
         String found = content.advance(STEP_BYTES);
         long nanos = replica.scheduler().nanoTime() - begun;
         workNanos.addAndGet(nanos);
-        if (scrubs
-                && (pass == null || found != null)) { // the first only tells the size: its files may be gone by the end
+        // The first pass only gives the size for the progress. Its files may be gone when the digest ends.
+        if (scrubs && (pass == null || found != null)) {
             pass = replica.scrubber().begin();
         }
         if (found != null) {
