@@ -50,7 +50,8 @@ class LibrariesIT {
                   <dependencies>%s</dependencies>
                 </project>
                 """.formatted(block("java.md", "xml")));
-        shell("mvn dependency:3.11.0:build-classpath -Dmdep.outputFile=classpath");
+        shell(
+                "mvn org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath -Dmdep.outputFile=classpath");
 
         try (TrivetCluster trivet = TrivetCluster.nodes(1)) {
             assertEquals("hello\n", shell("java -cp \"$(cat classpath)\" Hello.java " + trivet.endpoints()[0]));
