@@ -72,7 +72,7 @@ public final class ReplicaCheck implements ChangeListener, AutoCloseable {
         return Duration.ofNanos(last == null ? 0 : last.workNanos());
     }
 
-    /** An operator who waits for the run before gets this one. It does not yield then, or frequent requests could keep all from finishing. */
+    /** A run that replaces an operator's unfinished one scrubs too. It does not yield, or frequent requests could keep all from finishing. */
     @Override
     public void checked(long index, Command.Check check) {
         Check before = state();

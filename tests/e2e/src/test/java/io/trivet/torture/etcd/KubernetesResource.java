@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** The objects of one kind, such as {@code configmaps}, in a namespace that the API server itself leaves empty. */
 final class KubernetesResource {
@@ -71,10 +72,10 @@ final class KubernetesResource {
 
     /** An event needs {@code involvedObject}, and other kinds ignore it. */
     private Tool send(String method, String target, String name, String version) {
-        String object = """
+        String object = String.format(Locale.ROOT, """
                 {"metadata": {"name": "%1$s", "resourceVersion": "%2$s", "labels": {"after": "%2$s"}},
                  "involvedObject": {"namespace": "kube-public"}}
-                """.formatted(name, version);
+                """, name, version);
         return server.request(target, 1, "-X", method, "-H", "Content-Type: application/json", "-d", object);
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** A Vault server on loopback. Closing it kills it. */
@@ -32,7 +33,8 @@ final class Vault implements AutoCloseable {
     Vault(String name, String storage) throws IOException {
         Path directory = ProcessGroup.emptyDirectory(Path.of("target", "it"), name);
         log = directory.resolve("vault.log");
-        Path config = Files.writeString(directory.resolve("vault.hcl"), storage + """
+        Path config = Files.writeString(
+                directory.resolve("vault.hcl"), storage + String.format(Locale.ROOT, """
                 disable_mlock = true
                 api_addr = "http://127.0.0.1:%1$d"
                 cluster_addr = "https://127.0.0.1:%2$d"
@@ -41,7 +43,7 @@ final class Vault implements AutoCloseable {
                   cluster_address = "127.0.0.1:%2$d"
                   tls_disable = true
                 }
-                """.formatted(port, FreePorts.one()));
+                """, port, FreePorts.one()));
         // Variables such as ETCD_ADDR would override the file. Without an address, Vault may start a D-Bus daemon.
         List<String> command = new ArrayList<>(List.of("env", "-i", "DBUS_SESSION_BUS_ADDRESS=disabled:"));
         command.addAll(List.of("PATH=" + System.getenv("PATH"), "HOME=" + directory));

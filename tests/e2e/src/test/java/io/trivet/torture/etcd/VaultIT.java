@@ -89,7 +89,7 @@ class VaultIT {
                 .replace("SECRET", secret);
     }
 
-    /** The keys of the lock's holder and of those who wait, in order. Each is named after its lease. */
+    /** The keys of the lock's holder and of its waiters, in order. Each is named after its lease. */
     private static List<String> lockQueue(ClientAccess access) {
         List<String> command = Etcd.command(
                 access.endpoints(),
