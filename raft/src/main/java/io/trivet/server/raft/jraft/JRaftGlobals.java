@@ -63,8 +63,23 @@ public final class JRaftGlobals {
                 .setKeepAliveTime(30, TimeUnit.SECONDS);
     }
 
-    /** Lets the pool's idle threads end soon. It still works for other nodes of the group. */
-    static void releaseGroup(String groupId) {
-        Objects.requireNonNull(POOLS.get(groupId)).setKeepAliveTime(500, TimeUnit.MILLISECONDS);
+    /**
+     * Runs a node's stop with an extra thread in the group's pool. JRaft blocks one there until the node's closures have run,
+     * so nodes that stop together could block all. Idle threads end soon afterwards, and the pool still serves other nodes.
+     */
+    static void stopNode(String groupId, Runnable stop) {
+        ThreadPoolExecutor pool = Objects.requireNonNull(POOLS.get(groupId));
+        pool.setKeepAliveTime(500, TimeUnit.MILLISECONDS);
+        addThreads(pool, 1);
+        try {
+            stop.run();
+        } finally {
+            addThreads(pool, -1);
+        }
+    }
+
+    private static synchronized void addThreads(ThreadPoolExecutor pool, int threads) {
+        pool.setMaximumPoolSize(Integer.MAX_VALUE); // with an unbounded queue, only the core size counts
+        pool.setCorePoolSize(pool.getCorePoolSize() + threads);
     }
 }

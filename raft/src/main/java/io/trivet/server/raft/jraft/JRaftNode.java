@@ -304,12 +304,13 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
 
     private static void stop(RaftGroupService group, JRaftParts parts) {
         parts.stopping();
-        JRaftGlobals.releaseGroup(group.getGroupId());
-        group.shutdown();
-        try {
-            group.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        JRaftGlobals.stopNode(group.getGroupId(), () -> {
+            group.shutdown();
+            try {
+                group.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 }
