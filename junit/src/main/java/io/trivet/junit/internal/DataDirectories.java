@@ -1,22 +1,19 @@
 package io.trivet.junit.internal;
 
 import io.trivet.statemachine.disk.Disk;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /** The temporary directories of clusters. Those of clusters that are never closed go when the JVM exits. */
 final class DataDirectories {
     private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
 
     static {
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> IN_USE.forEach(directory -> deleteOnExit(directory.toFile()))));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> IN_USE.forEach(DataDirectories::deleteAfterExit)));
     }
 
     private DataDirectories() {}
@@ -36,12 +33,15 @@ final class DataDirectories {
         IN_USE.remove(directory);
     }
 
-    /** That happens after all hooks, so those of the host can still use the cluster. */
-    private static void deleteOnExit(File file) {
-        file.deleteOnExit();
-        File[] children = Files.isSymbolicLink(file.toPath()) ? null : file.listFiles();
-        if (children != null) {
-            Stream.of(children).forEach(DataDirectories::deleteOnExit);
+    /**
+     * The nodes run until the JVM has exited, because the host's hooks may use them. So another process deletes their files,
+     * once the exit has closed its input.
+     */
+    private static void deleteAfterExit(Path directory) {
+        try {
+            new ProcessBuilder("sh", "-c", "read -r line; rm -rf -- \"$0\"", directory.toString()).start();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + directory, e);
         }
     }
 }

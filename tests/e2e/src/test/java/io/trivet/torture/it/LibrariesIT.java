@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.junit.TrivetCluster;
+import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
 import java.io.IOException;
@@ -75,7 +76,9 @@ class LibrariesIT {
             String output = shell("cd shop; mkdir -p tmp; mvn test -DargLine=-Djava.io.tmpdir=$PWD/tmp -Djvm=\"" + java
                     + "\" -Dtrivet.repository=" + repository + " 2>&1");
             assertTrue(output.contains("Tests run: 5, Failures: 0, Errors: 0, Skipped: 0"), output);
-            assertEquals("", shell("find shop/tmp -name 'trivet*'"));
+            Poll.until(
+                    "no temporary files",
+                    () -> shell("find shop/tmp -maxdepth 1 -name 'trivet*'").isEmpty());
             assertTrue(output.contains("Started ShopTest"), "Spring's log is silent: " + output);
             assertFalse(output.contains("alipay") || output.contains("XNIO") || output.contains("SLF4J"), output);
         }

@@ -1,0 +1,58 @@
+package io.trivet.junit.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.testing.Poll;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Isolated("its process has the ports of all nodes for a moment, so none could listen again")
+class DataDirectoriesIT {
+    @Test
+    void when_filesAreCreatedWhileTheJvmExits_then_thatWorks_andOnlyTheirDirectoryIsDeleted(@TempDir Path parent)
+            throws Exception {
+        Path tmp = Files.createDirectory(parent.resolve("it's a $name"));
+        Files.createFile(tmp.resolve("other"));
+        Process jvm = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-Djava.io.tmpdir=" + tmp,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        NeverCloses.class.getName())
+                .redirectErrorStream(true)
+                .start();
+
+        String output = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, jvm.waitFor(), output);
+        assertTrue(output.contains("all written"), output);
+        Poll.until(() -> List.of(tmp.toFile().list()).equals(List.of("other")));
+    }
+
+    static final class NeverCloses {
+        private NeverCloses() {}
+
+        public static void main(String[] args) {
+            Path directory = DataDirectories.create();
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> fill(directory)));
+        }
+
+        private static void fill(Path directory) {
+            try {
+                for (int i = 0; i < 2_000; i++) {
+                    Files.createFile(directory.resolve("file" + i));
+                }
+                System.out.println("all written");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}
