@@ -3,6 +3,7 @@ package io.trivet.junit.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.testing.JavaProcess;
 import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,13 +22,7 @@ class DataDirectoriesIT {
             throws Exception {
         Path tmp = Files.createDirectory(parent.resolve("it's a $name"));
         Files.createFile(tmp.resolve("other"));
-        Process jvm = new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/java",
-                        "-Djava.io.tmpdir=" + tmp,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        NeverCloses.class.getName())
-                .redirectErrorStream(true)
+        Process jvm = JavaProcess.of(List.of("-Djava.io.tmpdir=" + tmp), NeverCloses.class)
                 .start();
 
         String output = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
