@@ -1,12 +1,14 @@
 package io.trivet.junit.internal;
 
 import io.trivet.statemachine.disk.Disk;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** The temporary directories of clusters. Those of clusters that are never closed go when the JVM exits. */
 final class DataDirectories {
@@ -41,7 +43,16 @@ final class DataDirectories {
         try {
             new ProcessBuilder("sh", "-c", "read -r line; rm -rf -- \"$0\"", directory.toString()).start();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + directory, e);
+            deleteOnExit(directory.toFile());
+        }
+    }
+
+    /** For systems without a shell. It misses the files that are created after this call. */
+    private static void deleteOnExit(File file) {
+        file.deleteOnExit();
+        File[] children = Files.isSymbolicLink(file.toPath()) ? null : file.listFiles();
+        if (children != null) {
+            Stream.of(children).forEach(DataDirectories::deleteOnExit);
         }
     }
 }

@@ -22,13 +22,27 @@ class DataDirectoriesIT {
             throws Exception {
         Path tmp = Files.createDirectory(parent.resolve("it's a $name"));
         Files.createFile(tmp.resolve("other"));
-        Process jvm = JavaProcess.of(List.of("-Djava.io.tmpdir=" + tmp), NeverCloses.class)
-                .start();
 
+        run(JavaProcess.of(List.of("-Djava.io.tmpdir=" + tmp), NeverCloses.class, "at-exit"));
+
+        Poll.until(() -> List.of(tmp.toFile().list()).equals(List.of("other")));
+    }
+
+    @Test
+    void when_thereIsNoShell_then_theDirectoryIsStillDeleted(@TempDir Path tmp) throws Exception {
+        ProcessBuilder program = JavaProcess.of(List.of("-Djava.io.tmpdir=" + tmp), NeverCloses.class, "early");
+        program.environment().put("PATH", tmp.toString());
+
+        run(program);
+
+        assertEquals(List.of(), List.of(tmp.toFile().list()));
+    }
+
+    private static void run(ProcessBuilder program) throws Exception {
+        Process jvm = program.start();
         String output = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, jvm.waitFor(), output);
         assertTrue(output.contains("all written"), output);
-        Poll.until(() -> List.of(tmp.toFile().list()).equals(List.of("other")));
     }
 
     static final class NeverCloses {
@@ -36,7 +50,11 @@ class DataDirectoriesIT {
 
         public static void main(String[] args) {
             Path directory = DataDirectories.create();
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> fill(directory)));
+            if (args[0].equals("at-exit")) {
+                Runtime.getRuntime().addShutdownHook(new Thread(() -> fill(directory)));
+            } else {
+                fill(directory);
+            }
         }
 
         private static void fill(Path directory) {
