@@ -31,10 +31,8 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.DBOptions;
-import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
-import org.rocksdb.Priority;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -58,10 +56,6 @@ import org.rocksdb.WriteOptions;
 public final class Database implements RowSource, AutoCloseable {
     static {
         RocksDB.loadLibrary();
-        // Compactions, of every database in this process, come in bursts that would take most of a small machine from
-        // those who wait for an answer. As nice as can be they take what others leave; where that is too little for
-        // long, RocksDB slows writes down. Not so flushes, which the apply thread waits for.
-        Env.getDefault().lowerThreadPoolCPUPriority(Priority.LOW);
     }
 
     /** A key space of its own; the order is that of {@link StoreView#digest}. */
@@ -421,11 +415,13 @@ public final class Database implements RowSource, AutoCloseable {
     /** Makes a copy of the flushed state in a new folder, by hard links on the same file system. */
     public void checkpoint(Path target) {
         checkOpen();
-        try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
-            checkpoint.createCheckpoint(target.toString());
-        } catch (RocksDBException e) {
-            throw failed("make a checkpoint in " + target, e);
-        }
+        files.withoutWaitingForCompactions(() -> {
+            try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
+                checkpoint.createCheckpoint(target.toString());
+            } catch (RocksDBException e) {
+                throw failed("make a checkpoint in " + target, e);
+            }
+        });
     }
 
     ColumnFamilyHandle family(Family family) {

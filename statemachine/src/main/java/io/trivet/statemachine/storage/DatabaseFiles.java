@@ -213,9 +213,38 @@ public final class DatabaseFiles {
      */
     public void throttleWrites(boolean isOn) {
         database.checkOpen();
-        if (isThrottled.getAndSet(isOn) == isOn) {
+        if (isThrottled.getAndSet(isOn) != isOn) {
+            setThrottling(isOn);
+        }
+    }
+
+    /**
+     * Makes a checkpoint. RocksDB would delay it for as long as one more table could slow writes, even with nothing to flush, and has no
+     * option against that. So throttling is off meanwhile.
+     */
+    void withoutWaitingForCompactions(Runnable checkpoint) {
+        if (!isThrottled.get() || Arrays.stream(Family.values()).noneMatch(this::isNearThrottling)) {
+            checkpoint.run();
             return;
         }
+        synchronized (this) {
+            setThrottling(false);
+            try {
+                checkpoint.run();
+            } finally {
+                setThrottling(isThrottled.get());
+            }
+        }
+    }
+
+    /** Allows for the checkpoint's flush, and for one that is under way. */
+    private boolean isNearThrottling(Family family) {
+        String tables =
+                ask("its new tables", () -> rocks.getProperty(database.family(family), "rocksdb.num-files-at-level0"));
+        return Integer.parseInt(tables) + 2 >= RocksOptions.slowNewTables(family);
+    }
+
+    private synchronized void setThrottling(boolean isOn) {
         for (Family family : Family.values()) {
             try {
                 rocks.setOptions(database.family(family), RocksOptions.throttling(family, isOn));

@@ -93,7 +93,7 @@ final class RocksOptions {
                 .build();
     }
 
-    private static int slowNewTables(Family family) {
+    static int slowNewTables(Family family) {
         return family == Family.VALUES ? MANY_NEW_VALUE_TABLES : SLOW_NEW_TABLES;
     }
 
