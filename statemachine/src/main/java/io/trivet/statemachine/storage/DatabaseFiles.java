@@ -209,12 +209,12 @@ public final class DatabaseFiles {
 
     /**
      * Whether writes wait for compactions that are behind, as they do at first. They must not while {@link #limitCompactions} may forbid
-     * those: the wait would not end. One thread at a time; a change writes a small file.
+     * those: the wait would not end. One thread at a time; a change syncs small files, and may wait for a checkpoint.
      */
     public void throttleWrites(boolean isOn) {
         database.checkOpen();
         if (isThrottled.getAndSet(isOn) != isOn) {
-            setThrottling(isOn);
+            setThrottling(List.of(Family.values()), isOn);
         }
     }
 
@@ -223,16 +223,18 @@ public final class DatabaseFiles {
      * option against that. So throttling is off meanwhile.
      */
     void withoutWaitingForCompactions(Runnable checkpoint) {
-        if (!isThrottled.get() || Arrays.stream(Family.values()).noneMatch(this::isNearThrottling)) {
+        List<Family> behind =
+                Arrays.stream(Family.values()).filter(this::isNearThrottling).toList();
+        if (behind.isEmpty() || !isThrottled.get()) {
             checkpoint.run();
             return;
         }
         synchronized (this) {
-            setThrottling(false);
+            setThrottling(behind, false);
             try {
                 checkpoint.run();
             } finally {
-                setThrottling(isThrottled.get());
+                setThrottling(behind, isThrottled.get());
             }
         }
     }
@@ -244,8 +246,8 @@ public final class DatabaseFiles {
         return Integer.parseInt(tables) + 2 >= RocksOptions.slowNewTables(family);
     }
 
-    private synchronized void setThrottling(boolean isOn) {
-        for (Family family : Family.values()) {
+    private synchronized void setThrottling(List<Family> families, boolean isOn) {
+        for (Family family : families) {
             try {
                 rocks.setOptions(database.family(family), RocksOptions.throttling(family, isOn));
             } catch (RocksDBException e) {
