@@ -415,13 +415,11 @@ public final class Database implements RowSource, AutoCloseable {
     /** Makes a copy of the flushed state in a new folder, by hard links on the same file system. */
     public void checkpoint(Path target) {
         checkOpen();
-        files.withoutWaitingForCompactions(() -> {
-            try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
-                checkpoint.createCheckpoint(target.toString());
-            } catch (RocksDBException e) {
-                throw failed("make a checkpoint in " + target, e);
-            }
-        });
+        try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
+            files.throttle().liftFor(() -> checkpoint.createCheckpoint(target.toString()));
+        } catch (RocksDBException e) {
+            throw failed("make a checkpoint in " + target, e);
+        }
     }
 
     ColumnFamilyHandle family(Family family) {

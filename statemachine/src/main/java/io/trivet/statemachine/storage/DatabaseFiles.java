@@ -3,6 +3,7 @@ package io.trivet.statemachine.storage;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.CompactionLimit;
+import io.trivet.statemachine.disk.WriteThrottle;
 import io.trivet.statemachine.storage.Database.Family;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +34,9 @@ public final class DatabaseFiles {
     private final Database database;
     private final RocksDB rocks;
     private final CompactionLimit limit;
+    private final WriteThrottle throttle;
     private final CompactRangeOptions reclaiming;
     private volatile Allowance allowance = new Allowance(Long.MAX_VALUE, 0);
-    private final AtomicBoolean isThrottled = new AtomicBoolean(true);
 
     /**
      * A blob file. Sizes are those on disk, after compression.
@@ -60,6 +60,7 @@ public final class DatabaseFiles {
         this.database = database;
         this.rocks = rocks;
         this.limit = limit;
+        this.throttle = new WriteThrottle(rocks, RocksOptions.stallTriggers(database::family));
         this.reclaiming = natives.keep(
                 new CompactRangeOptions().setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized));
     }
@@ -207,53 +208,10 @@ public final class DatabaseFiles {
         }
     }
 
-    /**
-     * Whether writes wait for compactions that are behind, as they do at first. They must not while {@link #limitCompactions} may forbid
-     * those: the wait would not end. One thread at a time; a change syncs small files, and may wait for a checkpoint.
-     */
-    public void throttleWrites(boolean isOn) {
+    /** Valid until the database is closed. */
+    public WriteThrottle throttle() {
         database.checkOpen();
-        if (isThrottled.getAndSet(isOn) != isOn) {
-            setThrottling(List.of(Family.values()), isOn);
-        }
-    }
-
-    /**
-     * Makes a checkpoint. RocksDB would delay it for as long as one more table could slow writes, even with nothing to flush, and has no
-     * option against that. So throttling is off meanwhile.
-     */
-    void withoutWaitingForCompactions(Runnable checkpoint) {
-        List<Family> behind =
-                Arrays.stream(Family.values()).filter(this::isNearThrottling).toList();
-        if (behind.isEmpty() || !isThrottled.get()) {
-            checkpoint.run();
-            return;
-        }
-        synchronized (this) {
-            setThrottling(behind, false);
-            try {
-                checkpoint.run();
-            } finally {
-                setThrottling(behind, isThrottled.get());
-            }
-        }
-    }
-
-    /** Allows for the checkpoint's flush, and for one that is under way. */
-    private boolean isNearThrottling(Family family) {
-        String tables =
-                ask("its new tables", () -> rocks.getProperty(database.family(family), "rocksdb.num-files-at-level0"));
-        return Integer.parseInt(tables) + 2 >= RocksOptions.slowNewTables(family);
-    }
-
-    private synchronized void setThrottling(List<Family> families, boolean isOn) {
-        for (Family family : families) {
-            try {
-                rocks.setOptions(database.family(family), RocksOptions.throttling(family, isOn));
-            } catch (RocksDBException e) {
-                // The options hold also when the disk has no space for RocksDB's copy of them, which is never read.
-            }
-        }
+        return throttle;
     }
 
     /**

@@ -1,8 +1,13 @@
 package io.trivet.statemachine.storage;
 
+import io.trivet.statemachine.disk.WriteThrottle.Triggers;
 import io.trivet.statemachine.storage.Database.Family;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
@@ -11,7 +16,6 @@ import org.rocksdb.Env;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileManager;
 
@@ -47,7 +51,6 @@ final class RocksOptions {
     private static final int SLOW_NEW_TABLES = 20;
 
     private static final int MAX_NEW_TABLES = 36;
-    private static final int UNREACHABLE_TABLES = 1 << 20;
 
     private final StoreOptions options;
     private final NativeObjects natives;
@@ -85,15 +88,14 @@ final class RocksOptions {
         };
     }
 
-    /** Whether writes to a family wait for its compactions, as they do after it is opened. */
-    static MutableColumnFamilyOptions throttling(Family family, boolean isOn) {
-        return MutableColumnFamilyOptions.builder()
-                .setLevel0SlowdownWritesTrigger(isOn ? slowNewTables(family) : UNREACHABLE_TABLES)
-                .setLevel0StopWritesTrigger(isOn ? maxNewTables(family) : UNREACHABLE_TABLES)
-                .build();
+    /** Those that the families are opened with. */
+    static List<Triggers> stallTriggers(Function<Family, ColumnFamilyHandle> handles) {
+        return Arrays.stream(Family.values())
+                .map(family -> new Triggers(handles.apply(family), slowNewTables(family), maxNewTables(family)))
+                .toList();
     }
 
-    static int slowNewTables(Family family) {
+    private static int slowNewTables(Family family) {
         return family == Family.VALUES ? MANY_NEW_VALUE_TABLES : SLOW_NEW_TABLES;
     }
 

@@ -3,7 +3,6 @@ package io.trivet.statemachine.storage;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import java.nio.file.Path;
 import java.util.Random;
@@ -33,24 +32,17 @@ class FlushTest {
             try (Database database = Database.create(store, OPTIONS)) {
                 // RocksDB numbers the memtables of each family; those of META get ahead.
                 for (int i = 0; i < 3; i++) {
-                    put(database, Family.META, new byte[0]);
+                    Rows.put(database, Family.META, KEY, new byte[0]);
                     database.flush();
                 }
-                put(database, Family.VALUES, filling);
-                put(database, Family.META, last); // finds the write buffer full, and starts its flush
+                Rows.put(database, Family.VALUES, KEY, filling);
+                Rows.put(database, Family.META, KEY, last); // finds the write buffer full, and starts its flush
                 database.flush();
                 assertFalse(database.files().isFlushing(), "flush returned early");
             }
             try (Database database = Database.open(store, OPTIONS)) {
                 assertArrayEquals(last, database.get(Family.META, KEY));
             }
-        }
-    }
-
-    private static void put(Database database, Family family, byte[] value) {
-        try (Batch batch = database.batch()) {
-            batch.put(family, KEY, value);
-            database.write(batch);
         }
     }
 }

@@ -2,9 +2,10 @@ package io.trivet.statemachine.storage;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.statemachine.storage.Database.Batch;
+import io.trivet.statemachine.disk.WriteThrottle;
 import io.trivet.statemachine.storage.Database.Family;
 import java.io.File;
 import java.io.IOException;
@@ -58,12 +59,34 @@ class WriteStallTest {
     @ParameterizedTest
     @CsvSource({"true", "false"})
     void when_aCheckpointHasPassedCompactions_then_writesAreThrottledAsBefore(boolean isThrottled) throws Exception {
-        database.files().throttleWrites(isThrottled);
+        database.files().throttle().set(isThrottled);
         addTables(Family.LATEST, 36);
 
         checkpoint();
 
         assertEquals(isThrottled, database.files().figures().writesStopped());
+    }
+
+    @Test
+    void when_aShortageEndsDuringACheckpoint_then_throttlingResumesAfterIt() throws Exception {
+        WriteThrottle throttle = database.files().throttle();
+        throttle.set(false);
+        addTables(Family.LATEST, 36);
+        Thread resuming = new Thread(() -> throttle.set(true));
+
+        try {
+            throttle.liftFor(() -> {
+                resuming.start();
+                while (resuming.isAlive() && resuming.getState() != Thread.State.BLOCKED) {
+                    Thread.onSpinWait();
+                }
+                assertFalse(database.files().figures().writesStopped());
+            });
+        } finally {
+            resuming.join();
+        }
+
+        assertTrue(database.files().figures().writesStopped());
     }
 
     @Test
@@ -97,7 +120,7 @@ class WriteStallTest {
             made.get(20, TimeUnit.SECONDS);
         } finally {
             if (!made.isDone()) { // closing the database under it would crash the JVM
-                database.files().throttleWrites(false);
+                database.files().throttle().set(false);
                 made.join();
             }
         }
@@ -113,10 +136,7 @@ class WriteStallTest {
     }
 
     private void addTable(Family family, int value) {
-        try (Batch batch = database.batch()) {
-            batch.put(family, KEY, new byte[] {(byte) value});
-            database.write(batch);
-        }
+        Rows.put(database, family, KEY, new byte[] {(byte) value});
         database.flush();
     }
 }

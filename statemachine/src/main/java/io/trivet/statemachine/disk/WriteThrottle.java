@@ -1,0 +1,94 @@
+package io.trivet.statemachine.disk;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** Switches RocksDB's write stalls, by which writes wait for compactions that are behind. They are on at first. */
+public final class WriteThrottle {
+    private static final int UNREACHABLE_TABLES = 1 << 20;
+
+    /** A checkpoint's own flush, and one that is under way. */
+    private static final int COMING_TABLES = 2;
+
+    private final RocksDB rocks;
+    private final List<Triggers> families;
+
+    /** Written under the monitor, with the options. */
+    private volatile boolean isOn = true;
+
+    /** At how many tables in level 0 of a family writes slow down, and stop. */
+    public record Triggers(ColumnFamilyHandle family, int slowdown, int stop) {}
+
+    /** A call of RocksDB. */
+    public interface Call {
+        void run() throws RocksDBException;
+    }
+
+    public WriteThrottle(RocksDB rocks, List<Triggers> families) {
+        this.rocks = rocks;
+        this.families = families;
+    }
+
+    /**
+     * It must be off while the {@link CompactionLimit} may forbid compactions: the wait would not end. One thread at a time; a change syncs
+     * small files, and may wait for a checkpoint.
+     */
+    public void set(boolean isOn) {
+        if (this.isOn != isOn) {
+            synchronized (this) {
+                setOptions(families, isOn);
+                this.isOn = isOn;
+            }
+        }
+    }
+
+    /**
+     * Keeps it off during a checkpoint. RocksDB would delay that for as long as one more table could slow writes, even with nothing to
+     * flush, and has no option against it.
+     */
+    public void liftFor(Call checkpoint) throws RocksDBException {
+        List<Triggers> behind = nearSlowdown();
+        if (behind.isEmpty()) {
+            checkpoint.run();
+            return;
+        }
+        synchronized (this) {
+            List<Triggers> lifted = isOn ? behind : List.of();
+            setOptions(lifted, false);
+            try {
+                checkpoint.run();
+            } finally {
+                setOptions(lifted, true);
+            }
+        }
+    }
+
+    private List<Triggers> nearSlowdown() throws RocksDBException {
+        List<Triggers> near = new ArrayList<>();
+        for (Triggers triggers : families) {
+            int tables = Integer.parseInt(rocks.getProperty(triggers.family(), "rocksdb.num-files-at-level0"));
+            if (tables + COMING_TABLES >= triggers.slowdown()) {
+                near.add(triggers);
+            }
+        }
+        return near;
+    }
+
+    private void setOptions(List<Triggers> changed, boolean stalls) {
+        for (Triggers triggers : changed) {
+            MutableColumnFamilyOptions options = MutableColumnFamilyOptions.builder()
+                    .setLevel0SlowdownWritesTrigger(stalls ? triggers.slowdown() : UNREACHABLE_TABLES)
+                    .setLevel0StopWritesTrigger(stalls ? triggers.stop() : UNREACHABLE_TABLES)
+                    .build();
+            try {
+                rocks.setOptions(triggers.family(), options);
+            } catch (RocksDBException e) {
+                // The options hold also when the disk has no space for RocksDB's copy of them, which is never read.
+            }
+        }
+    }
+}
