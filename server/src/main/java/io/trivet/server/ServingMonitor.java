@@ -58,7 +58,7 @@ final class ServingMonitor implements AutoCloseable {
 
     private String whyNot() {
         String hang = cluster.hang();
-        return (hang.isEmpty() ? "this node is cut off from the others, and" : hang + "; this node")
+        return (hang.isEmpty() ? "this node is cut off from the others or lags, and" : hang + "; this node")
                 + " answers only serializable reads";
     }
 
