@@ -1,7 +1,9 @@
 package io.trivet.statemachine.disk;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
@@ -17,7 +19,12 @@ public final class WriteThrottle {
     private final RocksDB rocks;
     private final List<Triggers> families;
 
-    /** Written under the monitor, with the options. */
+    /** Has a family once for each checkpoint that lifts its stalls. Guarded by this. */
+    private final List<Triggers> lifted = new ArrayList<>();
+
+    /** The families whose options have no stalls now. Guarded by this. */
+    private final Set<Triggers> unthrottled = new HashSet<>();
+
     private volatile boolean isOn = true;
 
     /** At how many tables in level 0 of a family writes slow down, and stop. */
@@ -35,14 +42,11 @@ public final class WriteThrottle {
 
     /**
      * It must be off while the {@link CompactionLimit} may forbid compactions: the wait would not end. One thread at a time; a change syncs
-     * small files, and may wait for a checkpoint.
+     * small files, but never waits for a checkpoint.
      */
     public void set(boolean isOn) {
         if (this.isOn != isOn) {
-            synchronized (this) {
-                setOptions(families, isOn);
-                this.isOn = isOn;
-            }
+            update(() -> this.isOn = isOn);
         }
     }
 
@@ -56,14 +60,11 @@ public final class WriteThrottle {
             checkpoint.run();
             return;
         }
-        synchronized (this) {
-            List<Triggers> lifted = isOn ? behind : List.of();
-            setOptions(lifted, false);
-            try {
-                checkpoint.run();
-            } finally {
-                setOptions(lifted, true);
-            }
+        update(() -> lifted.addAll(behind));
+        try {
+            checkpoint.run();
+        } finally {
+            update(() -> behind.forEach(lifted::remove));
         }
     }
 
@@ -78,17 +79,26 @@ public final class WriteThrottle {
         return near;
     }
 
-    private void setOptions(List<Triggers> changed, boolean stalls) {
-        for (Triggers triggers : changed) {
-            MutableColumnFamilyOptions options = MutableColumnFamilyOptions.builder()
-                    .setLevel0SlowdownWritesTrigger(stalls ? triggers.slowdown() : UNREACHABLE_TABLES)
-                    .setLevel0StopWritesTrigger(stalls ? triggers.stop() : UNREACHABLE_TABLES)
-                    .build();
-            try {
-                rocks.setOptions(triggers.family(), options);
-            } catch (RocksDBException e) {
-                // The options hold also when the disk has no space for RocksDB's copy of them, which is never read.
+    private synchronized void update(Runnable change) {
+        change.run();
+        for (Triggers triggers : families) {
+            boolean stalls = isOn && !lifted.contains(triggers);
+            boolean hasChanged = stalls ? unthrottled.remove(triggers) : unthrottled.add(triggers);
+            if (hasChanged) {
+                setOptions(triggers, stalls);
             }
+        }
+    }
+
+    private void setOptions(Triggers triggers, boolean stalls) {
+        MutableColumnFamilyOptions options = MutableColumnFamilyOptions.builder()
+                .setLevel0SlowdownWritesTrigger(stalls ? triggers.slowdown() : UNREACHABLE_TABLES)
+                .setLevel0StopWritesTrigger(stalls ? triggers.stop() : UNREACHABLE_TABLES)
+                .build();
+        try {
+            rocks.setOptions(triggers.family(), options);
+        } catch (RocksDBException e) {
+            // The options hold also when the disk has no space for RocksDB's copy of them, which is never read.
         }
     }
 }

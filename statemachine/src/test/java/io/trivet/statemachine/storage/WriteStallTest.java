@@ -1,6 +1,7 @@
 package io.trivet.statemachine.storage;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -67,24 +68,38 @@ class WriteStallTest {
         assertEquals(isThrottled, database.files().figures().writesStopped());
     }
 
-    @Test
-    void when_aShortageEndsDuringACheckpoint_then_throttlingResumesAfterIt() throws Exception {
+    /** The thread that switches it also allows the compactions that a checkpoint may need. */
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void when_throttlingIsSwitchedDuringACheckpoint_then_neitherWaits(boolean isOn) throws Exception {
         WriteThrottle throttle = database.files().throttle();
-        throttle.set(false);
+        throttle.set(!isOn);
         addTables(Family.LATEST, 36);
-        Thread resuming = new Thread(() -> throttle.set(true));
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> switched = begun.thenRunAsync(() -> throttle.set(isOn));
 
         try {
             throttle.liftFor(() -> {
-                resuming.start();
-                while (resuming.isAlive() && resuming.getState() != Thread.State.BLOCKED) {
-                    Thread.onSpinWait();
-                }
+                begun.complete(null);
+                assertDoesNotThrow(() -> switched.get(20, TimeUnit.SECONDS));
                 assertFalse(database.files().figures().writesStopped());
             });
         } finally {
-            resuming.join();
+            begun.complete(null);
+            switched.join();
         }
+
+        assertEquals(isOn, database.files().figures().writesStopped());
+    }
+
+    @Test
+    void when_checkpointsOverlap_then_throttlingResumesAfterTheLast() throws Exception {
+        addTables(Family.LATEST, 36);
+
+        database.files().throttle().liftFor(() -> {
+            database.files().throttle().liftFor(() -> {});
+            assertFalse(database.files().figures().writesStopped());
+        });
 
         assertTrue(database.files().figures().writesStopped());
     }
