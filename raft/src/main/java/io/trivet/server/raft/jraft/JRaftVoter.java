@@ -53,12 +53,18 @@ record JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderC
     @Override
     @SuppressWarnings("deprecation") // JRaft deprecates getTerm for callers that can ask its log manager
     public @Nullable EntryId lastEntry() {
+        long appended;
+        try {
+            appended = node.getLastLogIndex();
+        } catch (IllegalStateException e) { // JRaft has failed or is stopping
+            return null;
+        }
         LogStorage log = storage.log();
         long last = log.getLastLogIndex();
         EntryId entry = last > 0
                 ? new EntryId(last, log.getTerm(last))
                 : EntryCodec.id(Internals.configuration(node).getId());
-        return entry.index() == node.getLastLogIndex() ? entry : null;
+        return entry.index() == appended ? entry : null;
     }
 
     @Override

@@ -22,7 +22,7 @@ public interface Voter {
 
     /**
      * The last entry of this node's log, or of its snapshot if the log is empty; with index 0 if there is neither, and null
-     * while it is not synced yet.
+     * while it is not synced yet, or if the node has stopped.
      */
     @Nullable EntryId lastEntry();
 
