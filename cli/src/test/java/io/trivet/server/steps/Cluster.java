@@ -51,6 +51,9 @@ final class Cluster {
     final List<Member> members;
     final Map<String, String> records = new TreeMap<>();
 
+    /** Whether an injected error has told {@link #a} that its log or its vote is corrupt. */
+    volatile boolean mayHaveLostPromises;
+
     private final Path homes;
 
     /** What the running check has yet to read, by inode. */
@@ -109,6 +112,7 @@ final class Cluster {
     /** No member may run. */
     void load(Image image, Fault next) throws Exception {
         fault = next;
+        mayHaveLostPromises = false;
         FileSteps.unseen(() -> {
             Disk.deleteTree(homes);
             saved.clear();

@@ -100,7 +100,13 @@ final class Scenarios {
             cluster.await("b", () -> cluster.b.client.status() != null);
             cluster.watch();
             cluster.a.start();
-            cluster.requireRecords(cluster.a);
+            cluster.await("the repair", () -> {
+                if (cluster.mayHaveLostPromises) { // then it needs all other voters
+                    cluster.c.start();
+                }
+                assertEquals(cluster.records, Cluster.read(cluster.a));
+                return true;
+            });
         }
 
         @Override

@@ -173,6 +173,8 @@ final class Search {
                 return 0;
             }
             new Exception(errno + " at " + step.file()).printStackTrace();
+            cluster.mayHaveLostPromises = (errno == Errno.EIO || errno == Errno.EBADMSG)
+                    && kind.matches("(open|read|stat) data/raft/(log|meta)/.*");
             return errno.number;
         });
         scenario.act(cluster);
