@@ -88,7 +88,7 @@ case_mistakes() {
   not install_chart --set 'extraEnv[0].name=TRIVET_JAVA_OPTS,extraEnv[0].value=-Xmx1k' --timeout 10s
   not kubectl get configmap trivet-formed
   not upgrade --set-json 'extraEnv=[]' --timeout 15s
-  kubectl delete pod -l app=trivet
+  delete_pods -l app=trivet
   upgrade
   kubectl get configmap trivet-formed
   start_writer

@@ -76,7 +76,15 @@ voters() {
 lose() {
   say "lose $*"
   kubectl delete pvc "${@/#/data-}" --wait=false
-  kubectl delete pod "$@"
+  delete_pods "$@"
+}
+
+# delete_pods ARGUMENT…: kubectl's own wait can mistake a pod's replacement for it, and then never ends.
+delete_pods() {
+  local old
+  old=$(kubectl get pod "$@" -o custom-columns=:metadata.uid --no-headers | paste -sd '|')
+  kubectl delete pod "$@" --wait=false
+  eventually not prints "$old" pod_ids
 }
 
 back_up() {
