@@ -12,6 +12,12 @@ import org.xnio.conduits.StreamSourceConduit;
  * every conduit.
  */
 final class Http2Source extends ReadEventFilter {
+    /** A DATA frame above this length is taken for a part of an upload. */
+    private static final int LONG_FRAME_BYTES = 8 << 10;
+
+    /** How much of uploads is read before other sockets get their turn. */
+    private static final int TURN_BYTES = 1 << 20;
+
     private final Http2Sink sink;
     private final Http2Streams streams;
     private final BandwidthPings pings;
@@ -35,6 +41,11 @@ final class Http2Source extends ReadEventFilter {
 
     /** Whether the connection was read since its last event. */
     private boolean isRead;
+
+    /** Whether the next event comes from {@link #readOn}, and how much that has counted since the last other one. */
+    private boolean readsOn;
+
+    private int turnBytes;
 
     /** Whether anything has come since that was last asked for. */
     private volatile boolean isHeard;
@@ -88,7 +99,20 @@ final class Http2Source extends ReadEventFilter {
     @Override
     boolean isWanted() {
         isRead = false;
+        turnBytes = readsOn ? turnBytes : 0;
+        readsOn = false;
         return true;
+    }
+
+    /** Undertow reads one buffer for each event. An upload would need a turn for each 16 KiB, and time out on a busy thread. */
+    private void readOn(Http2Frame data) {
+        if (data.length() > LONG_FRAME_BYTES && turnBytes < TURN_BYTES) {
+            turnBytes += data.length();
+            if (!readsOn && next.isReadResumed()) {
+                readsOn = true;
+                next.wakeupReads();
+            }
+        }
     }
 
     /**
@@ -163,6 +187,7 @@ final class Http2Source extends ReadEventFilter {
                 isPassedOn = streams.received(frame) && !pings.takes(frame, into, at + Http2Frame.HEADER_BYTES);
                 if (frame.type() == Http2Frame.DATA) {
                     sink.received(frame);
+                    readOn(frame);
                 } else if (frame.isPingAnswer()) {
                     sink.pingAnswered();
                 }
