@@ -1,10 +1,13 @@
 package io.trivet.server.http;
 
 import io.trivet.server.transport.IoThreads;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 import org.xnio.XnioIoThread;
+import org.xnio.channels.StreamSinkChannel;
 
 /**
  * Has an I/O thread serve its sockets between two requests with long bodies. Parsing one takes tens of milliseconds, and hundreds may be ready at
@@ -13,13 +16,13 @@ import org.xnio.XnioIoThread;
 final class LongBodies {
     private static final int BYTES = 256 << 10;
 
-    /** XNIO would run a task without a delay before it looks at any socket. */
-    private static final Duration PAUSE = Duration.ofMillis(1);
-
     private static final ThreadLocal<LongBodies> OF_THREAD = ThreadLocal.withInitial(LongBodies::new);
 
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean isBusy;
+
+    /** Is always writable, so it tells when the thread has polled its sockets. Closed with the thread. */
+    private @Nullable StreamSinkChannel pipe;
 
     private LongBodies() {}
 
@@ -43,8 +46,28 @@ final class LongBodies {
             try {
                 handle.run();
             } finally {
-                IoThreads.after(thread, PAUSE, () -> next(thread));
+                nextAfterSockets(thread);
             }
         }
+    }
+
+    /** A timer would not do: XNIO polls no socket while a task or a timer is due, and the request's own tasks may outlast any delay. */
+    private void nextAfterSockets(XnioIoThread thread) {
+        try {
+            if (pipe == null) {
+                pipe = thread.createHalfDuplexPipe().getRightSide();
+                pipe.getWriteSetter().set(writable -> {
+                    writable.suspendWrites();
+                    nextAsTask(thread);
+                });
+            }
+            pipe.resumeWrites();
+        } catch (IOException noFileDescriptors) {
+            nextAsTask(thread);
+        }
+    }
+
+    private void nextAsTask(XnioIoThread thread) {
+        IoThreads.after(thread, Duration.ZERO, () -> next(thread));
     }
 }
