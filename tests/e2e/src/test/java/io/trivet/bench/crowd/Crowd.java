@@ -31,8 +31,11 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -48,6 +51,12 @@ final class Crowd implements AutoCloseable {
     final AtomicInteger etcdRefusals = new AtomicInteger();
 
     final AtomicInteger httpRefusals = new AtomicInteger();
+
+    /**
+     * Parses the events of all watches. Thirty large ones at once would stop this JVM for seconds of garbage collection, and with it all
+     * clients, which the node then disconnects.
+     */
+    final Executor events = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
 
     private final URI node;
     private final ChannelCredentials credentials;
@@ -136,6 +145,7 @@ final class Crowd implements AutoCloseable {
 
     Message call(ManagedChannel channel, String method, Message request) {
         while (true) {
+            long begun = System.nanoTime();
             try {
                 return ClientCalls.blockingUnaryCall(
                         channel,
@@ -147,6 +157,9 @@ final class Crowd implements AutoCloseable {
                     throw e;
                 }
                 etcdRefusals.incrementAndGet();
+                System.out.printf(
+                        "  refused: %s of %d bytes, after %.1f s%n",
+                        method, request.getSerializedSize(), (System.nanoTime() - begun) / 1e9);
                 Poll.pause(Duration.ofSeconds(1));
             }
         }

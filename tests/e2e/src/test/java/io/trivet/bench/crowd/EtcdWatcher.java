@@ -27,7 +27,8 @@ final class EtcdWatcher extends ClientCall.Listener<Message> {
     EtcdWatcher(Crowd crowd, ManagedChannel channel, String watch, long bytes) {
         this.crowd = crowd;
         this.missingBytes = bytes;
-        ClientCall<Message, Message> call = channel.newCall(Rpc.named("Watch"), CallOptions.DEFAULT);
+        ClientCall<Message, Message> call =
+                channel.newCall(Rpc.named("Watch"), CallOptions.DEFAULT.withExecutor(crowd.events));
         call.start(this, new Metadata());
         call.sendMessage(Rpc.request("Watch", "create_request {" + watch + "}"));
         call.request(Integer.MAX_VALUE);

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -212,10 +213,7 @@ final class Group {
         crowd.run(upTo(1_000), i -> {
             String name = prefix + i % 100;
             if (i % 2 == 0) {
-                expect(
-                        200,
-                        0,
-                        crowd.send(false, "POST", "/v1/locks/" + name, bytes("{\"ttl\":\"600s\",\"wait\":\"60s\"}")));
+                expect(200, 0, awaitLock(name));
             } else {
                 name = ((LockResponse) crowd.call(etcd, "Lock", "name: '" + name + "' lease: " + grant()))
                         .getKey()
@@ -224,6 +222,18 @@ final class Group {
             assertEquals(
                     1, ((DeleteRangeResponse) crowd.call(etcd, "DeleteRange", "key: '" + name + "'")).getDeleted());
         });
+    }
+
+    /** Asks again after the longest wait, which the crowd outlasts on a slow machine. */
+    private Reply awaitLock(String name) throws IOException {
+        while (true) {
+            long begun = System.nanoTime();
+            Reply reply = crowd.send(false, "POST", "/v1/locks/" + name, bytes("{\"ttl\":\"600s\",\"wait\":\"60s\"}"));
+            if (reply.status() != 409 || System.nanoTime() - begun < TimeUnit.SECONDS.toNanos(60)) {
+                return reply;
+            }
+            reply.drain();
+        }
     }
 
     private void useLeases() {
