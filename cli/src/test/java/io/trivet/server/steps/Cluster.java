@@ -185,12 +185,16 @@ final class Cluster {
 
     void requireRecords(Member member) throws Exception {
         await("a read from " + member.id, () -> {
-            Map<String, String> found = read(member);
-            assertTrue(
-                    found.equals(records),
-                    member.id + " serves wrong records, " + found.size() + " for " + records.size());
+            assertRecords(member);
             return true;
         });
+    }
+
+    /** Reads once. */
+    void assertRecords(Member member) {
+        Map<String, String> found = read(member);
+        assertTrue(
+                found.equals(records), member.id + " serves wrong records, " + found.size() + " for " + records.size());
     }
 
     long snapshotIndex(Member member) throws Exception {

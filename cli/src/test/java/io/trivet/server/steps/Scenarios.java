@@ -104,7 +104,7 @@ final class Scenarios {
                 if (cluster.mayHaveLostPromises) { // then it needs all other voters
                     cluster.c.start();
                 }
-                assertEquals(cluster.records, Cluster.read(cluster.a));
+                cluster.assertRecords(cluster.a);
                 return true;
             });
         }
