@@ -9,7 +9,7 @@ import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Switches RocksDB's write stalls, by which writes wait for compactions that are behind. They are on at first. */
+/** Switches RocksDB's write stalls, by which writes wait for compactions that are behind. They are on by default. */
 public final class WriteThrottle {
     private static final int UNREACHABLE_TABLES = 1 << 20;
 
