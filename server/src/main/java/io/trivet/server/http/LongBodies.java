@@ -1,13 +1,9 @@
 package io.trivet.server.http;
 
-import io.trivet.server.transport.IoThreads;
-import java.io.IOException;
-import java.time.Duration;
+import io.trivet.server.transport.NextTurn;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import org.jspecify.annotations.Nullable;
 import org.xnio.XnioIoThread;
-import org.xnio.channels.StreamSinkChannel;
 
 /**
  * Has an I/O thread serve its sockets between two requests with long bodies. Parsing one takes tens of milliseconds, and hundreds may be ready at
@@ -20,9 +16,6 @@ final class LongBodies {
 
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean isBusy;
-
-    /** Is always writable, so it tells when the thread has polled its sockets. Closed with the thread. */
-    private @Nullable StreamSinkChannel pipe;
 
     private LongBodies() {}
 
@@ -46,28 +39,8 @@ final class LongBodies {
             try {
                 handle.run();
             } finally {
-                nextAfterSockets(thread);
+                NextTurn.run(thread, () -> next(thread));
             }
         }
-    }
-
-    /** A timer would not do: XNIO polls no socket while a task or a timer is due, and the request's own tasks may outlast any delay. */
-    private void nextAfterSockets(XnioIoThread thread) {
-        try {
-            if (pipe == null) {
-                pipe = thread.createHalfDuplexPipe().getRightSide();
-                pipe.getWriteSetter().set(writable -> {
-                    writable.suspendWrites();
-                    nextAsTask(thread);
-                });
-            }
-            pipe.resumeWrites();
-        } catch (IOException noFileDescriptors) {
-            nextAsTask(thread);
-        }
-    }
-
-    private void nextAsTask(XnioIoThread thread) {
-        IoThreads.after(thread, Duration.ZERO, () -> next(thread));
     }
 }

@@ -1,5 +1,6 @@
 package io.trivet.server.http.connection;
 
+import io.trivet.server.transport.NextTurn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -38,13 +39,15 @@ final class Http2Source extends ReadEventFilter {
     private int left;
 
     private boolean isPassedOn;
+    private boolean isUpload;
 
     /** Whether the connection was read since its last event. */
     private boolean isRead;
 
-    /** Whether the next event comes from {@link #readOn}, and how much that has counted since the last other one. */
-    private boolean readsOn;
+    /** Whether {@link #readOn} has asked for an event. */
+    private boolean isEventDue;
 
+    /** Of uploads, since this connection last gave way to others. */
     private int turnBytes;
 
     /** Whether anything has come since that was last asked for. */
@@ -99,19 +102,21 @@ final class Http2Source extends ReadEventFilter {
     @Override
     boolean isWanted() {
         isRead = false;
-        turnBytes = readsOn ? turnBytes : 0;
-        readsOn = false;
+        isEventDue = false;
         return true;
     }
 
     /** Undertow reads one buffer for each event. An upload would need a turn for each 16 KiB, and time out on a busy thread. */
-    private void readOn(Http2Frame data) {
-        if (data.length() > LONG_FRAME_BYTES && turnBytes < TURN_BYTES) {
-            turnBytes += data.length();
-            if (!readsOn && next.isReadResumed()) {
-                readsOn = true;
-                next.wakeupReads();
-            }
+    private void readOn(int count) {
+        if (!isUpload || count <= 0 || turnBytes >= TURN_BYTES) {
+            return;
+        }
+        turnBytes += count;
+        if (turnBytes >= TURN_BYTES) { // the next event need not come from a poll: TLS causes some
+            NextTurn.run(getReadThread(), () -> turnBytes = 0);
+        } else if (!isEventDue && next.isReadResumed()) {
+            isEventDue = true;
+            next.wakeupReads();
         }
     }
 
@@ -139,6 +144,7 @@ final class Http2Source extends ReadEventFilter {
             count = next.read(into);
             isHeard |= count > 0;
             filter(into, start);
+            readOn(count);
         }
         while (!added.isEmpty()
                 && (left == 0 || !isPassedOn)
@@ -187,11 +193,11 @@ final class Http2Source extends ReadEventFilter {
                 isPassedOn = streams.received(frame) && !pings.takes(frame, into, at + Http2Frame.HEADER_BYTES);
                 if (frame.type() == Http2Frame.DATA) {
                     sink.received(frame);
-                    readOn(frame);
                 } else if (frame.isPingAnswer()) {
                     sink.pingAnswered();
                 }
                 left = Http2Frame.HEADER_BYTES + frame.length();
+                isUpload = frame.type() == Http2Frame.DATA && frame.length() > LONG_FRAME_BYTES;
             }
             int count = Math.min(left, end - at);
             if (isPassedOn) {

@@ -2,8 +2,12 @@ package io.trivet.server.http.connection;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.tls.CertificateAuthority;
+import io.trivet.server.tls.KeyMaterial;
 import io.trivet.server.transport.IoThreads;
+import io.trivet.server.transport.TlsConnections;
 import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import io.undertow.UndertowOptions;
@@ -13,26 +17,38 @@ import io.undertow.server.protocol.http.HttpOpenListener;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
+import javax.net.SocketFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.xnio.OptionMap;
 import org.xnio.channels.StreamSinkChannel;
 
+@Tag("gate")
 class Http2SourceTest {
     private static final int FRAME_BYTES = 16 << 10;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /** Of the upload since another socket was served, and the most that this has been. Used by the I/O thread. */
     private int turnBytes;
 
     private int mostBytes;
 
-    @Test
-    void when_anUploadIsAheadOfItsThread_then_aTurnReadsManyFrames_butNotAll() throws Exception {
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void when_anUploadIsAheadOfItsThread_then_aTurnReadsManyFrames_butNotAll(boolean isEncrypted) throws Exception {
         CompletableFuture<Integer> longestTurn = new CompletableFuture<>();
-        try (IoThreads threads = IoThreads.start("test", 1)) {
+        try (IoThreads threads = IoThreads.start("test", 1);
+                TlsConnections tls = tls()) {
             StreamSinkChannel other = threads.worker().createHalfDuplexPipe().getRightSide();
             other.getWriteSetter().set(ready -> turnBytes = 0);
             other.resumeWrites();
@@ -45,31 +61,53 @@ class Http2SourceTest {
                             longestTurn.complete(mostBytes);
                         }
                     });
-            try (RawHttp2 client = connect(threads, slowReader)) {
+            try (RawHttp2 client = connect(serve(threads, tls, slowReader), isEncrypted)) {
                 client.post(1, "/");
                 for (int i = 0; i < 200; i++) {
                     client.send(RawHttp2.DATA, 0, 1, "x".repeat(FRAME_BYTES));
                 }
                 client.send(RawHttp2.DATA, RawHttp2.END_STREAM, 1, "");
 
-                int frames = longestTurn.get(1, TimeUnit.MINUTES) / FRAME_BYTES;
-                assertTrue(frames >= 8 && frames <= 80, "the longest turn read " + frames + " frames");
+                int frames = longestTurn.get(PATIENCE.toSeconds(), TimeUnit.SECONDS) / FRAME_BYTES;
+                assertTrue(frames >= 20 && frames <= 150, "the longest turn read " + frames + " frames");
             }
         }
     }
 
-    private static RawHttp2 connect(IoThreads threads, HttpHandler handler) throws IOException {
+    private TlsConnections tls() throws Exception {
+        Duration valid = Duration.ofDays(1);
+        Path certificate = folder.resolve("node.crt");
+        Path key = folder.resolve("node.key");
+        CertificateAuthority authority = CertificateAuthority.create("test", valid);
+        authority.own().write(folder.resolve("ca.crt"), folder.resolve("ca.key"));
+        authority.issue("node", List.of("127.0.0.1"), valid).write(certificate, key);
+        return TlsConnections.open(
+                SystemScheduler.INSTANCE, "http.tls", new NodeConfig.Tls(certificate, key, null, true, List.of()), 1);
+    }
+
+    private RawHttp2 connect(InetSocketAddress server, boolean isEncrypted) throws Exception {
+        SocketFactory sockets = isEncrypted
+                ? KeyMaterial.read(null, null, folder.resolve("ca.crt"))
+                        .context()
+                        .getSocketFactory()
+                : SocketFactory.getDefault();
+        return new RawHttp2(sockets.createSocket(server.getAddress(), server.getPort()));
+    }
+
+    private static InetSocketAddress serve(IoThreads threads, TlsConnections tls, HttpHandler handler)
+            throws IOException {
         HttpOpenListener undertow = new HttpOpenListener(
                 new DefaultByteBufferPool(true, FRAME_BYTES), OptionMap.create(UndertowOptions.MAX_ENTITY_SIZE, -1L));
         undertow.setRootHandler(handler);
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        var server = threads.listen(new InetSocketAddress(loopback, 0), OptionMap.EMPTY, connection -> {
-            new ClientConnection(new ManualScheduler(), connection, Duration.ofMinutes(1))
-                    .prepare(() -> true, begun -> Http2Requests.serve(begun, undertow, FRAME_BYTES));
-            undertow.handleEvent(connection);
-        });
+        var server = threads.listen(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), OptionMap.EMPTY, accepted -> {
+                    ClientConnection client = new ClientConnection(SystemScheduler.INSTANCE, accepted, PATIENCE);
+                    tls.accept(accepted, PATIENCE, new TlsClient(client, true, connection -> {
+                        client.prepare(() -> true, begun -> Http2Requests.serve(begun, undertow, FRAME_BYTES));
+                        undertow.handleEvent(connection);
+                    }));
+                });
         server.resumeAccepts();
-        return new RawHttp2(new Socket(
-                loopback, server.getLocalAddress(InetSocketAddress.class).getPort()));
+        return server.getLocalAddress(InetSocketAddress.class);
     }
 }
