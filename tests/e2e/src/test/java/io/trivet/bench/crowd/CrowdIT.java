@@ -91,6 +91,7 @@ class CrowdIT {
         return ClusterSpec.of("crowd", 3)
                 .steady()
                 .with("storage.row_cache", "48MiB")
+                .with("limits.default_timeout", "60s") // for renewals, whose client cannot ask for more
                 .withJavaOptions("-Xmx" + heapMib + "m");
     }
 
