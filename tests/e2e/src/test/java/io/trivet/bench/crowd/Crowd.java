@@ -27,9 +27,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -51,6 +53,7 @@ final class Crowd implements AutoCloseable {
     final AtomicInteger etcdRefusals = new AtomicInteger();
 
     final AtomicInteger httpRefusals = new AtomicInteger();
+    final Map<ManagedChannel, Integer> refusedWatches = new ConcurrentHashMap<>();
 
     /**
      * Parses the events of all watches. Thirty large ones at once would stop this JVM for seconds of garbage collection, and with it all
@@ -156,10 +159,11 @@ final class Crowd implements AutoCloseable {
                 if (!isRefusal(e.getStatus())) {
                     throw e;
                 }
-                etcdRefusals.incrementAndGet();
-                System.out.printf(
-                        "  refused: %s of %d bytes, after %.1f s%n",
-                        method, request.getSerializedSize(), (System.nanoTime() - begun) / 1e9);
+                if (etcdRefusals.incrementAndGet() <= 10) {
+                    System.out.printf(
+                            "  refused: %s of %d bytes, after %.1f s%n",
+                            method, request.getSerializedSize(), (System.nanoTime() - begun) / 1e9);
+                }
                 Poll.pause(Duration.ofSeconds(1));
             }
         }

@@ -14,9 +14,13 @@ import java.util.concurrent.CompletableFuture;
 
 /** One watch on a stream of its own. It may be refused, but once it is created it must receive all that it expects. */
 final class EtcdWatcher extends ClientCall.Listener<Message> {
+    /** A client cancels each stream that was refused. After more than so many, a node with a small heap may close its connection. */
+    private static final int HARMLESS_REFUSALS = 1_000;
+
     private final CompletableFuture<Void> created = new CompletableFuture<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final Crowd crowd;
+    private final ManagedChannel channel;
     private long missingBytes;
     private long revision;
 
@@ -26,6 +30,7 @@ final class EtcdWatcher extends ClientCall.Listener<Message> {
      */
     EtcdWatcher(Crowd crowd, ManagedChannel channel, String watch, long bytes) {
         this.crowd = crowd;
+        this.channel = channel;
         this.missingBytes = bytes;
         ClientCall<Message, Message> call =
                 channel.newCall(Rpc.named("Watch"), CallOptions.DEFAULT.withExecutor(crowd.events));
@@ -63,7 +68,10 @@ final class EtcdWatcher extends ClientCall.Listener<Message> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        if (created.complete(null) && Crowd.isRefusal(status)) {
+        boolean isCutOff = status.getCode() == Status.Code.UNAVAILABLE
+                && crowd.refusedWatches.getOrDefault(channel, 0) > HARMLESS_REFUSALS;
+        if ((created.complete(null) && Crowd.isRefusal(status)) || isCutOff) {
+            crowd.refusedWatches.merge(channel, 1, Integer::sum);
             crowd.etcdRefusals.incrementAndGet();
             done.complete(null);
         }
