@@ -13,11 +13,14 @@ import org.xnio.conduits.StreamSourceConduit;
  * every conduit.
  */
 final class Http2Source extends ReadEventFilter {
-    /** A DATA frame above this length is taken for a part of an upload. */
-    private static final int LONG_FRAME_BYTES = 8 << 10;
+    /** After a longer read, the socket probably has more. */
+    private static final int LONG_READ_BYTES = 8 << 10;
 
-    /** How much of uploads is read before other sockets get their turn. */
+    /** After so much, {@link #readOn} gives other sockets their turn. */
     private static final int TURN_BYTES = 1 << 20;
+
+    /** What each frame counts beside its length, so that a turn has a few hundred requests at most. */
+    private static final int FRAME_COST = 2 << 10;
 
     private final Http2Sink sink;
     private final Http2Streams streams;
@@ -39,7 +42,6 @@ final class Http2Source extends ReadEventFilter {
     private int left;
 
     private boolean isPassedOn;
-    private boolean isUpload;
 
     /** Whether the connection was read since its last event. */
     private boolean isRead;
@@ -47,7 +49,7 @@ final class Http2Source extends ReadEventFilter {
     /** Whether {@link #readOn} has asked for an event. */
     private boolean isEventDue;
 
-    /** Of uploads, since this connection last gave way to others. */
+    /** What that has counted since this connection last gave way to others. */
     private int turnBytes;
 
     /** Whether anything has come since that was last asked for. */
@@ -106,12 +108,15 @@ final class Http2Source extends ReadEventFilter {
         return true;
     }
 
-    /** Undertow reads one buffer for each event. An upload would need a turn for each 16 KiB, and time out on a busy thread. */
-    private void readOn(int count) {
-        if (!isUpload || count <= 0 || turnBytes >= TURN_BYTES) {
+    /**
+     * Undertow reads 16 KiB for each event. On a busy thread uploads would time out, and a client whose window updates queue behind them would seem
+     * to have stopped reading.
+     */
+    private void readOn(int bytes) {
+        if (turnBytes >= TURN_BYTES) {
             return;
         }
-        turnBytes += count;
+        turnBytes += bytes;
         if (turnBytes >= TURN_BYTES) { // the next event need not come from a poll: TLS causes some
             NextTurn.run(getReadThread(), () -> turnBytes = 0);
         } else if (!isEventDue && next.isReadResumed()) {
@@ -143,8 +148,10 @@ final class Http2Source extends ReadEventFilter {
             header.clear();
             count = next.read(into);
             isHeard |= count > 0;
-            filter(into, start);
-            readOn(count);
+            int frames = filter(into, start);
+            if (count > LONG_READ_BYTES || (count > 0 && left > 0)) {
+                readOn(count + frames * FRAME_COST);
+            }
         }
         while (!added.isEmpty()
                 && (left == 0 || !isPassedOn)
@@ -178,8 +185,9 @@ final class Http2Source extends ReadEventFilter {
         }
     }
 
-    /** Removes from what was read the frames that are not passed on, and a header that is not whole yet. */
-    private void filter(ByteBuffer into, int start) throws IOException {
+    /** Removes from what was read the frames that are not passed on, and a header that is not whole yet. Returns how many frames began. */
+    private int filter(ByteBuffer into, int start) throws IOException {
+        int frames = 0;
         int end = into.position();
         int kept = start;
         int at = start;
@@ -197,7 +205,7 @@ final class Http2Source extends ReadEventFilter {
                     sink.pingAnswered();
                 }
                 left = Http2Frame.HEADER_BYTES + frame.length();
-                isUpload = frame.type() == Http2Frame.DATA && frame.length() > LONG_FRAME_BYTES;
+                frames++;
             }
             int count = Math.min(left, end - at);
             if (isPassedOn) {
@@ -210,6 +218,7 @@ final class Http2Source extends ReadEventFilter {
             left -= count;
         }
         into.position(kept);
+        return frames;
     }
 
     private static ByteBuffer slice(ByteBuffer of, int at, int count) {

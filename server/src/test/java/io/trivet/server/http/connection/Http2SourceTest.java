@@ -26,13 +26,13 @@ import javax.net.SocketFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xnio.OptionMap;
 import org.xnio.channels.StreamSinkChannel;
 
 @Tag("gate")
 class Http2SourceTest {
-    private static final int FRAME_BYTES = 16 << 10;
+    private static final int BUFFER_BYTES = 16 << 10;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /** Of the upload since another socket was served, and the most that this has been. Used by the I/O thread. */
@@ -44,8 +44,9 @@ class Http2SourceTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void when_anUploadIsAheadOfItsThread_then_aTurnReadsManyFrames_butNotAll(boolean isEncrypted) throws Exception {
+    @CsvSource({"false, 16384, 20, 150", "true, 16384, 20, 150", "false, 6000, 20, 150", "false, 100, 1, 1000"})
+    void when_anUploadIsAheadOfItsThread_then_aTurnReadsManyFrames_butNotAll(
+            boolean isEncrypted, int frameBytes, int least, int most) throws Exception {
         CompletableFuture<Integer> longestTurn = new CompletableFuture<>();
         try (IoThreads threads = IoThreads.start("test", 1);
                 TlsConnections tls = tls()) {
@@ -63,13 +64,13 @@ class Http2SourceTest {
                     });
             try (RawHttp2 client = connect(serve(threads, tls, slowReader), isEncrypted)) {
                 client.post(1, "/");
-                for (int i = 0; i < 200; i++) {
-                    client.send(RawHttp2.DATA, 0, 1, "x".repeat(FRAME_BYTES));
+                for (int i = 0; i < 2 * most; i++) {
+                    client.send(RawHttp2.DATA, 0, 1, "x".repeat(frameBytes));
                 }
                 client.send(RawHttp2.DATA, RawHttp2.END_STREAM, 1, "");
 
-                int frames = longestTurn.get(PATIENCE.toSeconds(), TimeUnit.SECONDS) / FRAME_BYTES;
-                assertTrue(frames >= 20 && frames <= 150, "the longest turn read " + frames + " frames");
+                int frames = longestTurn.get(PATIENCE.toSeconds(), TimeUnit.SECONDS) / frameBytes;
+                assertTrue(frames >= least && frames <= most, "the longest turn read " + frames + " frames");
             }
         }
     }
@@ -97,13 +98,13 @@ class Http2SourceTest {
     private static InetSocketAddress serve(IoThreads threads, TlsConnections tls, HttpHandler handler)
             throws IOException {
         HttpOpenListener undertow = new HttpOpenListener(
-                new DefaultByteBufferPool(true, FRAME_BYTES), OptionMap.create(UndertowOptions.MAX_ENTITY_SIZE, -1L));
+                new DefaultByteBufferPool(true, BUFFER_BYTES), OptionMap.create(UndertowOptions.MAX_ENTITY_SIZE, -1L));
         undertow.setRootHandler(handler);
         var server = threads.listen(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), OptionMap.EMPTY, accepted -> {
                     ClientConnection client = new ClientConnection(SystemScheduler.INSTANCE, accepted, PATIENCE);
                     tls.accept(accepted, PATIENCE, new TlsClient(client, true, connection -> {
-                        client.prepare(() -> true, begun -> Http2Requests.serve(begun, undertow, FRAME_BYTES));
+                        client.prepare(() -> true, begun -> Http2Requests.serve(begun, undertow, BUFFER_BYTES));
                         undertow.handleEvent(connection);
                     }));
                 });
