@@ -164,7 +164,7 @@ spec:
             - --config=/etc/trivet/trivet.yaml
           envFrom:
             - secretRef: {name: "trivet-archive"}
-          image: "trivet:0.8.0"
+          image: "trivet:0.9.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -234,7 +234,7 @@ spec:
               until grep -qw "$NODE" /etc/trivet/trivet.yaml; do sleep 1; done # the startup probe says why
               exec trivet server --config /etc/trivet/trivet.yaml --set node_id=$NODE \
                 --set cluster.rejoin=true --set cluster.form=${FORM:-true}
-          image: "trivet:0.8.0"
+          image: "trivet:0.9.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -357,7 +357,7 @@ spec:
           restartPolicy: Never
           containers:
             - name: backup
-              image: "trivet:0.8.0"
+              image: "trivet:0.9.0"
               imagePullPolicy: IfNotPresent
               terminationMessagePolicy: FallbackToLogsOnError
               resources:
