@@ -1,110 +1,62 @@
 package io.trivet.bench.crowd;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientCall;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.trivet.bench.crowd.Deployment.Server;
 import io.trivet.bench.etcd.Rpc;
 import io.trivet.testing.Poll;
-import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Unchecked;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
+import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
 
-/** The connections and threads of many clients of one node. It repeats what the node refuses as the manual says, and counts that. */
+/**
+ * The threads, links and gRPC channels of some clients of one server. Calls have no deadline, which is gRPC's default. Thread-safe.
+ */
 final class Crowd implements AutoCloseable {
-    /** Only a client that is never served waits so long. */
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    /** Only a client that is never served waits so long. The server does not learn of it. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /** Of calls and streams over gRPC, which etcd would have served. */
-    final AtomicInteger etcdRefusals = new AtomicInteger();
+    final Server server;
 
-    final AtomicInteger httpRefusals = new AtomicInteger();
-    final Map<ManagedChannel, Integer> refusedWatches = new ConcurrentHashMap<>();
+    /** The requests that were refused as the manual describes for overload. */
+    final AtomicInteger refusals = new AtomicInteger();
 
-    /**
-     * Parses the events of all watches. Thirty large ones at once would stop this JVM for seconds of garbage collection, and with it all
-     * clients, which the node then disconnects.
-     */
-    final Executor events = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
-
-    private final URI node;
-    private final ChannelCredentials credentials;
-    private final Optional<String> token;
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final SlowLink slow;
-    private final Queue<ManagedChannel> open = new ConcurrentLinkedQueue<>();
+    private final Queue<SlowLink> links = new ConcurrentLinkedQueue<>();
+    private final Queue<ManagedChannel> channels = new ConcurrentLinkedQueue<>();
 
     /** What one of several clients does. */
     interface Client {
         void run(int number) throws Exception;
     }
 
-    /** A response whose body is still to be read. */
-    record Reply(int status, InputStream body) {
-        boolean isRefused() {
-            return status == 503 || status == 429;
-        }
-
-        /** Reads all of the body, and returns its length. */
-        long drain() throws IOException {
-            try (body) {
-                return body.transferTo(OutputStream.nullOutputStream());
-            }
-        }
-    }
-
-    Crowd(NodeProcess process) throws IOException {
-        this.node = process.http();
-        this.token = option(process, "--token-file")
-                .map(file -> Unchecked.get(() -> Files.readString(file).strip()));
-        this.credentials = option(process, "--ca")
-                .map(file -> Unchecked.get(() -> TlsChannelCredentials.newBuilder()
-                        .trustManager(file.toFile())
-                        .build()))
-                .orElseGet(InsecureChannelCredentials::create);
-        this.slow = new SlowLink(node, threads);
-    }
-
-    private static Optional<Path> option(NodeProcess process, String name) {
-        return process.endpoint().stream()
-                .dropWhile(word -> !word.equals(name))
-                .skip(1)
-                .findFirst()
-                .map(Path::of);
+    Crowd(Server server) {
+        this.server = server;
     }
 
     /** Runs clients, each on a thread. The result fails as soon as one does. */
@@ -122,23 +74,53 @@ final class Crowd implements AutoCloseable {
                         all.completeExceptionally(e);
                     }
                 }));
-        return all.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return all.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     void run(int count, Client client) {
         start(count, client).join();
     }
 
-    ManagedChannel connect(boolean isSlow) {
-        URI to = isSlow ? slow.address() : node;
+    /** Waits for all results. If some fail, it throws with their number and the first failure. */
+    static void awaitAll(String what, List<? extends CompletableFuture<?>> results) {
+        List<Throwable> failures = results.stream()
+                .map(result -> result.handle((value, failure) -> failure).join())
+                .filter(Objects::nonNull)
+                .toList();
+        if (!failures.isEmpty()) {
+            throw new IllegalStateException(
+                    failures.size() + " of " + results.size() + " " + what + " failed", failures.get(0));
+        }
+    }
+
+    SlowLink link(double mbitPerSecond) {
+        SlowLink link = Unchecked.get(() -> new SlowLink(server.address(), mbitPerSecond, threads));
+        links.add(link);
+        return link;
+    }
+
+    ManagedChannel connect() {
+        return connect(server.address());
+    }
+
+    ManagedChannel connect(URI address) {
         Metadata headers = new Metadata();
-        token.ifPresent(secret -> headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), secret));
-        ManagedChannel channel = Grpc.newChannelBuilderForAddress(to.getHost(), to.getPort(), credentials)
+        server.token()
+                .ifPresent(secret -> headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), secret));
+        ManagedChannel channel = Grpc.newChannelBuilderForAddress(address.getHost(), address.getPort(), credentials())
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
-        open.add(channel);
+        channels.add(channel);
         return channel;
+    }
+
+    private ChannelCredentials credentials() {
+        return server.authority()
+                .map(file -> Unchecked.get(() -> TlsChannelCredentials.newBuilder()
+                        .trustManager(file.toFile())
+                        .build()))
+                .orElseGet(InsecureChannelCredentials::create);
     }
 
     /** @param request in protobuf's text format */
@@ -146,91 +128,65 @@ final class Crowd implements AutoCloseable {
         return call(channel, method, Rpc.request(method, request));
     }
 
+    /** Calls until the server does not refuse. */
     Message call(ManagedChannel channel, String method, Message request) {
         while (true) {
-            long begun = System.nanoTime();
             try {
-                return ClientCalls.blockingUnaryCall(
-                        channel,
-                        Rpc.named(method),
-                        CallOptions.DEFAULT.withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS),
-                        request);
-            } catch (StatusRuntimeException e) {
-                if (!isRefusal(e.getStatus())) {
-                    throw e;
-                }
-                if (etcdRefusals.incrementAndGet() <= 10) {
-                    System.out.printf(
-                            "  refused: %s of %d bytes, after %.1f s%n",
-                            method, request.getSerializedSize(), (System.nanoTime() - begun) / 1e9);
-                }
+                return attempt(channel, method, request).join();
+            } catch (CompletionException e) {
+                countRefusal(method, e);
                 Poll.pause(Duration.ofSeconds(1));
             }
         }
+    }
+
+    /** Calls once, and cancels the call if it has no response in time. */
+    void callOrCancel(ManagedChannel channel, String method, Message request, Duration timeout) {
+        try {
+            attempt(channel, method, request)
+                    .completeOnTimeout(request, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            countRefusal(method, e);
+            Poll.pause(timeout);
+        }
+    }
+
+    private void countRefusal(String method, CompletionException failure) {
+        if (!isRefusal(Status.fromThrowable(failure))) {
+            throw new IllegalStateException(method + " failed", failure.getCause());
+        }
+        refusals.incrementAndGet();
+    }
+
+    /** Calls once. Completing or cancelling the result cancels the call. */
+    static CompletableFuture<Message> attempt(ManagedChannel channel, String method, Message request) {
+        CompletableFuture<Message> result = new CompletableFuture<>();
+        ClientCall<Message, Message> call = channel.newCall(Rpc.named(method), CallOptions.DEFAULT);
+        ListenableFuture<Message> response = ClientCalls.futureUnaryCall(call, request);
+        response.addListener(
+                () -> {
+                    try {
+                        result.complete(Futures.getDone(response));
+                    } catch (ExecutionException e) {
+                        result.completeExceptionally(e.getCause());
+                    } catch (CancellationException e) {
+                        result.cancel(false);
+                    }
+                },
+                Runnable::run);
+        result.whenComplete((message, failure) -> response.cancel(true));
+        return result;
     }
 
     static boolean isRefusal(Status status) {
         return String.valueOf(status.getDescription()).contains("too many requests");
     }
 
-    /** Sends a request until it is not refused. */
-    Reply send(boolean isSlow, String method, String target, byte[] body) throws IOException {
-        while (true) {
-            Reply reply = sendOnce(isSlow, method, target, body);
-            if (!reply.isRefused()) {
-                return reply;
-            }
-            Poll.pause(Duration.ofSeconds(1));
-        }
-    }
-
-    /** Each request has a connection of its own, and a timeout that leaves the machine's speed out of the test. */
-    Reply sendOnce(boolean isSlow, String method, String target, byte[] body) throws IOException {
-        URI uri = (isSlow ? slow.address() : node).resolve(target + (target.contains("?") ? "&" : "?") + "timeout=30s");
-        HttpURLConnection http = open(uri);
-        http.setRequestMethod(method);
-        http.setRequestProperty("Accept", "application/x-ndjson");
-        http.setRequestProperty("Connection", "close");
-        if (body.length > 0) {
-            http.setRequestProperty("Content-Type", "application/json");
-            http.setDoOutput(true);
-            http.setFixedLengthStreamingMode(body.length);
-            http.getOutputStream().write(body);
-        }
-        int status = http.getResponseCode();
-        InputStream content = status < 400 ? http.getInputStream() : http.getErrorStream();
-        if (status >= 429) {
-            try (content) {
-                String problem = new String(content.readAllBytes(), StandardCharsets.UTF_8);
-                assertTrue(
-                        status <= 503 && problem.contains(status == 429 ? "backup_running" : "overloaded"),
-                        target + ": " + problem);
-            }
-            httpRefusals.incrementAndGet();
-            return new Reply(status, InputStream.nullInputStream());
-        }
-        return new Reply(status, content);
-    }
-
-    String metrics() throws IOException {
-        try (InputStream text = open(node.resolve("/metrics")).getInputStream()) {
-            return new String(text.readAllBytes(), StandardCharsets.UTF_8);
-        }
-    }
-
-    private HttpURLConnection open(URI uri) throws IOException {
-        HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection();
-        if (http instanceof HttpsURLConnection https) { // otherwise it trusts only the first cluster of this JVM
-            https.setSSLSocketFactory((SSLSocketFactory) SSLSocketFactory.getDefault());
-        }
-        token.ifPresent(secret -> http.setRequestProperty("Authorization", "Bearer " + secret));
-        return http;
-    }
-
     @Override
-    public void close() throws IOException {
+    public void close() {
         threads.shutdownNow();
-        open.forEach(ManagedChannel::shutdownNow);
-        slow.close();
+        channels.forEach(ManagedChannel::shutdownNow);
+        links.forEach(link -> Unchecked.run(link::close));
     }
 }

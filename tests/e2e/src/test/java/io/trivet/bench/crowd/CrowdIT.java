@@ -1,159 +1,138 @@
 package io.trivet.bench.crowd;
 
-import static org.junit.jupiter.api.Assertions.assertAll;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.trivet.bench.crowd.Deployment.Server;
 import io.trivet.testing.Poll;
+import io.trivet.testing.Rounds;
 import io.trivet.torture.cluster.ClusterSpec;
-import io.trivet.torture.cluster.LocalCluster;
-import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.SlowSync;
-import io.trivet.torture.cluster.Unchecked;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Groups of honest clients use a cluster at the same time. A seed draws their sizes, nodes and starts. No node exits, each client is served or refused
- * as the manual says, and the nodes hold nothing afterwards. {@code -Dtrivet.seed} repeats a draw, and {@code -Dtrivet.groups} selects groups.
+ * Groups of honest clients use a cluster at the same time. No node exits, no response is wrong, and the nodes hold nothing afterwards. A
+ * group may go unserved only if no {@linkplain Subject#ORACLES oracle} serves it in the same {@link Script}.
  */
 @Isolated
 class CrowdIT {
-    private static final int DEFAULT_HEAP = 512;
-    private static final List<String> GROUPS =
-            List.of(System.getProperty("trivet.groups", String.join(",", Group.KINDS.keySet()))
-                    .split(",", -1));
+    private static final ClusterSpec DEFAULTS = ClusterSpec.asShipped("crowd", 3);
+
+    /** The second compiler would take CPU time from a run of this length. TLS needs it. */
+    private static final ClusterSpec QUICK = DEFAULTS.withJavaOptions(Clusters.QUICK_JVM);
+
+    private static final BiConsumer<Deployment, Server> NO_FAULT = (cluster, bystander) -> {};
+
+    private enum Heap {
+        DEFAULT,
+        /** Documented refusals are allowed. */
+        SMALL
+    }
 
     @Test
     @Tag("gate:limits")
     void when_aCrowdMeetsASmallHeap_then_allAreServedOrRefused() throws IOException {
-        try (LocalCluster cluster = Clusters.start(spec(128))) {
-            run(cluster, seedOr(1), 0.1, 0.3, bystander -> {});
-        }
+        Script script = Script.draw(Long.getLong("trivet.seed", 1), 0.1, 0.3).withSyncDelay(Duration.ZERO);
+        judge(script, QUICK, Heap.SMALL, NO_FAULT);
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {DEFAULT_HEAP, 128})
+    @MethodSource("seeds")
     @Tag("release:limits")
-    void when_theCrowdIsLarge_then_allAreServedOrRefused(int heapMib) throws IOException {
-        try (LocalCluster cluster = Clusters.start(spec(heapMib))) {
-            long seed = seedOr(System.nanoTime());
-            int refused = run(cluster, seed, 0.5, 2, bystander -> {});
-            assertTrue(
-                    heapMib < DEFAULT_HEAP || refused == 0,
-                    "seed " + seed + ": etcd would have served " + refused + " more");
-        }
+    void when_aLargeCrowdMeetsTheDefaultHeap_then_allAreServed(long seed) throws IOException {
+        judge(Script.draw(seed, 0.5, 2), QUICK, Heap.DEFAULT, NO_FAULT);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    @Tag("release:limits")
+    void when_aLargeCrowdMeetsASmallHeap_then_allAreServedOrRefused(long seed) throws IOException {
+        judge(Script.draw(seed, 0.5, 2), QUICK, Heap.SMALL, NO_FAULT);
     }
 
     /** The crowd is small, as its own cryptography takes most of the CPU. */
-    @Test
+    @ParameterizedTest
+    @MethodSource("seeds")
     @Tag("release:limits")
-    void when_aCrowdMeetsTlsTokensSlowDisksAndACrash_then_allAreServedOrRefused() throws IOException {
-        ClusterSpec spec = spec(DEFAULT_HEAP)
-                .withJavaOptions("-XX:TieredStopAtLevel=4")
-                .with("http.request_header_timeout", "60s")
-                .withTls()
-                .withTokens();
-        try (LocalCluster cluster = Clusters.layOut(spec)) {
-            cluster.nodes().forEach(node -> node.wrap(SlowSync.wrapper(Duration.ofMillis(10))));
-            Clusters.revive(cluster);
-            cluster.awaitRaisedLevel(Clusters.PATIENCE);
-
-            long seed = seedOr(System.nanoTime());
-            int refused = run(cluster, seed, 0.05, 0.15, bystander -> {
-                bystander.kill9();
-                bystander.start();
-            });
-
-            assertEquals(0, refused, "seed " + seed + ": calls that etcd would have served");
-            cluster.awaitReady(Clusters.PATIENCE);
-        }
+    void when_aCrowdMeetsTlsTokensSlowDisksAndACrash_then_allAreServed(long seed) throws IOException {
+        Script script = Script.draw(seed, 0.05, 0.15).withSyncDelay(Duration.ofMillis(10));
+        judge(script, DEFAULTS.withTls().withTokens(), Heap.DEFAULT, Deployment::crash);
     }
 
-    private static long seedOr(long usual) {
-        return Long.getLong("trivet.seed", usual);
+    /** The seed of {@code -Dtrivet.seed}, or {@code -Dtrivet.rounds} new ones. */
+    static LongStream seeds() {
+        Long given = Long.getLong("trivet.seed");
+        return given != null ? LongStream.of(given) : new Random().longs(Rounds.count(1), 0, Long.MAX_VALUE);
     }
 
-    private static ClusterSpec spec(int heapMib) {
-        return ClusterSpec.of("crowd", 3)
-                .steady()
-                .with("storage.row_cache", "48MiB")
-                .with("limits.default_timeout", "60s") // for renewals, whose client cannot ask for more
-                .withJavaOptions("-Xmx" + heapMib + "m");
-    }
-
-    /**
-     * Returns how many gRPC calls were refused. Sizes are drawn from a range, and capped at 1.
-     *
-     * @param fault hits the node without clients once the first group is done
-     */
-    private static int run(LocalCluster cluster, long seed, double least, double most, Consumer<NodeProcess> fault)
+    /** @param fault hits the node without clients once the first group is done */
+    private static void judge(Script script, ClusterSpec spec, Heap heap, BiConsumer<Deployment, Server> fault)
             throws IOException {
-        NodeProcess leader = cluster.awaitLeader(Clusters.PATIENCE);
-        List<NodeProcess> followers = cluster.others(leader);
-        Footprint leaderBefore = Footprint.of(leader);
-        Footprint followerBefore = Footprint.of(followers.get(0));
-        Random random = new Random(seed);
-        Crowd first = new Crowd(leader);
-        Crowd second = new Crowd(followers.get(0));
-        try (first;
-                second) {
-            double atLeader = random.nextDouble();
-            CompletableFuture<Void> anyDone = new CompletableFuture<>();
-            List<Executable> checks = new ArrayList<>();
-            for (String kind : GROUPS) {
-                CompletableFuture<Void> done = start(
-                                random.nextDouble() < atLeader ? first : second,
-                                kind,
-                                Math.min(1, random.nextDouble(least, most)),
-                                Duration.ofMillis(random.nextInt(2_000)))
-                        .whenComplete((served, failure) -> anyDone.complete(null));
-                checks.add(() -> assertDoesNotThrow(done::join, kind));
+        Subject subject = Subject.selected();
+        String seed = "seed " + script.seed();
+        Map<String, Outcome> unserved;
+        ClusterSpec sized = heap == Heap.SMALL ? spec.withJavaOptions("-Xmx128m") : spec;
+        try (Deployment cluster = subject.start(sized, script.syncDelay())) {
+            List<Server> servers = cluster.servers();
+            List<Footprint> before = subject == Subject.BUILD
+                    ? List.of(
+                            Footprint.of(servers.get(0).pid()),
+                            Footprint.of(servers.get(1).pid()))
+                    : List.of();
+            unserved = new TreeMap<>(script.play(subject, servers, () -> fault.accept(cluster, servers.get(2))));
+            unserved.values()
+                    .removeIf(outcome -> heap == Heap.SMALL ? outcome.failure().isEmpty() : outcome.isServed());
+            assertEquals(List.of(), cluster.exits(), seed);
+            for (int i = 0; i < before.size(); i++) {
+                awaitIdle(servers.get(i), before.get(i));
             }
-            anyDone.join();
-            fault.accept(followers.get(1));
-            cluster.nodes().forEach(node -> checks.add(node::requireAlive));
-            assertAll("seed " + seed, checks);
         }
-        int refused = first.etcdRefusals.get() + second.etcdRefusals.get();
-        System.out.println("  seed " + seed + ": " + refused + " refusals over gRPC, "
-                + (first.httpRefusals.get() + second.httpRefusals.get()) + " over HTTP");
-        awaitIdle(leader, first, leaderBefore);
-        awaitIdle(followers.get(0), second, followerBefore);
-        return refused;
+        assertFalse(unserved.values().stream().anyMatch(Outcome::isWrong), seed + ": a wrong response in " + unserved);
+        if (subject == Subject.BUILD) {
+            Subject.ORACLES.forEach(oracle -> assertServesNone(oracle, script, spec, unserved));
+        } else {
+            assertEquals(Map.of(), unserved, seed);
+        }
     }
 
-    private static CompletableFuture<Void> start(Crowd crowd, String kind, double size, Duration delay) {
-        return crowd.start(1, only -> {
-            Poll.pause(delay);
-            long begun = System.nanoTime();
-            Group.run(crowd, kind, size);
-            System.out.printf("  %s at %.0f%%: %.1f s%n", kind, 100 * size, (System.nanoTime() - begun) / 1e9);
-        });
+    /** Runs the whole script, if the oracle can judge any of these groups. An oracle that exits has served none. */
+    private static void assertServesNone(
+            Subject oracle, Script script, ClusterSpec spec, Map<String, Outcome> unserved) {
+        if (script.parts().stream().noneMatch(part -> part.suits(oracle) && unserved.containsKey(part.name()))) {
+            return;
+        }
+        try (Deployment cluster = oracle.start(spec, script.syncDelay())) {
+            Map<String, Outcome> outcomes = script.play(oracle, cluster.servers(), () -> {});
+            cluster.exits().forEach(exit -> System.out.println("  " + exit));
+            if (cluster.exits().isEmpty()) {
+                Map<String, Outcome> lost = new TreeMap<>(unserved);
+                lost.keySet()
+                        .removeIf(name -> !outcomes.containsKey(name)
+                                || !outcomes.get(name).isServed());
+                assertEquals(Map.of(), lost, "seed " + script.seed() + ": " + oracle + " serves these groups");
+            }
+        }
     }
 
-    private static void awaitIdle(NodeProcess node, Crowd crowd, Footprint before) {
-        for (String metric :
-                List.of("trivet_http_unread_bytes 0.0", "trivet_watches 0.0", "trivet_http_requests_in_flight 1.0")) {
-            Poll.until(metric, () -> Unchecked.get(crowd::metrics).contains(metric));
+    private static void awaitIdle(Server server, Footprint before) throws IOException {
+        try (Crowd crowd = new Crowd(server)) {
+            for (String metric : List.of(
+                    "trivet_http_unread_bytes 0.0", "trivet_watches 0.0", "trivet_http_requests_in_flight 1.0")) {
+                Poll.until(metric, () -> new Http(crowd).metrics().contains(metric));
+            }
         }
-        Poll.until(node.id() + " is back at " + before, () -> {
-            Footprint now = Footprint.of(node);
-            System.out.println("  " + node.id() + ": " + before + ", now " + now);
-            return now.isBackAt(before);
-        });
+        before.awaitReturn(server.pid());
     }
 }

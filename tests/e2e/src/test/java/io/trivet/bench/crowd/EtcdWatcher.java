@@ -11,50 +11,60 @@ import io.trivet.etcd.Event;
 import io.trivet.etcd.WatchResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
-/** One watch on a stream of its own. It may be refused, but once it is created it must receive all that it expects. */
+/** One watch on a stream of its own. A refusal is counted. Once the watch is created, it must receive all that it expects. */
 final class EtcdWatcher extends ClientCall.Listener<Message> {
-    /** A client cancels each stream that was refused. After more than so many, a node with a small heap may close its connection. */
-    private static final int HARMLESS_REFUSALS = 1_000;
-
     private final CompletableFuture<Void> created = new CompletableFuture<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final Crowd crowd;
-    private final ManagedChannel channel;
+    private final ClientCall<Message, Message> call;
     private long missingBytes;
     private long revision;
 
-    /**
-     * @param watch a {@code WatchCreateRequest} in text format
-     * @param bytes of all values and previous values that it expects
-     */
-    EtcdWatcher(Crowd crowd, ManagedChannel channel, String watch, long bytes) {
+    private EtcdWatcher(Crowd crowd, ManagedChannel channel, Message request, long bytes) {
         this.crowd = crowd;
-        this.channel = channel;
         this.missingBytes = bytes;
-        ClientCall<Message, Message> call =
-                channel.newCall(Rpc.named("Watch"), CallOptions.DEFAULT.withExecutor(crowd.events));
+        call = channel.newCall(Rpc.named("Watch"), CallOptions.DEFAULT);
         call.start(this, new Metadata());
-        call.sendMessage(Rpc.request("Watch", "create_request {" + watch + "}"));
+        call.sendMessage(request);
         call.request(Integer.MAX_VALUE);
     }
 
-    /** Makes changes once the watches are created, and waits until those have them. */
-    static void expect(List<EtcdWatcher> watchers, Runnable changes) {
-        watchers.forEach(watcher -> watcher.created.join());
-        changes.run();
-        watchers.forEach(watcher -> watcher.done.join());
+    /**
+     * Opens watches at once, and waits until each is created or refused.
+     *
+     * @param bytes of all values and previous values that each expects
+     */
+    static List<EtcdWatcher> open(
+            Crowd crowd, int count, IntFunction<ManagedChannel> channel, Message request, long bytes) {
+        List<EtcdWatcher> watchers = IntStream.range(0, count)
+                .mapToObj(i -> new EtcdWatcher(crowd, channel.apply(i), request, bytes))
+                .toList();
+        Crowd.awaitAll(
+                "new watches", watchers.stream().map(watcher -> watcher.created).toList());
+        return watchers;
+    }
+
+    static void awaitEvents(List<EtcdWatcher> watchers) {
+        Crowd.awaitAll("watches", watchers.stream().map(watcher -> watcher.done).toList());
+    }
+
+    /** Resets the stream. */
+    void cancel() {
+        call.cancel("no longer needed", null);
     }
 
     @Override
     public void onMessage(Message message) {
         WatchResponse response = (WatchResponse) message;
         created.complete(null);
-        if (response.getCanceled()
-                || (response.getEventsCount() > 0
-                        && response.getEvents(0).getKv().getModRevision() <= revision)) {
-            done.completeExceptionally(
-                    new AssertionError("cancelled, or revision " + revision + " was split or repeated"));
+        if (response.getCanceled()) {
+            done.completeExceptionally(new IllegalStateException("the server cancelled the watch: " + response));
+        } else if (response.getEventsCount() > 0
+                && response.getEvents(0).getKv().getModRevision() <= revision) {
+            done.completeExceptionally(new AssertionError("revision " + revision + " was split or repeated"));
         }
         for (Event event : response.getEventsList()) {
             revision = event.getKv().getModRevision();
@@ -68,13 +78,13 @@ final class EtcdWatcher extends ClientCall.Listener<Message> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        boolean isCutOff = status.getCode() == Status.Code.UNAVAILABLE
-                && crowd.refusedWatches.getOrDefault(channel, 0) > HARMLESS_REFUSALS;
-        if ((created.complete(null) && Crowd.isRefusal(status)) || isCutOff) {
-            crowd.refusedWatches.merge(channel, 1, Integer::sum);
-            crowd.etcdRefusals.incrementAndGet();
+        if (!created.isDone() && Crowd.isRefusal(status)) {
+            crowd.refusals.incrementAndGet();
+            created.complete(null);
             done.complete(null);
+        } else if (!done.isDone()) {
+            created.completeExceptionally(status.asException());
+            done.completeExceptionally(status.asException());
         }
-        done.completeExceptionally(status.asException());
     }
 }

@@ -1,5 +1,6 @@
 package io.trivet.bench.crowd;
 
+import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,32 +11,37 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** Relays connections to a node, and passes on what that sends at 4 Mbit/s each. */
+/** Relays connections to a server. Each connection has the same rate in each direction. */
 final class SlowLink implements AutoCloseable {
-    private static final long NANOS_PER_BYTE = 2_000;
+    private static final int SOCKET_BUFFER_BYTES = 128 << 10;
 
-    private final ServerSocket listener = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress());
+    private final ServerSocket listener = new ServerSocket();
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
-
+    private final AtomicLong relayed = new AtomicLong();
     private final String scheme;
+    private final long nanosPerByte;
 
-    SlowLink(URI node, Executor threads) throws IOException {
-        scheme = node.getScheme();
+    SlowLink(URI server, double mbitPerSecond, Executor threads) throws IOException {
+        scheme = server.getScheme();
+        nanosPerByte = Math.round(8_000 / mbitPerSecond);
+        listener.setReceiveBufferSize(SOCKET_BUFFER_BYTES);
+        listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_000);
         threads.execute(() -> {
-            try {
+            try (listener) {
                 while (true) {
-                    Socket client = listener.accept();
-                    Socket server = new Socket();
-                    sockets.addAll(List.of(client, server));
-                    server.setReceiveBufferSize(128 << 10);
-                    server.connect(new InetSocketAddress(node.getHost(), node.getPort()));
-                    threads.execute(() -> copy(client, server, 0));
-                    threads.execute(() -> copy(server, client, NANOS_PER_BYTE));
+                    Socket near = listener.accept();
+                    Socket far = new Socket();
+                    sockets.addAll(List.of(near, far));
+                    far.setReceiveBufferSize(SOCKET_BUFFER_BYTES);
+                    far.connect(new InetSocketAddress(server.getHost(), server.getPort()));
+                    threads.execute(() -> copy(near, far));
+                    threads.execute(() -> copy(far, near));
                 }
             } catch (IOException closed) {
-                // by the test, or the node has exited, which its clients notice
+                // by the test, or the server has exited, which its clients notice
             }
         });
     }
@@ -44,13 +50,27 @@ final class SlowLink implements AutoCloseable {
         return URI.create(scheme + "://127.0.0.1:" + listener.getLocalPort());
     }
 
-    private static void copy(Socket from, Socket to, long nanosPerByte) {
+    /** In both directions together. */
+    long relayedBytes() {
+        return relayed.get();
+    }
+
+    /** Waits until this many more bytes have passed, or all connections are closed. */
+    void awaitTraffic(long bytes) {
+        long goal = relayed.get() + bytes;
+        Poll.until(
+                bytes + " bytes pass the link",
+                () -> relayed.get() >= goal || sockets.stream().allMatch(Socket::isClosed));
+    }
+
+    private void copy(Socket from, Socket to) {
         byte[] buffer = new byte[32 << 10];
         try (from;
                 to) {
             to.setTcpNoDelay(true);
             for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
                 to.getOutputStream().write(buffer, 0, count);
+                relayed.addAndGet(count);
                 LockSupport.parkNanos(count * nanosPerByte);
             }
         } catch (IOException closed) {

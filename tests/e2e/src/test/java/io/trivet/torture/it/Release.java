@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Earlier releases, built from the repository's history below {@code target} of this module. */
-enum Release {
+public enum Release {
     V0_1("0c91bb4168519097ee03b934c8cbe533ad3db374", 1),
     V0_2("95d12e7fe8af8743abb96fe915ba4c00dfe72754", 4),
     V0_3("6725cacbbbbe84f2eb5cb7174ab722975e8e9e0a", 5),
@@ -76,7 +76,7 @@ enum Release {
     }
 
     /** Builds it if that has not been done yet. Skips the test where the history is missing. */
-    ProjectRoot build() {
+    public ProjectRoot build() {
         Path folder = Path.of("target", "release-" + commit).toAbsolutePath();
         assumeTrue(
                 bash("git cat-file -e $COMMIT^{commit}", folder).exitCode() == 0,
