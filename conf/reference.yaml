@@ -40,7 +40,7 @@ http:
   worker_threads: auto  # an integer from 1 to 1024 or auto
   # How long a client may take to send the headers of a request.
   request_header_timeout: 10s  # a duration from 100ms to 10m
-  # How long a client may take to send the body of a request.
+  # How long a connection may make no progress while the body of a request is unfinished.
   request_body_timeout: 30s  # a duration from 100ms to 10m
   # The keep-alive timeout of idle connections; longer than the 60s for which load balancers reuse one.
   idle_timeout: 75s  # a duration from 100ms to 24h
@@ -132,7 +132,7 @@ limits:
   max_operations: 1000  # an integer from 1 to 10000
   # The maximum size of a transaction request.
   max_transaction: 8MiB  # a size from 1KiB to 8MiB
-  # Memory for request bodies, as far as the heap allows; must fit the largest, as JSON. Unread responses get as much.
+  # Memory for requests, as far as the heap allows; must fit the largest body, as JSON. Unread responses get as much.
   max_inflight_bytes: 64MiB  # a size from 1KiB to 1024GiB
   # How many forwarded writes may wait for a connection to the leader; more are rejected as overload.
   max_forwards: 4096  # an integer from 1 to 1000000

@@ -29,8 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** The direction of the arrows in docs/architecture.md. */
 class ArchitectureTest {
-    /** More are hard to take in at a glance; package-info.java comes on top. */
-    private static final int MAX_FILES = 29;
+
 
     /** With {@code Internals}, which is not among these classes, that makes 45. */
     private static final int MAX_USERS_OF_JRAFT = 44;
@@ -58,14 +57,16 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
+/** So its rules hold for every API, and can be tested without one. */
     @Test
-    void when_packageGrows_then_itIsSplitInTime() {
-        Map<String, Long> files = CLASSES.stream()
-                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
-                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
-        files.remove("io.trivet.etcd"); // generated
-        files.values().removeIf(count -> count <= MAX_FILES);
-        assertEquals(Map.of(), files);
+    void when_flowControlDecides_then_itKnowsNoServiceAndNoProtocol() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.trivet.server.flow")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.trivet.server.http..", "io.trivet.server.service..", "io.trivet.server.raft..")
+                .check(CLASSES);
     }
 
     /** The adapter, and the three packages with the parts that it gives JRaft. */

@@ -6,6 +6,7 @@ import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.http.HttpServer;
 import io.trivet.server.http.audit.AuditLog;
 import io.trivet.server.metrics.Metrics;
@@ -34,16 +35,18 @@ final class Listeners {
     final ExecutorService workers;
     final @Nullable TlsConnections raftTls;
     final IoThreads clients;
+    final NodeMemory memory;
     final HttpServer http;
     private final @Nullable AuditLog audit;
     private final Counter rejoins;
 
     /** @throws Refusal when a certificate cannot be used, or an address is not available, that for members included */
-    Listeners(Scheduler scheduler, NodeConfig config, MemoryBudget memory, Parts parts) {
+    Listeners(Scheduler scheduler, NodeConfig config, MemoryBudget budget, Parts parts) {
         this.scheduler = scheduler;
         this.config = config;
         this.parts = parts;
         startedAt = scheduler.nanoTime();
+        memory = new NodeMemory(scheduler, budget);
         metrics = parts.add(new Metrics());
         metrics.addProcess(Version.current());
         workers = scheduler.pool("trivet-worker", config.http().workerThreads());

@@ -81,8 +81,7 @@ final class Serving {
                 store,
                 workers,
                 config.limits().maxInflightReads(),
-                local.memory(),
-                http::hasRoom,
+                listeners.memory,
                 whileServing,
                 metrics);
         // Closed after the drain, which waits for the lists that are being sent.
@@ -155,9 +154,7 @@ final class Serving {
 
     private WatchService startWatches(KeyValueService keys) {
         WatchQuota quota = new WatchQuota(
-                config.limits().maxWatches(),
-                config.http().maxConnections(),
-                local.memory().openRequests());
+                config.limits().maxWatches(), config.http().maxConnections(), listeners.memory.lasting());
         Duration patience = config.raft().maxStalenessForWatches();
         return new WatchService(
                 scheduler, keys, store, quota, config.retention().revisions(), patience, metrics);

@@ -15,7 +15,7 @@ import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.server.RawGrpc.Received;
-import io.trivet.server.http.connection.ClientConnections;
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import io.trivet.testing.RawHttp2.Frame;
@@ -64,6 +64,8 @@ class EtcdConnectionTest {
         settings.addAll(List.of(more));
         node = TestNode.ready(folder.resolve(name), settings.toArray(String[]::new));
         client = new RawGrpc(node.port());
+        client.http2.await(
+                RawHttp2.SETTINGS, 0); // as clients of gRPC do; one that asks before the node serves is sent away
     }
 
     /** Goes on with another node, which soon gives up a client that is silent. */
@@ -128,7 +130,7 @@ class EtcdConnectionTest {
     @Test
     @Tag("gate")
     void when_aClientHasTooManyCalls_then_furtherOnesAreRefused_andTheConnectionGoesOn() throws Exception {
-        for (int i = 1; i <= ClientConnections.MAX_STREAMS; i++) {
+        for (int i = 1; i <= FlowLimits.MAX_STREAMS; i++) {
             int call = client.begin(RawGrpc.WATCH);
             if (i % 500 == 0) { // reads what has come of all
                 client.send(call, watchOf("k"));

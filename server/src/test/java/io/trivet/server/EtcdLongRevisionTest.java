@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.CompactionRequest;
 import io.trivet.etcd.CompactionResponse;
@@ -65,6 +66,29 @@ class EtcdLongRevisionTest {
         }
     }
 
+    /** Clients of the gateway parse each chunk by itself. */
+    @Test
+    void when_itIsWatchedOverHttp_then_eachMessageIsOneChunk() throws Exception {
+        String watch =
+                "{\"create_request\":{\"key\":\"YQ==\",\"range_end\":\"Yw==\",\"prev_kv\":true,\"start_revision\":"
+                        + deleted + "}}";
+        try (RawHttp client = new RawHttp(node.port())) {
+            client.send("POST /v3/watch HTTP/1.1\r\nHost: x\r\nContent-Length: " + watch.length() + "\r\n\r\n" + watch);
+            assertEquals(200, client.status());
+            assertTrue(message(client).get("created").asBoolean());
+            assertEquals(RECORDS, message(client).get("events").size());
+
+            node.send("PUT", "/v1/kv/b", VALUE);
+            assertEquals(1, message(client).get("events").size());
+        }
+    }
+
+    private static JsonNode message(RawHttp client) throws Exception {
+        String chunk = client.chunk();
+        assertEquals(chunk.length() - 1, chunk.indexOf('\n'));
+        return new ObjectMapper().readTree(chunk).get("result");
+    }
+
     @Test
     void when_theWatchIsCancelledWithinTheMessage_then_thatIsWhole() throws Exception {
         try (RawGrpc client = new RawGrpc(node.port())) {
@@ -85,7 +109,7 @@ class EtcdLongRevisionTest {
     }
 
     @Test
-    void when_itIsCompactedWithinTheMessage_then_theCallFails_soThatItsClientResumes() throws Exception {
+    void when_itIsCompactedWithinTheMessage_then_thatIsWhole() throws Exception {
         try (RawGrpc client = new RawGrpc(node.port());
                 RawGrpc other = new RawGrpc(node.port())) {
             int stream = beginMessage(client);
@@ -95,7 +119,7 @@ class EtcdLongRevisionTest {
                     CompactionRequest.newBuilder().setRevision(deleted + 1).build(),
                     CompactionResponse.parser());
 
-            assertEquals("RST_STREAM 2", client.next(stream).end());
+            assertEquals(RECORDS, client.next(stream).as(WatchResponse.parser()).getEventsCount());
         }
     }
 

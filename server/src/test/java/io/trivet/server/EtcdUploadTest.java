@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,10 +10,12 @@ import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,15 +42,19 @@ class EtcdUploadTest {
                 many.http2.send(RawHttp2.DATA, 0, stream, PUT.substring(2, FRAME_BYTES));
             }
 
-            other.put(put(1_000_000));
+            CompletableFuture<Long> served = CompletableFuture.supplyAsync(
+                    () -> assertDoesNotThrow(() -> other.put(put(1_000_000))), task -> new Thread(task).start());
 
             for (int ended = 0; ended < 20; ) {
                 RawHttp2.Frame frame = many.http2.next();
                 ended += frame.endsStream() ? 1 : 0;
-                if (frame.type() == RawHttp2.WINDOW_UPDATE && paused.remove(frame.stream())) {
+                if (frame.type() == RawHttp2.WINDOW_UPDATE
+                        && ByteBuffer.wrap(frame.payload()).getInt() > FRAME_BYTES
+                        && paused.remove(frame.stream())) {
                     sendRest(many, frame.stream());
                 }
             }
+            served.join();
             RangeRequest get = RangeRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8("k"))
                     .build();

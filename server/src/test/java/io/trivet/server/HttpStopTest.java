@@ -9,6 +9,7 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.http.HttpServer;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.transport.IoThreads;
@@ -70,7 +71,7 @@ class HttpStopTest {
             HttpServer server = new HttpServer(
                     SystemScheduler.INSTANCE,
                     config,
-                    MemoryBudget.of(config),
+                    new NodeMemory(SystemScheduler.INSTANCE, MemoryBudget.of(config)),
                     threads,
                     tls,
                     null,

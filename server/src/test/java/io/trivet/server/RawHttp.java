@@ -119,6 +119,13 @@ final class RawHttp implements AutoCloseable {
         return all.toString();
     }
 
+    /** Reads the next chunk of a body. */
+    String chunk() throws IOException {
+        byte[] data = in.readNBytes(Integer.parseInt(line(), 16));
+        line();
+        return new String(data, StandardCharsets.UTF_8);
+    }
+
     /** Whether the server closes the connection, without sending anything more. */
     boolean isClosed() throws IOException {
         return in.read() < 0;

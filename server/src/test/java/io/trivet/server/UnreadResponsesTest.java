@@ -89,7 +89,7 @@ class UnreadResponsesTest {
 
     @Test
     @Tag("gate")
-    void when_aClientLeavesSomeStreamsUnread_then_theyGiveWayToItsOthers() throws Exception {
+    void when_aClientLeavesSomeStreamsUnread_then_itsOthersAreServed() throws Exception {
         RawHttp2 client = connect();
         client.openWindow(0, 1 << 30); // only the streams' windows are used up
         int streams = LIMIT_MIB / 2;
@@ -110,7 +110,7 @@ class UnreadResponsesTest {
 
     /** Begins as many large responses as there is memory for. */
     private void fill() throws Exception {
-        for (int i = 0; i < LIMIT_MIB * 3 / 4 - 1; i++) {
+        for (int i = 0; i < LIMIT_MIB * 7 / 8 - 1; i++) {
             RawHttp2 client = connect();
             client.get("/v1/kv/large");
             client.await(RawHttp2.HEADERS, 1);

@@ -32,6 +32,10 @@ final class AnswerSize {
                 : JSON_FIELDS + inJson(key) + record.contentType().length() + inJson(record.value());
     }
 
+    long bytes() {
+        return bytes;
+    }
+
     boolean isTooLarge() {
         return bytes > (format == Answer.PROTOBUF ? MAX_PROTOBUF_BYTES : MAX_JSON_BYTES);
     }

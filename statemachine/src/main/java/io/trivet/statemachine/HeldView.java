@@ -1,6 +1,9 @@
 package io.trivet.statemachine;
 
 import io.trivet.statemachine.cache.ValueRef;
+import io.trivet.statemachine.changes.ChangeReader;
+import io.trivet.statemachine.changes.ChangesRequest;
+import io.trivet.statemachine.changes.ChangesResult;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
@@ -40,6 +43,18 @@ public final class HeldView implements AutoCloseable {
     /** As {@link #list}, but long values may be left {@link ListResult.Unread}, for {@link #readValues}. */
     public ListResult outline(ListRequest request) {
         return orNow(ifHeld(live -> Lister.outline(view, live.counts(), request)), request);
+    }
+
+    /** As {@link #list}, but all records are {@link ListResult.Item}s. */
+    public ListResult items(ListRequest request) {
+        return orNow(
+                ifHeld(live -> Lister.list(view, live.counts(), live.published().time(), request)), request);
+    }
+
+    /** As {@link StoreView#changes}, at that moment. After {@link Store#replaceWith} the new content is read. */
+    public ChangesResult changes(ChangesRequest request) {
+        ChangesResult held = ifHeld(live -> ChangeReader.read(view, request));
+        return held != null ? held : store.view(now -> now.changes(request));
     }
 
     private ListResult orNow(@Nullable ListResult held, ListRequest request) {

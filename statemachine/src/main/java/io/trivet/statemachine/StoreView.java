@@ -68,9 +68,19 @@ public final class StoreView {
 
     /** Does a transaction that only reads. */
     public Outcome read(Command.Transaction transaction) {
+        return reading().run(transaction);
+    }
+
+    /** Does a transaction that only reads, and returns how many bytes its records would take in the response. */
+    public long responseBytes(Command.Transaction transaction) {
+        TransactionRun run = reading();
+        run.run(transaction);
+        return run.responseBytes();
+    }
+
+    private TransactionRun reading() {
         return new TransactionRun(
-                        new ViewedRecords(view, time), Meta.state(view).revision())
-                .run(transaction);
+                new ViewedRecords(view, time), Meta.state(view).revision());
     }
 
     /** Lists locks with their holders and waiters. Looks at as many candidates as the query allows. */

@@ -471,6 +471,11 @@ final class TransactionRun {
         return new OperationResult.Listed(items, more[0], list.values());
     }
 
+    /** How many bytes the records of the result take in its response; a little more than the limit if that has rejected it. */
+    long responseBytes() {
+        return answer.bytes();
+    }
+
     /** Counts a row towards the size of the answer, and returns its record as the answer has it. */
     private KeyRecord addToAnswer(byte[] key, byte[] row) {
         KeyRecord record = records.withCurrentExpiry(records.record(row));

@@ -8,31 +8,35 @@ import java.util.Optional;
  * log come first. The rest is split by the percentages below, which add up to 100. Thread-safe.
  */
 public final class MemoryBudget {
-    /** What a client's connection takes of {@link #openRequests}. */
-    public static final long CONNECTION_BYTES = 4 << 10;
 
     private static final long MIB = 1 << 20;
 
     /** What an idle node needs, with space for the collector. */
     private static final long BASE_BYTES = 32 * MIB;
 
-    /** Counts three times: for request bodies, for the commands that are decoded from them, and for responses. */
+    /** Counts twice: for requests, and for responses. */
     private static final int TRANSFERS = 15;
 
-    private static final int OPEN_REQUESTS = 40;
-
-    /** Is a part of {@link #OPEN_REQUESTS}. */
-    private static final int SORTS = 15;
-
-    private static final int RESULTS = 7;
+    private static final int LASTING = 40;
+    private static final int BUFFERS = 8;
+    private static final int SORTS = 9;
+    private static final int RESULTS = 5;
     private static final int CHANGES = 7;
     private static final int CACHE_INDEX = 1;
+
+    /** What lasts comes first. It may grow so far, and these shares shrink by what it takes. */
+    private static final int MOST_LASTING = 77;
+
+    private static final int YIELDING = 2 * TRANSFERS + BUFFERS + SORTS;
+
+    /** One sort or result may be so large, and then exceeds its share. */
+    private static final int LARGEST_SORT = 15;
+
+    private static final int LARGEST_RESULT = 7;
 
     private final long heap;
     private final long direct;
     private final long maxInflightBytes;
-    private final Quota openRequests;
-    private final Quota sorts;
 
     /**
      * @param heap in bytes
@@ -43,8 +47,6 @@ public final class MemoryBudget {
         this.heap = heap;
         this.direct = direct;
         this.maxInflightBytes = maxInflightBytes;
-        this.openRequests = new Quota(share(OPEN_REQUESTS));
-        this.sorts = openRequests.part(share(SORTS));
     }
 
     /** For a node that has this JVM to itself. */
@@ -69,29 +71,52 @@ public final class MemoryBudget {
         return (heap - Math.min(BASE_BYTES, heap / 3) - raftLogBytes()) / 100 * percent;
     }
 
+    /** One of the {@link #YIELDING} shares. */
+    private long share(int percent, long lasting) {
+        long taken = Math.min(lasting, mostLastingBytes()) - lastingBytes();
+        return share(percent) - Math.max(0, taken) / YIELDING * percent;
+    }
+
     /** For log entries that are not applied yet. */
     public long raftLogBytes() {
         return Math.min(Math.max(16 * MIB, heap / 16), Math.min(256 * MIB, heap / 4));
     }
 
-    /** For request bodies. Unread responses get as much, and so do the writes that wait for the log. */
+    /** For requests with their bodies and writes. Unread responses get as much. */
     public long transferBytes() {
-        return Math.min(maxInflightBytes, share(TRANSFERS));
+        return transferBytes(0);
     }
 
-    /** For connections, watches, requests in progress, and cancelled ones that Undertow still remembers. */
-    public Quota openRequests() {
-        return openRequests;
+    /** @param lasting how much connections, streams, watches and waiters take now */
+    public long transferBytes(long lasting) {
+        return Math.min(maxInflightBytes, share(TRANSFERS, lasting));
     }
 
-    /** The part of that which sorted ranges and usage scans may take. */
-    public Quota sorts() {
-        return sorts;
+    /** For what has arrived of requests that wait for {@link #transferBytes}. */
+    public long bufferBytes(long lasting) {
+        return Math.min(maxInflightBytes, share(BUFFERS, lasting));
     }
 
-    /** Connections leave half of their share to the requests on them. */
-    public int maxConnections() {
-        return (int) Math.min(Integer.MAX_VALUE, openRequests.limit() / 2 / CONNECTION_BYTES);
+    /** For sorted ranges and usage scans. */
+    public long sortBytes(long lasting) {
+        return share(SORTS, lasting);
+    }
+
+    /** What connections, streams, watches and waiters may take before other shares shrink. */
+    public long lastingBytes() {
+        return share(LASTING);
+    }
+
+    public long mostLastingBytes() {
+        return share(MOST_LASTING);
+    }
+
+    public long largestSortBytes() {
+        return share(LARGEST_SORT);
+    }
+
+    public long largestResultBytes() {
+        return share(LARGEST_RESULT);
     }
 
     /** For large results, until they are encoded as responses. */

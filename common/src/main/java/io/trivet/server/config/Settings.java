@@ -111,7 +111,7 @@ public final class Settings {
             "http.request_body_timeout",
             duration("100ms", "10m"),
             "30s",
-            "How long a client may take to send the body of a request.");
+            "How long a connection may make no progress while the body of a request is unfinished.");
     static final Setting<Duration> IDLE_TIMEOUT = setting(
             "http.idle_timeout",
             duration("100ms", "24h"),
@@ -294,7 +294,7 @@ public final class Settings {
             "limits.max_inflight_bytes",
             size("1KiB", "1024GiB"),
             "64MiB",
-            "Memory for request bodies, as far as the heap allows; must fit the largest, as JSON. Unread responses get as much.");
+            "Memory for requests, as far as the heap allows; must fit the largest body, as JSON. Unread responses get as much.");
     static final Setting<Integer> MAX_FORWARDS = setting(
             "limits.max_forwards",
             integer(1, 1_000_000),

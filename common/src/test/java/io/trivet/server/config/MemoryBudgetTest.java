@@ -1,9 +1,9 @@
 package io.trivet.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,14 +17,19 @@ class MemoryBudgetTest {
     void when_allSharesAreUsed_then_theHeapHasRoomLeft(long heapMib) {
         MemoryBudget budget = MemoryBudget.ofHeap(heapMib * MIB);
 
-        long sum = budget.raftLogBytes()
-                + 3 * budget.transferBytes()
-                + budget.openRequests().limit()
-                + budget.resultBytes()
-                + budget.changeBytes()
-                + budget.valueCacheBytes() / 64;
+        for (long lasting : List.of(budget.lastingBytes(), budget.lastingBytes() * 3 / 2, budget.mostLastingBytes())) {
+            long sum = budget.raftLogBytes()
+                    + 2 * budget.transferBytes(lasting)
+                    + lasting
+                    + budget.bufferBytes(lasting)
+                    + budget.sortBytes(lasting)
+                    + budget.resultBytes()
+                    + budget.changeBytes()
+                    + budget.valueCacheBytes() / 64;
 
-        assertTrue(sum <= (heapMib - Math.min(32, heapMib / 3)) * MIB, sum / MIB + " MiB");
+            assertTrue(sum <= (heapMib - Math.min(32, heapMib / 3)) * MIB + 100, sum / MIB + " MiB"); // beside rounding
+            assertTrue(budget.transferBytes(lasting) > budget.transferBytes() / 5);
+        }
     }
 
     @Test
@@ -32,8 +37,8 @@ class MemoryBudgetTest {
         MemoryBudget budget = new MemoryBudget(494 * MIB, 446 * MIB, 64 * MIB);
 
         assertEquals(Optional.empty(), budget.shortfall());
-        assertTrue(budget.maxConnections() >= 12_000);
-        assertTrue(budget.sorts().free() >= 64 * MIB);
+
+        assertTrue(budget.largestSortBytes() >= 64 * MIB);
         assertTrue(budget.valueCacheBytes() >= 64 * MIB);
     }
 
@@ -51,17 +56,5 @@ class MemoryBudgetTest {
 
         assertEquals(4 * MIB, budget.valueCacheBytes());
         assertEquals(3 * MIB, budget.keptPartBytes());
-    }
-
-    @Test
-    void when_watchesHaveTheirShare_then_sortsGetSome_andLeaveSome() {
-        Quota all = new Quota(160);
-        Quota sorts = all.part(60);
-        all.take(140);
-
-        assertFalse(all.hasSpare(1));
-        assertFalse(sorts.tryTake(11));
-        assertTrue(sorts.tryTake(10));
-        assertEquals(10, all.free());
     }
 }

@@ -1,38 +1,38 @@
 package io.trivet.server.http;
 
-import io.trivet.server.concurrent.Threads;
-import io.trivet.server.http.connection.BodyLimits;
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.RequestMemory;
+import io.trivet.server.flow.Transfers;
 import io.trivet.server.http.connection.ChunkedBody;
 import io.trivet.server.http.connection.ClientConnection;
-import io.trivet.server.http.connection.DepartureMonitor;
+import io.trivet.server.http.connection.Flow;
+import io.trivet.server.http.connection.Http2Requests;
 import io.trivet.server.http.connection.RequestEnd;
-import io.trivet.server.http.connection.TransferMemory;
-import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.rpc.GrpcMessages;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.transport.IoThreads;
+import io.undertow.connector.PooledByteBuffer;
 import io.undertow.io.IoCallback;
-import io.undertow.io.Receiver;
 import io.undertow.io.Sender;
-import io.undertow.server.Connectors;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpContinue;
 import io.undertow.server.protocol.http.HttpServerConnection;
 import io.undertow.util.Headers;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 import org.xnio.XnioExecutor;
+import org.xnio.channels.StreamSourceChannel;
 import org.xnio.conduits.StreamSinkConduit;
 
 /**
- * Receives the whole body of a request, with limits for its size, memory and time. Used only on the exchange's I/O
- * thread.
+ * Receives the whole body of a request, once the request has its reservation. Over HTTP/1 a body that waits for that is not read. Over HTTP/2 its
+ * window stays closed. Used only on the exchange's I/O thread.
  */
 final class BodyReader {
     /** How long a client that did not send its body in time may take to read the answer. */
@@ -40,51 +40,36 @@ final class BodyReader {
 
     private static final byte[] NOTHING = {};
 
-    private final TransferMemory memory;
-    private final LongMessages longMessages;
     private final Duration timeout;
 
-    BodyReader(BodyLimits limits, LongMessages longMessages) {
-        this.longMessages = longMessages;
-        this.memory = limits.memory();
-        this.timeout = limits.timeout();
+    /** @param timeout how long a client may go on with a body that is dropped */
+    BodyReader(Duration timeout) {
+        this.timeout = timeout;
     }
 
     /**
-     * Calls exactly one of the two callbacks, possibly later; neither if the client disconnects.
+     * Calls exactly one of the two callbacks, possibly later; neither if the client disconnects. Undertow's call of the handler must have returned.
      *
-     * @param limit of the call
+     * @param limit of the call; 0 if it reads its body itself
      */
     void receive(
             HttpServerExchange exchange,
             BodyLimit limit,
             Consumer<byte[]> received,
             Consumer<ProblemException> refused) {
-        long length = exchange.getRequestContentLength();
-        if (length > limit.bytes()) {
-            refuse(exchange, ErrorAnswers.tooLarge(limit.detail()), refused);
-            return;
-        }
-        Reception reception = new Reception(exchange, limit, received, refused);
-        if (!reception.takeMemory(Math.max(length, 0))) {
-            refuse(exchange, tooManyBytes(), refused);
-            return;
-        }
-        ChunkedBody.decode(exchange, reception::malformed);
-        if (HttpContinue.requiresContinueResponse(exchange)) {
-            HttpContinue.sendContinueResponse(exchange, reception);
+        boolean hasBody = !exchange.isRequestComplete() && limit.bytes() > 0;
+        if (hasBody && exchange.getRequestContentLength() > limit.bytes()) {
+            discard(exchange);
+            refused.accept(ErrorAnswers.tooLarge(limit.detail()));
+        } else if (!hasBody && Flow.memory(exchange).tryReserve(0)) {
+            received.accept(NOTHING);
         } else {
-            reception.start();
+            new Reception(exchange, limit, hasBody, received, refused).start();
         }
     }
 
-    private static ProblemException tooManyBytes() {
+    static ProblemException noMemory() {
         return ErrorAnswers.overloaded("too many bytes of request bodies are under way on this node");
-    }
-
-    private void refuse(HttpServerExchange exchange, ProblemException problem, Consumer<ProblemException> refused) {
-        discard(exchange);
-        refused.accept(problem);
     }
 
     /**
@@ -146,212 +131,274 @@ final class BodyReader {
         });
     }
 
-    private final class Reception implements IoCallback, Receiver.PartialBytesCallback, Receiver.ErrorCallback {
+    private final class Reception implements IoCallback {
         private final HttpServerExchange exchange;
         private final BodyLimit limit;
         private final Consumer<byte[]> received;
         private final Consumer<ProblemException> refused;
-        private XnioExecutor.Key timer = () -> false;
-        private TransferMemory.@Nullable Share share;
+        private final RequestMemory memory;
+        private final @Nullable Http2Requests http2;
+        private final Transfers.Transfer transfer;
 
-        /** As the client has said it; negative if it has not. */
-        private long length;
+        /** Null until the body is read. */
+        private @Nullable StreamSourceChannel source;
 
-        private LongMessages.@Nullable Turn turn;
         private byte[] body = NOTHING;
 
         /** How much of the body has come. */
         private int size;
 
-        private boolean ended;
+        /** The length that is reserved, or awaited; negative until that is decided. */
+        private long expected = -1;
+
+        /** How much the window was opened. */
+        private long credit;
+
+        private boolean isWaiting;
+        private boolean isWhole;
+        private boolean hasEnded;
 
         Reception(
                 HttpServerExchange exchange,
                 BodyLimit limit,
+                boolean hasBody,
                 Consumer<byte[]> received,
                 Consumer<ProblemException> refused) {
             this.exchange = exchange;
             this.limit = limit;
             this.received = received;
             this.refused = refused;
-            this.length = exchange.getRequestContentLength();
-        }
-
-        boolean takeMemory(long bytes) {
-            Runnable cutOff = () -> Threads.execute(exchange.getIoThread(), this::slow);
-            boolean isGrpc = !(exchange.getConnection() instanceof HttpServerConnection)
-                    && EtcdApi.has(exchange.getRequestURI());
-            TransferMemory.Share taken = isGrpc ? memory.tryTakeFirmly(bytes, cutOff) : memory.tryTake(bytes, cutOff);
-            if (taken == null) {
-                return false;
-            }
-            share = taken;
-            exchange.addExchangeCompleteListener((done, next) -> {
-                taken.giveBack();
-                next.proceed();
-            });
-            return true;
+            this.isWhole = !hasBody;
+            this.memory = Flow.memory(exchange);
+            this.http2 = Http2Requests.of(exchange);
+            this.transfer = Flow.transfers(exchange).new Transfer(true) {
+                @Override
+                protected void abort(Transfers.Reason reason) {
+                    giveUp(
+                            switch (reason) {
+                                case LATE -> ErrorAnswers.bodyTimeout();
+                                case STALLED ->
+                                    ErrorAnswers.overloaded("this node needs the memory of bodies that come slowly");
+                            });
+                }
+            };
         }
 
         void start() {
-            exchange.getRequestReceiver().receivePartialBytes(this, this);
-            if (!ended) { // usually the body has arrived together with the request
-                restartTimer();
-                if (!(exchange.getConnection() instanceof HttpServerConnection)) {
-                    watchHttp2();
+            long length = isWhole ? 0 : exchange.getRequestContentLength();
+            if (isWhole || (length >= 0 && !GrpcMessages.isGrpc(exchange))) { // a message of gRPC may be compressed
+                reserve(length);
+            }
+            proceed();
+        }
+
+        /** Does what can be done now. */
+        private void proceed() {
+            if (!hasEnded && !isWhole && (!isWaiting || http2 != null)) {
+                if (source != null) {
+                    read(source);
+                } else if (HttpContinue.requiresContinueResponse(exchange)) {
+                    HttpContinue.sendContinueResponse(exchange, this);
+                    return;
+                } else {
+                    read(open());
                 }
+            }
+            if (!hasEnded && isWhole && expected < 0) {
+                reserve(decodedLength());
+            }
+            if (hasEnded) {
+                return;
+            } else if (isWhole && !isWaiting) {
+                end();
+                memory.settle(decodedLength());
+                received.accept(size == body.length ? body : Arrays.copyOf(body, size));
+            } else if (!memory.buffer(body.length, expected)) {
+                refuseRest(noMemory());
+            } else {
+                await();
             }
         }
 
-        /** Undertow tells the reader of a body nothing when an HTTP/2 connection ends. */
-        private void watchHttp2() {
-            DepartureMonitor.watch(exchange, this::left);
-            if (!exchange.getConnection().isOpen()) { // while the token was looked up
+        private StreamSourceChannel open() {
+            ChunkedBody.decode(exchange, this::malformed);
+            StreamSourceChannel opened = exchange.getRequestChannel();
+            opened.getReadSetter().set(readable -> proceed());
+            source = opened;
+            return opened;
+        }
+
+        private long decodedLength() {
+            return Math.min(GrpcMessages.decodedLength(exchange, body, size), limit.bytes());
+        }
+
+        private void reserve(long length) {
+            expected = length;
+            if (memory.tryReserve(length)) {
+                return;
+            }
+            setWaiting(true);
+            memory.reserve(length).thenAcceptAsync(this::granted, exchange.getIoThread());
+        }
+
+        private void granted(boolean isGranted) {
+            if (isGranted) {
+                setWaiting(false);
+                proceed();
+            } else if (Flow.hasLeft(exchange)) {
+                left();
+            } else {
+                refuseRest(noMemory());
+            }
+        }
+
+        private void setWaiting(boolean waits) {
+            if (http2 != null && waits != isWaiting && expected > FlowLimits.NARROW_WINDOW_BYTES) {
+                http2.countWaitingBodies(waits ? 1 : -1);
+            }
+            isWaiting = waits;
+        }
+
+        private void read(StreamSourceChannel from) {
+            try (PooledByteBuffer pooled =
+                    exchange.getConnection().getByteBufferPool().allocate()) {
+                ByteBuffer piece = pooled.getBuffer();
+                for (int count = 1; count > 0 && !hasEnded && (!isWaiting || http2 != null); ) {
+                    boolean keepsWindow = credit == 0 || expected < 0 || isWaiting;
+                    count = http2 != null && keepsWindow
+                            ? http2.readWithinWindow(from, piece.clear())
+                            : from.read(piece.clear());
+                    isWhole = count < 0;
+                    if (count > 0) {
+                        transfer.moved(count);
+                        add(piece.flip());
+                    }
+                }
+            } catch (IOException e) {
                 left();
             }
         }
 
-        private void left() {
-            if (end()) {
-                ClientConnection.cutOff(exchange, Connectors.getConduitSinkChannel(exchange));
-            }
-        }
-
-        private boolean end() {
-            timer.remove();
-            if (turn != null) {
-                turn.end();
-            }
-            boolean first = !ended;
-            ended = true;
-            return first;
-        }
-
-        /** Takes memory for a body of unknown length as it comes: most are far shorter than they may be. */
-        @Override
-        public void handle(HttpServerExchange sender, byte[] piece, boolean isLast) {
-            if (ended || share == null) {
-                return;
-            } else if (size + piece.length > limit.bytes()) {
+        private void add(ByteBuffer piece) {
+            int needed = size + piece.remaining();
+            if (needed > (expected < 0 ? limit.bytes() : expected)) {
                 refuseRest(ErrorAnswers.tooLarge(limit.detail()));
-            } else if (!add(piece)
-                    || (!isLast && size - piece.length < GrpcMessages.HEADER_BYTES && !reserveMessage())) {
-                refuseRest(tooManyBytes());
-            } else if (isLast && Objects.requireNonNull(share).settle(size) && end()) {
-                received.accept(size == body.length ? body : Arrays.copyOf(body, size));
-            } else if (share != null) {
-                share.progressed(piece.length);
-            }
-        }
-
-        /** A message of gRPC begins with its length. Returns false if there is no memory for it, and it cannot wait. */
-        private boolean reserveMessage() {
-            long bytes =
-                    length < 0 && size >= GrpcMessages.HEADER_BYTES ? GrpcMessages.announcedBytes(exchange, body) : -1;
-            if (bytes <= size || bytes > limit.bytes() || share == null || !share.settle(0)) {
-                return true;
-            }
-            length = bytes;
-            turn = longMessages.pause(exchange, (int) bytes, () -> takeMemory(bytes));
-            boolean isAdmitted = turn == null ? takeMemory(bytes) : turn.await(this::restartTimer);
-            if (isPaused()) {
-                restartTimer();
-            }
-            return isAdmitted;
-        }
-
-        private boolean isPaused() {
-            return turn != null && turn.isPaused();
-        }
-
-        /** A pause does not count as the client's time. */
-        private void restartTimer() {
-            timer.remove();
-            timer = IoThreads.after(exchange.getIoThread(), isPaused() ? longMessages.timeout() : timeout, this::late);
-        }
-
-        /** Returns false if there is no memory for it. */
-        private boolean add(byte[] piece) {
-            int needed = size + piece.length;
-            if (size == 0) {
-                body = piece;
-                size = needed;
-                return hasMemory(needed);
+                return;
             } else if (needed > body.length) {
-                int room = isPaused()
-                        ? LongMessages.PAUSED_BYTES
-                        : (int) (length >= needed ? length : Math.min(2L * needed, limit.bytes()));
-                if (room < needed || !hasMemory(room)) {
-                    return false;
-                }
-                body = Arrays.copyOf(body, room);
+                body = Arrays.copyOf(body, room(needed));
             }
-            System.arraycopy(piece, 0, body, size, piece.length);
+            piece.get(body, size, needed - size);
             size = needed;
+            long announced = expected < 0 ? GrpcMessages.announcedLength(exchange, body, size) : -1;
+            if (announced >= size && announced <= limit.bytes()) {
+                reserve(announced);
+            } else if (expected < 0 && size > FlowLimits.SMALL_BYTES) {
+                reserve(limit.bytes()); // all at once: bodies that each hold a part could wait for each other
+            }
+        }
+
+        /** How long the array becomes. Most bodies of unknown length are far shorter than they may be. */
+        private int room(int needed) {
+            if (expected >= 0 && expected < limit.bytes() && !isWaiting) {
+                return (int) expected;
+            }
+            long most = needed <= FlowLimits.STREAM_WINDOW_BYTES ? FlowLimits.STREAM_WINDOW_BYTES : limit.bytes();
+            return size == 0 ? needed : (int) Math.min(2L * needed, most);
+        }
+
+        /** Waits for the client, or for the reservation. A wait for that is not the client's time. */
+        private void await() {
+            if (isWaiting) {
+                transfer.close();
+            } else {
+                transfer.open();
+                openWindow(expected < 0 ? size : size < expected ? expected : 0);
+            }
+            if (source != null && isWaiting && http2 == null) {
+                source.suspendReads();
+            } else if (source != null && !isWhole && !source.isReadResumed()) {
+                source.resumeReads();
+                if (http2 != null) { // Undertow tells the reader of a body nothing when the connection ends
+                    Flow.of(exchange).departure().thenRun(this::left);
+                }
+            }
+        }
+
+        /** @param bytes in all, beside the first window */
+        private void openWindow(long bytes) {
+            if (http2 != null && bytes > credit) {
+                http2.openWindow(exchange, (int) (bytes - credit));
+                credit = bytes;
+            }
+        }
+
+        /** Returns false if it has ended before. */
+        private boolean end() {
+            transfer.close();
+            setWaiting(false);
+            boolean isFirst = !hasEnded;
+            hasEnded = true;
+            return isFirst;
+        }
+
+        /** Ends without the body, and frees its memory. Returns false if it has ended before. */
+        private boolean drop() {
+            if (!end()) {
+                return false;
+            }
+            body = NOTHING;
+            memory.drop();
+            if (source != null) {
+                source.suspendReads();
+            }
             return true;
         }
 
-        private boolean hasMemory(int bytes) {
-            return bytes <= length || (share != null && share.grow(bytes));
-        }
-
-        private void giveBack() {
-            if (share != null) {
-                share.giveBack();
+        private void left() {
+            if (drop()) {
+                ClientConnection.cutOff(exchange, null);
             }
         }
 
         private void refuseRest(ProblemException problem) {
-            if (end()) {
-                giveBack();
-                body = NOTHING;
-                exchange.getRequestReceiver().pause();
-                discardRest(exchange);
+            if (drop()) {
+                if (source == null) {
+                    discard(exchange);
+                } else {
+                    discardRest(exchange);
+                }
+                openWindow(isWhole ? 0 : size);
                 refused.accept(problem);
             }
-        }
-
-        @Override
-        public void error(HttpServerExchange failed, IOException failure) {
-            if (end()) {
-                giveBack();
-                IoUtils.safeClose(exchange.getConnection());
-            }
-        }
-
-        private void late() {
-            giveUp(isPaused() ? tooManyBytes() : ErrorAnswers.bodyTimeout());
-        }
-
-        private void slow() {
-            giveUp(ErrorAnswers.overloaded("this node needs the memory of bodies that come slowly"));
         }
 
         private void malformed() {
             giveUp(ErrorAnswers.badRequest("malformed_request", "the body's chunks are not valid HTTP"));
         }
 
-        /** Answers without the body, of which no more is awaited. */
+        /** Responds without the body, of which no more is awaited. */
         private void giveUp(ProblemException problem) {
-            if (!end()) {
-                return;
+            if (drop()) {
+                exchange.setPersistent(false);
+                if (http2 == null) {
+                    closeAfter(exchange, FAREWELL);
+                }
+                refused.accept(problem);
             }
-            giveBack();
-            exchange.setPersistent(false);
-            if (exchange.getConnection() instanceof HttpServerConnection) {
-                closeAfter(exchange, FAREWELL);
-            }
-            refused.accept(problem);
         }
 
+        /** "100 Continue" was sent. */
         @Override
         public void onComplete(HttpServerExchange continued, Sender sender) {
-            start();
+            if (!hasEnded && source == null) {
+                open();
+                proceed();
+            }
         }
 
         @Override
         public void onException(HttpServerExchange failed, Sender sender, IOException failure) {
-            IoUtils.safeClose(exchange.getConnection());
+            left();
         }
     }
 }

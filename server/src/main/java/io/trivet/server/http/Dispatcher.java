@@ -10,12 +10,16 @@ import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.failure.Failure;
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.RequestMemory;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.answer.Responder;
 import io.trivet.server.http.audit.RequestAudit;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.ClientConnections;
+import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.RequestEnd;
+import io.trivet.server.http.connection.Turn;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.rpc.CallMetrics;
 import io.trivet.server.http.load.RequestLoad;
@@ -41,6 +45,7 @@ import io.undertow.util.Methods;
 import io.undertow.util.SameThreadExecutor;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -67,6 +72,9 @@ final class Dispatcher implements HttpHandler {
     private static final String NO_ROUTE = "none";
 
     private static final byte[] NO_BODY = {};
+    /** Parsing a long body takes tens of milliseconds, and many may be ready at once. */
+    private static final ThreadLocal<Turn> LONG_BODIES = ThreadLocal.withInitial(Turn::new);
+
     private static final int CLIENT_LEFT = 499; // only counted, never sent
     private static final Set<HttpString> READ_METHODS = Set.of(Methods.GET, Methods.HEAD, Methods.OPTIONS);
 
@@ -76,7 +84,7 @@ final class Dispatcher implements HttpHandler {
     private final OriginPolicy origins;
     private final RateLimit rate;
     private final ClientConnections connections;
-    private final OpenRequests open;
+
     private final BodyReader bodies;
     private final Responder responder;
     private final @Nullable RequestAudit audit;
@@ -94,7 +102,6 @@ final class Dispatcher implements HttpHandler {
             NodeConfig config,
             Authenticator authenticator,
             ClientConnections connections,
-            OpenRequests open,
             BodyReader bodies,
             Responder responder,
             @Nullable RequestAudit audit,
@@ -107,7 +114,7 @@ final class Dispatcher implements HttpHandler {
         this.origins = new OriginPolicy(config.http().allowedOrigins());
         this.rate = new RateLimit(scheduler, limits.rate());
         this.connections = connections;
-        this.open = open;
+
         this.bodies = bodies;
         this.responder = responder;
         this.audit = audit;
@@ -154,7 +161,7 @@ final class Dispatcher implements HttpHandler {
             return;
         }
         inFlight.incrementAndGet();
-        open.begins();
+        Flow.begin(exchange, () -> deadline(exchange));
         ClientConnection.requestBegins(exchange);
         long begun = scheduler.nanoTime();
         load.begins(exchange, begun);
@@ -176,9 +183,7 @@ final class Dispatcher implements HttpHandler {
             etcdCalls.begins(exchange, path);
             countForRate(exchange, path, false);
             route = route(exchange, method, path);
-            if (!Routes.isForMonitoring(path)) {
-                open.admit();
-            }
+
             if (audit != null) {
                 audit.admit(exchange, path, route.write());
             }
@@ -202,7 +207,12 @@ final class Dispatcher implements HttpHandler {
                         ? reconsider(exchange, route, path, refusal)
                         : CompletableFuture.failedFuture(refusal));
         if (authorized.isDone()) {
-            authorized.whenComplete((caller, refusal) -> receive(exchange, route, path, caller, refusal));
+            exchange.dispatch(
+                    SameThreadExecutor.INSTANCE,
+                    () -> authorized.whenComplete(
+                            (caller, refusal) -> receive(exchange, route, path, caller, refusal)));
+        } else if (!Flow.memory(exchange).buffer(0, 0)) {
+            sendAtOnce(exchange, refusal(exchange, BodyReader.noMemory(), route.write()));
         } else {
             exchange.dispatch(
                     SameThreadExecutor.INSTANCE,
@@ -306,14 +316,17 @@ final class Dispatcher implements HttpHandler {
             @Nullable Throwable refusal) {
         if (caller == null) {
             sendAtOnce(exchange, refusal(exchange, Objects.requireNonNull(refusal), route.write()));
-        } else if (exchange.isRequestComplete() || route.maxBody().bytes() == 0) {
+        } else if (exchange.isRequestComplete()
+                && Routes.isForMonitoring(path)) { // a probe that fails may get the node killed
             handle(exchange, route, path, caller, NO_BODY);
         } else {
             bodies.receive(
                     exchange,
                     route.maxBody(),
                     body -> {
-                        RequestLoad.endPhase(exchange, Wait.CLIENT);
+                        if (body.length > 0) {
+                            RequestLoad.endPhase(exchange, Wait.CLIENT);
+                        }
                         handle(exchange, route, path, caller, body);
                     },
                     problem -> {
@@ -374,6 +387,7 @@ final class Dispatcher implements HttpHandler {
     private void count(HttpServerExchange exchange, String route, String method, long begun) {
         exchange.setStatusCode(CLIENT_LEFT); // until there is an answer
         RequestEnd.then(exchange, () -> {
+            Flow.memory(exchange).end();
             try {
                 ended(exchange, route, method, scheduler.nanoTime() - begun);
             } catch (RuntimeException | Error e) { // Undertow would close the connection, with the answer in it
@@ -385,7 +399,7 @@ final class Dispatcher implements HttpHandler {
     private void ended(HttpServerExchange exchange, String route, String method, long nanos) {
         ClientConnection.requestEnds(exchange);
         inFlight.decrementAndGet();
-        open.ends();
+
         int status = status(exchange, exchange.getStatusCode());
         metrics.answered(route, method, status, nanos);
         if (status >= 400 && !Routes.isForMonitoring(rawPath(exchange))) {
@@ -397,8 +411,7 @@ final class Dispatcher implements HttpHandler {
     }
 
     /**
-     * Undertow may still be in the middle of the call that delivered the request. The endpoint starts once that has
-     * returned.
+     * Calls the endpoint, and sends its response.
      *
      * <p>After a refusal because of the token, the endpoint is called a second time if {@link #reconsider} allows the request. So an endpoint that
      * fails with such a refusal must have changed nothing, and must have sent nothing. A read is also repeated if its response finds no memory.
@@ -407,17 +420,22 @@ final class Dispatcher implements HttpHandler {
         Supplier<CompletableFuture<Response>> attempt = () -> call(exchange, route, path, caller, body)
                 .exceptionallyCompose(failure -> reconsider(exchange, route, path, failure)
                         .thenComposeAsync(now -> call(exchange, route, path, now, body), exchange.getIoThread()));
+        RequestMemory memory = Flow.memory(exchange);
         Runnable respond = () -> attempt.get()
-                .thenCompose(response -> !isRepeatable(exchange, route, path)
-                        ? CompletableFuture.completedFuture(response)
-                        : responder.reserveForRead(
-                                exchange, response, attempt, () -> memoryTimeout(exchange, route, path, caller)))
+                .thenCompose(response -> isRepeatable(exchange, route, path)
+                        ? responder.reserveForRead(exchange, response, attempt)
+                        : CompletableFuture.completedFuture(response))
                 .whenComplete((response, failure) -> send(
                         exchange,
                         failure == null ? response : refusal(exchange, failure, route.write()),
-                        route.write()));
-        exchange.dispatch(
-                SameThreadExecutor.INSTANCE, () -> LongBodies.inTurn(exchange.getIoThread(), body.length, respond));
+                        route.write()))
+                .whenComplete((response, failure) -> memory.workEnds());
+        memory.workBegins();
+        if (body.length <= FlowLimits.SMALL_BYTES) {
+            respond.run();
+        } else {
+            LONG_BODIES.get().run(body.length, respond);
+        }
     }
 
     /** An operator's action is no write, and no read either. */
@@ -447,20 +465,17 @@ final class Dispatcher implements HttpHandler {
     private Request request(HttpServerExchange exchange, Route route, String path, Authorization caller, byte[] body) {
         Parameters parameters = Parameters.parse(exchange.getQueryString(), route.parameters());
         byte[] key = PercentEncoding.decodePath(route.rawKey(path));
-        Request.Departures waits = (mayWait, departed) -> {
-            if (mayWait) {
-                open.admitWaiting(exchange, body.length);
-            }
-            connections.watch(exchange, departed);
-        };
-        return new Request(exchange, parameters, key, body, limits, caller, waits, null);
+        return new Request(exchange, parameters, key, body, limits, caller, null);
     }
 
-    /** How long a read waits for the memory of its response. etcd's clients do not repeat a refused call, and cancel by their own deadlines. */
-    private Duration memoryTimeout(HttpServerExchange exchange, Route route, String path, Authorization caller) {
-        return EtcdApi.has(path)
-                ? limits.maxTimeout()
-                : request(exchange, route, path, caller, NO_BODY).timeout();
+    /** How long a client has asked to wait. etcd's clients cancel their calls by themselves. */
+    private @Nullable Duration deadline(HttpServerExchange exchange) {
+        Deque<String> timeout = exchange.getQueryParameters().get("timeout");
+        try {
+            return timeout == null ? null : Request.timeout(timeout.getFirst(), limits);
+        } catch (ProblemException invalid) {
+            return null; // its endpoint says so
+        }
     }
 
     private Route route(HttpServerExchange exchange, String method, String path) {

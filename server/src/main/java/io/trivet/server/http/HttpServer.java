@@ -2,19 +2,18 @@ package io.trivet.server.http;
 
 import io.trivet.server.auth.Authenticator;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.NodeMemory;
+import io.trivet.server.flow.Pool;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.answer.Responder;
-import io.trivet.server.http.answer.ResponseMemory;
 import io.trivet.server.http.audit.AuditLog;
 import io.trivet.server.http.audit.RequestAudit;
-import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.connection.ClientConnections;
 import io.trivet.server.http.connection.Http2Upgrade;
 import io.trivet.server.http.connection.LastingAnswers;
-import io.trivet.server.http.connection.TransferMemory;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.load.RequestLoad;
@@ -44,7 +43,7 @@ import org.xnio.channels.AcceptingChannel;
 public final class HttpServer {
     private static final int MAX_HEADER_BYTES = 64 * 1024;
     private static final int MAX_HEADERS = 100;
-    private static final int MAX_RESETS = 100_000; // in 30 s, for each connection
+    // in 30 s, for each connection
     private static final int BACKLOG = 1000;
     private static final int BUFFER_BYTES = 16 << 10;
 
@@ -56,7 +55,7 @@ public final class HttpServer {
     private final Scheduler scheduler;
     private final AcceptingChannel<StreamConnection> listener;
     private final Dispatcher dispatcher;
-    private final BodyLimits bodies;
+
     private final AnswerLimits answers;
     private final ClientConnections connections;
     private final LastingAnswers lasting;
@@ -64,7 +63,7 @@ public final class HttpServer {
     private final RequestLoad load;
 
     private final NodeConfig config;
-    private final MemoryBudget memory;
+    private final NodeMemory memory;
     private final MetricsHandler scrape;
     private final ProbeServer probeServer;
     private volatile Probes probes;
@@ -81,7 +80,7 @@ public final class HttpServer {
     public HttpServer(
             Scheduler scheduler,
             NodeConfig config,
-            MemoryBudget memory,
+            NodeMemory memory,
             IoThreads threads,
             @Nullable TlsConnections tls,
             @Nullable AuditLog audit,
@@ -91,25 +90,23 @@ public final class HttpServer {
         this.config = config;
         this.memory = memory;
         NodeConfig.Http http = config.http();
-        long bytes = memory.transferBytes();
+
         scrape = new MetricsHandler(metrics, scrapes);
         authenticator = new Authenticator(scheduler, config.auth());
         HttpOpenListener opened = new HttpOpenListener(new DefaultByteBufferPool(true, BUFFER_BYTES), options(http));
-        ResponseMemory unread = new ResponseMemory(scheduler, bytes);
+
         metrics.gauge(
-                "trivet.http.unread.bytes", "Responses that clients have not read yet", unread, ResponseMemory::used);
-        answers = new AnswerLimits(scheduler, unread, http.idleTimeout());
-        connections = new ClientConnections(scheduler, http, tls, opened, BUFFER_BYTES, memory, answers::isClogged);
-        lasting = new LastingAnswers(connections);
+                "trivet.http.unread.bytes", "Responses that clients have not read yet", memory.responses(), Pool::used);
+        answers = new AnswerLimits(scheduler, http.idleTimeout());
+        connections = new ClientConnections(scheduler, config, tls, opened, memory);
+        lasting = new LastingAnswers();
         load = new RequestLoad(scheduler, config);
-        bodies = new BodyLimits(new TransferMemory(scheduler, bytes), http.requestBodyTimeout());
         dispatcher = new Dispatcher(
                 scheduler,
                 config,
                 authenticator,
                 connections,
-                new OpenRequests(memory),
-                new BodyReader(bodies, new LongMessages(memory, config.limits().maxTimeout())),
+                new BodyReader(http.requestBodyTimeout()),
                 new Responder(answers, lasting),
                 audit == null ? null : new RequestAudit(scheduler, audit, Routes::isOfData),
                 metrics,
@@ -144,7 +141,10 @@ public final class HttpServer {
         return OptionMap.builder()
                 .set(UndertowOptions.BUFFER_PIPELINED_DATA, true)
                 .set(UndertowOptions.ENABLE_HTTP2, true)
-                .set(UndertowOptions.HTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, ClientConnections.MAX_STREAMS)
+                .set(UndertowOptions.HTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, FlowLimits.MAX_STREAMS)
+                .set(UndertowOptions.HTTP2_SETTINGS_INITIAL_WINDOW_SIZE, FlowLimits.STREAM_WINDOW_BYTES)
+                .set(UndertowOptions.QUEUED_FRAMES_HIGH_WATER_MARK, FlowLimits.MAX_QUEUED_FRAMES)
+                .set(UndertowOptions.QUEUED_FRAMES_LOW_WATER_MARK, FlowLimits.MAX_QUEUED_FRAMES)
                 // Keys are bytes: the path is kept as it was sent, and so is what looks like a path parameter.
                 .set(UndertowOptions.DECODE_URL, false)
                 .set(UndertowOptions.ALLOW_UNESCAPED_CHARACTERS_IN_URL, true)
@@ -155,8 +155,8 @@ public final class HttpServer {
                 .set(UndertowOptions.MAX_PARAMETERS, MAX_HEADER_BYTES) // each call says itself what is too much
                 .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, (int)
                         http.requestHeaderTimeout().toMillis())
-                // Proxies and gRPC clients cancel many; ClientConnections limits them for all together.
-                .set(UndertowOptions.MAX_RST_FRAMES_PER_WINDOW, MAX_RESETS)
+                // Proxies and gRPC clients cancel many; a cancelled request keeps its reservation until its work ends.
+                .set(UndertowOptions.MAX_RST_FRAMES_PER_WINDOW, Integer.MAX_VALUE)
                 .getMap();
     }
 
@@ -175,11 +175,6 @@ public final class HttpServer {
         return probes.ready();
     }
 
-    /** As {@link ResponseMemory#hasRoomForWrite}. */
-    public boolean hasRoom(long bytes) {
-        return answers.unread().hasRoomForWrite(bytes);
-    }
-
     public RequestLoad load() {
         return load;
     }
@@ -189,7 +184,7 @@ public final class HttpServer {
         authenticator.use(services.tokens());
         List<Route> routes =
                 new ArrayList<>(Routes.of(services, authenticator, load, scrape, monitor, answers, config));
-        EtcdMethods etcd = new EtcdMethods(answers, bodies, memory, dispatcher.etcdCalls());
+        EtcdMethods etcd = new EtcdMethods(answers, memory.budget(), dispatcher.etcdCalls());
         EtcdApi.addTo(etcd, services, authenticator, config);
         routes.addAll(Routes.ofEtcd(services, etcd));
         serve(routes);

@@ -96,9 +96,6 @@ final class ProbeServer implements HttpHandler {
                             new byte[0],
                             config.limits(),
                             Authenticator.openCall(exchange.getSourceAddress().getAddress()),
-                            (waiting, ended) -> {
-                                throw new IllegalStateException("no probe waits");
-                            },
                             null));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);

@@ -5,10 +5,11 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.concurrent.TimedRequest.Wait;
-import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.storage.FatalErrorHandler;
@@ -30,7 +31,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ public final class KeyValueService {
     private final Store store;
     private final Executor workers;
     private final Semaphore reads;
-    private final MemoryBudget memory;
+    private final NodeMemory memory;
     private final LargeReads large;
     private final ReturningWrites returning;
     private final DiskLatency diskLatency = new DiskLatency();
@@ -65,7 +65,7 @@ public final class KeyValueService {
      * Serves a store.
      *
      * @param maxReads how many reads may be in progress; more are refused as overloaded
-     * @param hasRoom whether a write's response of so many bytes would get memory now
+     *
      * @param fatal called when the store cannot be read
      */
     public KeyValueService(
@@ -74,8 +74,7 @@ public final class KeyValueService {
             Store store,
             Executor workers,
             int maxReads,
-            MemoryBudget memory,
-            LongPredicate hasRoom,
+            NodeMemory memory,
             FatalErrorHandler fatal,
             Metrics metrics) {
         this.scheduler = scheduler;
@@ -84,32 +83,45 @@ public final class KeyValueService {
         this.workers = workers;
         this.reads = new Semaphore(maxReads);
         this.memory = memory;
-        this.large = new LargeReads(scheduler, memory.resultBytes() / 2);
-        this.returning = new ReturningWrites(scheduler, this::readNow, workers, memory.resultBytes() / 2, hasRoom);
+        this.large = new LargeReads(scheduler, memory.budget().resultBytes());
+        this.returning = new ReturningWrites(
+                scheduler, reads -> view(view -> view.responseBytes(reads)), workers, large, memory);
         this.fatal = fatal;
         this.metrics = new KeyValueMetrics(scheduler, metrics);
+    }
+
+    /** The memory for the response to a write. */
+    @FunctionalInterface
+    public interface ResponseMemory {
+        /** Waits for it, on the write's thread. The result is false if there is none in time. */
+        CompletableFuture<Boolean> reserve(long bytes);
+    }
+
+    /** Has a write committed and applied whose records are sent to no client. */
+    public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread) {
+        return write(write, timeout, thread, bytes -> CompletableFuture.completedFuture(true));
     }
 
     /**
      * Has a write committed and applied.
      *
+     * @param timeout begins anew after a wait for memory
      * @param thread as in {@link ReplicatedLog#propose}; the future completes there, unless the outcome has large records
      * @return its outcome, also when it was refused
      */
-    public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread) {
-        Deadline deadline = Deadline.after(timeout, scheduler);
+    public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread, ResponseMemory response) {
         if (!ReturningWrites.returnsRecords(write.command())) {
-            return counted(propose(write, deadline, thread));
+            return counted(propose(write, timeout, thread));
         } else if (!reads.tryAcquire()) {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
         return counted(returning
-                .admit(write.command(), deadline, thread, () -> propose(write, deadline, thread))
+                .admit(write.command(), timeout, thread, response, () -> propose(write, timeout, thread))
                 .whenComplete((outcome, failure) -> reads.release()));
     }
 
-    private CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
-        return log.propose(write, deadline, thread)
+    private CompletableFuture<Outcome> propose(Write write, Duration timeout, Executor thread) {
+        return log.propose(write, Deadline.after(timeout, scheduler), thread)
                 .handle((outcome, failure) -> new WriteResult(outcome, failure, scheduler.nanoTime()))
                 .thenApplyAsync(this::outcome, thread);
     }
@@ -117,7 +129,7 @@ public final class KeyValueService {
     /** Does a transaction that cannot change anything, as a linearizable read. */
     public CompletableFuture<Outcome> read(Command.Transaction transaction, Duration timeout, Executor thread) {
         ReadOptions options = ReadOptions.linearizable(timeout);
-        return whenFresh(options, thread, workers, LargeReads.SMALL_BYTES, () -> readNow(transaction));
+        return whenFresh(options, thread, workers, FlowLimits.READ_BYTES, () -> readNow(transaction));
     }
 
     private Outcome readNow(Command.Transaction transaction) {
@@ -187,7 +199,7 @@ public final class KeyValueService {
 
     private void fetchIfSmall(byte[] key) {
         try {
-            ReadBudget.within(LargeReads.SMALL_BYTES, () -> onDisk(key, 0));
+            ReadBudget.within(FlowLimits.READ_BYTES, () -> onDisk(key, 0));
         } catch (ReadBudget.ExceededException e) {
             // it is read once, when there is room for it
         }
@@ -210,6 +222,12 @@ public final class KeyValueService {
         return afterBarrier(options, thread, reader, deadline -> large.run(budget, deadline, read));
     }
 
+    /** Runs a read of records once the store is fresh enough. The read has a deadline of its own. */
+    <T> CompletableFuture<T> whenFresh(
+            ReadOptions options, Executor thread, Executor reader, Function<LargeReads, CompletableFuture<T>> read) {
+        return afterBarrier(options, thread, reader, deadline -> read.apply(large));
+    }
+
     private <T> CompletableFuture<T> afterBarrier(
             ReadOptions options, Executor thread, Executor reader, Function<Deadline, CompletableFuture<T>> read) {
         if (!reads.tryAcquire()) {
@@ -229,8 +247,8 @@ public final class KeyValueService {
         return FailureException.unavailable(Cause.OVERLOADED, "too many reads are under way on this node");
     }
 
-    /** The node's budget, for the services that build on this one. */
-    public MemoryBudget memory() {
+    /** The node's memory, for the services that build on this one. */
+    public NodeMemory memory() {
         return memory;
     }
 
@@ -318,7 +336,7 @@ public final class KeyValueService {
         CompletableFuture<Read> read = found != null
                 ? CompletableFuture.completedFuture(found)
                 : DONE.thenComposeAsync(
-                        now -> large.run(LargeReads.SMALL_BYTES, deadline, () -> onDisk(key, options.revision())),
+                        now -> large.run(FlowLimits.READ_BYTES, deadline, () -> onDisk(key, options.revision())),
                         workers);
         return read.thenApply(answer ->
                 new KvRead(answer.revision(), answer.record(), options.consistency(), staleness, clusterMillis()));
@@ -327,7 +345,7 @@ public final class KeyValueService {
     /** Looks a key up on this thread; null when that might take long. */
     private @Nullable Read tryLookUp(byte[] key) {
         try {
-            return ReadBudget.<@Nullable Read>within(LargeReads.SMALL_BYTES, () -> lookUpIfQuick(key));
+            return ReadBudget.<@Nullable Read>within(FlowLimits.READ_BYTES, () -> lookUpIfQuick(key));
         } catch (ReadBudget.ExceededException e) {
             return null;
         }

@@ -3,6 +3,7 @@ package io.trivet.server.service;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.statemachine.disk.ReadBudget;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -14,17 +15,13 @@ import java.util.function.Supplier;
  * responses. Thread-safe.
  */
 final class LargeReads {
-    /** The budget of a read, unless it has a reason for another. */
-    static final long SMALL_BYTES = 256 << 10;
-
-    /** What a result takes until it is a response: a page, and its copies while it is encoded. */
-    private static final long RESULT_BYTES = 8 << 20;
 
     private final Executor threads;
 
     /** @param bytes the memory for results, which decides on the number of threads */
     LargeReads(Scheduler scheduler, long bytes) {
-        this.threads = scheduler.pool("trivet-large-reads", (int) Math.max(2, Math.min(16, bytes / RESULT_BYTES)));
+        this.threads =
+                scheduler.pool("trivet-large-reads", (int) Math.max(2, Math.min(16, bytes / FlowLimits.RESULT_BYTES)));
     }
 
     /**

@@ -5,8 +5,8 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.service.ReadOptions.Consistency;
-import io.trivet.server.service.sort.Sorts;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.KeyRange;
@@ -56,7 +56,7 @@ public final class ListService implements AutoCloseable {
         this.scheduler = scheduler;
         this.keys = keys;
         this.store = store;
-        this.sorts = new Sorts(keys.memory().sorts());
+        this.sorts = new Sorts(keys.memory());
         this.pages = scheduler.pool("trivet-lists", PAGE_THREADS);
         this.parts = scheduler.pool("trivet-parts", partThreads);
         this.locks = scheduler.pool("trivet-lock-lists", 1);
@@ -66,7 +66,7 @@ public final class ListService implements AutoCloseable {
     /** Reads a page. */
     public CompletableFuture<KvList> list(ListRequest request, ReadOptions options, Executor thread) {
         Deadline deadline = deadline(options.timeout());
-        return keys.whenFresh(options, thread, pages, LargeReads.SMALL_BYTES, () -> {
+        return keys.whenFresh(options, thread, pages, FlowLimits.READ_BYTES, () -> {
             Duration staleness = staleness(options);
             ListResult.Page page = request.detail() == Detail.COUNT
                     ? count(request, deadline)
@@ -77,7 +77,7 @@ public final class ListService implements AutoCloseable {
 
     /** In one view, where its revision stays the newest while others write: a count of an earlier one has to read the changes since. */
     private ListResult.Page count(ListRequest request, Deadline deadline) {
-        try (HeldView view = keys.fromStore(store::hold)) {
+        try (HeldView view = hold()) {
             return page(view::list, request, deadline);
         }
     }
@@ -112,39 +112,53 @@ public final class ListService implements AutoCloseable {
     /** Reads what a filter wants of a range, as one answer; {@link ReadOptions#revision} says as of when. */
     public CompletableFuture<Selected> select(
             KeyRange range, RangeFilter filter, ReadOptions options, Executor thread) {
-        return read(range, filter, options, thread, reader -> {
-            try (reader) {
-                RangeReader.Part all = reader.next(keys.memory().resultBytes());
-                if (!all.isLast()) {
-                    throw Sorts.tooLarge(keys.memory().resultBytes());
-                }
-                return new Selected(reader.newest(), all.records());
+        long largest = keys.memory().budget().largestResultBytes();
+        return read(range, filter, options, options.timeout(), thread, reader -> {
+            RangeReader.Part all = reader.next(largest);
+            if (!all.isLast()) {
+                throw Sorts.tooLarge(largest);
             }
+            reader.close();
+            return new Selected(reader.newest(), all.records());
         });
     }
 
     /**
      * Reads what a filter wants of a range, however much that is.
      *
-     * @param first begins with it, on a thread that may wait for the disk; is called again after {@link LargeReads} has ended it; unless it fails, it sees to it that the reader is closed
+     * @param timeout for all of it, with its waits for threads and memory; that of the options is for the store to be fresh enough
+     * @param first begins with it, on a thread that may wait for the disk; is called again after {@link LargeReads} or {@link Sorts} have ended
+     *     it; unless it fails, it sees to it that the reader is closed
      */
     public <T> CompletableFuture<T> read(
-            KeyRange range, RangeFilter filter, ReadOptions options, Executor thread, Function<RangeReader, T> first) {
-        Deadline deadline = deadline(options.timeout());
-        return keys.whenFresh(options, thread, pages, RANGE_BYTES, () -> {
-            HeldView view = keys.fromStore(store::hold);
-            RangeReader reader = new RangeReader(this, pageCounts, view, range, filter, options.revision(), deadline);
+            KeyRange range,
+            RangeFilter filter,
+            ReadOptions options,
+            Duration timeout,
+            Executor thread,
+            Function<RangeReader, T> first) {
+        Deadline deadline = deadline(timeout);
+        Function<Sorts.Sort, T> read = sort -> {
+            HeldView view = hold();
             try {
-                return first.apply(reader);
+                return first.apply(
+                        new RangeReader(this, pageCounts, view, range, filter, options.revision(), deadline, sort));
             } catch (RuntimeException | Error e) {
-                reader.close();
+                view.close();
                 throw e;
             }
-        });
+        };
+        return keys.whenFresh(
+                options,
+                thread,
+                pages,
+                large -> sorts.withMemory(
+                        deadline, pages, sort -> large.run(RANGE_BYTES, deadline, () -> read.apply(sort))));
     }
 
-    Sorts sorts() {
-        return sorts;
+    /** The store as it is now, for the pages of one list. The caller closes it. */
+    public HeldView hold() {
+        return keys.fromStore(store::hold);
     }
 
     Deadline deadline(Duration timeout) {
@@ -169,10 +183,10 @@ public final class ListService implements AutoCloseable {
     /**
      * Reads the next page of a list. Blocks until it has it.
      *
-     * @throws FailureException when the revision was compacted in the meantime, or the node stops
+     * @throws FailureException when the view does not have the revision, or the node stops
      */
-    public ListResult.Page next(ListRequest request) {
-        return page(this::fromStore, request, null);
+    public ListResult.Page next(HeldView view, ListRequest request) {
+        return page(view::items, request, null);
     }
 
     /**

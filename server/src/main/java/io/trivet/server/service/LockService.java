@@ -112,8 +112,16 @@ public final class LockService implements AutoCloseable {
                     .ask(false)
                     .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, client, thread));
         }
-        return waiting.begin(new WaitingLock(request, Deadline.after(patience, scheduler), client, thread))
+        WaitingLock wait = new WaitingLock(request, Deadline.after(patience, scheduler), client, thread);
+        return (client.tryStay() ? waiting.begin(wait) : beginIfFree(wait, timeout))
                 .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, client, thread));
+    }
+
+    /** A request for a free lock does not stay, so it needs no memory for that. */
+    private CompletableFuture<Outcome> beginIfFree(WaitingLock wait, Duration timeout) {
+        return keys.read(wait.request.key(), ReadOptions.linearizable(timeout), wait.thread)
+                .thenComposeAsync(
+                        lock -> lock.record() == null ? waiting.begin(wait) : waiting.noMemory(), wait.thread);
     }
 
     private void keepWaiting() {

@@ -2,10 +2,11 @@ package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.service.sort.Sorts;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.command.RangeFilter.Target;
+import io.trivet.statemachine.disk.ReadBudget;
 import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListRequest.Detail;
@@ -17,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -38,10 +40,8 @@ public final class RangeReader implements AutoCloseable {
     private FilteredRecords filtered;
     private @Nullable KeyRange rest;
 
-    /** The order of a range that is not sorted by the key; null before its first part, and after {@link #close}. */
-    private Sorts.@Nullable Sorted sorted;
-
-    private boolean sortedHasMore;
+    /** Has the records of a range that is not sorted by the key, from its first part on. */
+    private final Sorts.Sort sort;
 
     /** How many records were read. */
     private long read;
@@ -101,7 +101,9 @@ public final class RangeReader implements AutoCloseable {
             KeyRange range,
             RangeFilter filter,
             long revision,
-            Deadline deadline) {
+            Deadline deadline,
+            Sorts.Sort sort) {
+        this.sort = sort;
         this.lists = lists;
         this.counts = counts;
         this.view = view;
@@ -142,21 +144,46 @@ public final class RangeReader implements AutoCloseable {
     }
 
     private Part nextSorted(long bytes) {
-        if (sorted == null) {
-            sorted = lists.sorts().sort(range, filter, revision, this::page);
-            known = sorted.count();
-            sortedHasMore = sorted.hasMore();
+        if (known == null) {
+            sort.run(
+                    range,
+                    filter,
+                    revision,
+                    request -> page(filter.target() == Target.VALUE ? view::list : view::outline, request));
+            known = sort.count();
         }
-        List<byte[]> keys = sorted.keys();
+        sort.giveWay();
         boolean isFirst = read == 0;
         FilteredRecords part =
                 new FilteredRecords(filter.keysOnly() ? RangeFilter.ALL.withKeysOnly() : RangeFilter.ALL);
-        for (; read < keys.size() && part.bytes() < bytes; read++) {
-            part.add(page(part.request(KeyRange.ofKey(keys.get((int) read)), revision)));
+        for (; read < sort.size() && part.bytes() < bytes; read++) {
+            Found record = whole(sort.record((int) read));
+            if (record != null) {
+                part.add(record);
+            } else {
+                part.add(page(part.request(KeyRange.ofKey(sort.key((int) read)), revision)));
+            }
         }
-        rest = read < keys.size() ? range : null;
+        rest = read < sort.size() ? range : null;
         long size = part.bytes();
         return new Part(part.take(), size, isFirst, new Position(filtered, rest, read, hasEnded()));
+    }
+
+    /** A record with its long value, unless those are skipped; null if it has to be looked up again. */
+    private @Nullable Found whole(@Nullable Found record) {
+        if (skipsLongValues || !(record instanceof ListResult.Unread unread)) {
+            return record;
+        }
+        ReadBudget.spend(unread.valueLength());
+        byte[] value = new byte[unread.valueLength()];
+        return readValues(List.of(new HeldView.Gap(0, unread.value())), value)
+                ? new ListResult.Row(unread.key(), unread.fields().withValue(value))
+                : null;
+    }
+
+    /** Frees what can be read again, if others wait for its memory. */
+    public void giveWay() {
+        sort.giveWay();
     }
 
     /** Null if this node has answered no earlier page of the list. */
@@ -181,7 +208,11 @@ public final class RangeReader implements AutoCloseable {
     }
 
     private ListResult.Page page(ListRequest request) {
-        ListResult.Page page = lists.page(skipsLongValues ? view::outline : view::list, request, deadline);
+        return page(skipsLongValues ? view::outline : view::list, request);
+    }
+
+    private ListResult.Page page(Function<ListRequest, ListResult> source, ListRequest request) {
+        ListResult.Page page = lists.page(source, request, deadline);
         newest = newest == 0 ? page.newest() : newest;
         revision = page.revision();
         return page;
@@ -259,15 +290,12 @@ public final class RangeReader implements AutoCloseable {
 
     /** Whether the limit has left out some that are wanted; known after the last part. */
     public boolean hasMore() {
-        return sortedHasMore || filtered.hasMore();
+        return sort.hasMore() || filtered.hasMore();
     }
 
     @Override
-    public synchronized void close() {
+    public void close() {
         view.close();
-        if (sorted != null) {
-            lists.sorts().giveBack(sorted);
-            sorted = null;
-        }
+        sort.close();
     }
 }

@@ -51,6 +51,9 @@ public final class WaitService implements AutoCloseable {
             Duration patience,
             WaitingClient client,
             Executor thread) {
+        if (!client.tryStay()) {
+            return waiting.noMemory();
+        }
         Deadline deadline = Deadline.after(patience, scheduler);
         return waiting.begin(new WaitingRequest<KvRead>(changes, ByteBuffer.wrap(key), deadline, client, thread) {
             @Override

@@ -55,6 +55,12 @@ final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoClose
         });
     }
 
+    /** The failure of a request for whose wait there is no memory. */
+    CompletableFuture<T> noMemory() {
+        return keys.counted(CompletableFuture.failedFuture(FailureException.unavailable(
+                Cause.OVERLOADED, "waiting requests and watches take all the memory that this node has for them")));
+    }
+
     Collection<R> all() {
         return all.values();
     }

@@ -6,6 +6,7 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
@@ -31,7 +32,7 @@ class DispatcherTest {
             HttpServer server = new HttpServer(
                     SystemScheduler.INSTANCE,
                     config,
-                    MemoryBudget.of(config),
+                    new NodeMemory(SystemScheduler.INSTANCE, MemoryBudget.of(config)),
                     threads,
                     null,
                     null,

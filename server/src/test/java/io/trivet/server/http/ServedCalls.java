@@ -4,6 +4,7 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.load.RequestLoad;
@@ -31,8 +32,7 @@ public final class ServedCalls {
                 null,
                 Runnable::run,
                 1,
-                MemoryBudget.ofHeap(512 << 20),
-                bytes -> true,
+                new NodeMemory(SystemScheduler.INSTANCE, MemoryBudget.ofHeap(512 << 20)),
                 (message, cause) -> {},
                 new Metrics());
         NodeConfig config = ConfigLoader.load(null, List.of());
@@ -56,7 +56,7 @@ public final class ServedCalls {
                 new RequestLoad(SystemScheduler.INSTANCE, config),
                 new MetricsHandler(new Metrics(), Runnable::run),
                 new MonitorHandler(null, config.nodeId(), Runnable::run),
-                AnswerLimits.ofBackup(SystemScheduler.INSTANCE, config.http().idleTimeout()),
+                new AnswerLimits(SystemScheduler.INSTANCE, config.http().idleTimeout()),
                 config);
     }
 }

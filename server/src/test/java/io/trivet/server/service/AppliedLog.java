@@ -3,6 +3,7 @@ package io.trivet.server.service;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.MemoryBudget;
+import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.storage.FatalErrorHandler;
@@ -46,7 +47,14 @@ public class AppliedLog implements ReplicatedLog {
     public KeyValueService service(Scheduler scheduler, int maxReads, FatalErrorHandler fatal) {
         MemoryBudget budget = MemoryBudget.ofHeap(512 << 20);
         return new KeyValueService(
-                scheduler, this, store, Runnable::run, maxReads, budget, bytes -> true, fatal, new Metrics());
+                scheduler,
+                this,
+                store,
+                Runnable::run,
+                maxReads,
+                new NodeMemory(scheduler, budget),
+                fatal,
+                new Metrics());
     }
 
     public Outcome apply(List<Command> commands) {

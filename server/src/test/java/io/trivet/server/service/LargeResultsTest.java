@@ -16,6 +16,8 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -32,13 +34,16 @@ import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.OutcomeCodec;
 import io.trivet.statemachine.storage.StoreOptions;
+import io.trivet.testing.Poll;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -63,7 +68,10 @@ class LargeResultsTest {
     private AppliedLog log;
     private KeyValueService keys;
 
-    private boolean hasRoom = true;
+    private final NodeMemory memory = new NodeMemory(scheduler, MemoryBudget.ofHeap(512 << 20));
+
+    /** The reservations that writes have asked for, by their lengths. */
+    private final Map<Long, CompletableFuture<Boolean>> asked = new ConcurrentHashMap<>();
 
     @BeforeEach
     void open(@TempDir Path folder) {
@@ -76,16 +84,15 @@ class LargeResultsTest {
         };
         log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
         log.apply(List.of(
-                new Command.Put(LARGE, new byte[1_400_000], "", Condition.ALWAYS),
-                new Command.Put(SMALL, new byte[2_000], "", Condition.ALWAYS)));
+                new Command.Put(LARGE, "x".repeat(1_400_000).getBytes(StandardCharsets.UTF_8), "", Condition.ALWAYS),
+                new Command.Put(SMALL, "x".repeat(2_000).getBytes(StandardCharsets.UTF_8), "", Condition.ALWAYS)));
         keys = new KeyValueService(
-                scheduler,
+                SystemScheduler.INSTANCE,
                 log,
                 store,
                 Runnable::run,
                 10_000,
-                MemoryBudget.ofHeap(512 << 20),
-                bytes -> hasRoom,
+                memory,
                 (message, cause) -> {},
                 new Metrics());
     }
@@ -97,7 +104,7 @@ class LargeResultsTest {
         Thread own = Thread.currentThread();
 
         CompletableFuture<Thread> large = keys.whenFresh(
-                FRESH, Runnable::run, Runnable::run, LargeReads.SMALL_BYTES, () -> threadThatReads(LARGE));
+                FRESH, Runnable::run, Runnable::run, FlowLimits.READ_BYTES, () -> threadThatReads(LARGE));
 
         assertNotEquals(own, large.join());
         assertTrue(reads(SMALL).stream().allMatch(CompletableFuture::isDone));
@@ -128,24 +135,24 @@ class LargeResultsTest {
 
     @Test
     void when_thereIsRoomAgain_then_aRequestForALargeLockIsProposed() {
-        hasRoom = false;
+        fillResponses();
         LockRequest request = new LockRequest(OTHER, OTHER, "", new Lifetime.Ttl(1_000), "1s");
         CompletableFuture<Outcome> lock =
-                keys.write(new Write(new Command.Lock(LARGE, request, false)), TIMEOUT, Runnable::run);
+                keys.write(new Write(new Command.Lock(LARGE, request, false)), TIMEOUT, Runnable::run, this::reserve);
+        CompletableFuture<Boolean> room = awaitReservation(1_400_000);
         assertEquals(List.of(), log.proposed);
 
-        hasRoom = true;
-        scheduler.advance(Duration.ofSeconds(1));
+        room.complete(true);
 
-        assertInstanceOf(Outcome.LockHeld.class, lock.getNow(null));
+        assertInstanceOf(Outcome.LockHeld.class, lock.join());
     }
 
     @Test
     void when_thereIsNoRoom_then_aWriteThatReturnsMuchIsNotProposed() {
-        hasRoom = false;
-        assertRefused(write(new Operation.Get(LARGE)));
-        assertRefused(write(new Operation.Delete(LARGE, true)));
-        assertRefused(write(new Operation.DeleteRange(KeyRange.ALL, 0, true)));
+        fillResponses();
+        assertRefused(write(new Operation.Get(LARGE)), 1_400_000);
+        assertRefused(write(new Operation.Delete(LARGE, true)), 1_400_000);
+        assertRefused(write(new Operation.DeleteRange(KeyRange.ALL, 0, true)), 1_400_000);
         assertEquals(List.of(), log.proposed);
 
         assertInstanceOf(
@@ -159,28 +166,32 @@ class LargeResultsTest {
                 .<Command>map(key -> new Command.Put(key, new byte[0], "", Condition.ALWAYS))
                 .toList());
         Operation list = new Operation.ListRange(KeyRange.ALL, 1_000, false, false);
-        hasRoom = false;
+        fillResponses();
 
-        assertRefused(write(list));
+        assertRefused(write(list), 360_000);
         assertEquals(List.of(), log.proposed);
     }
 
     @Test
-    void when_manyWritesReturnMuch_then_fewAreProposed_andSmallOnesPass() {
+    void when_aWriteReturnsSeveralLargeRecords_then_allOfThemAreReserved() {
+        fillResponses();
+        Operation get = new Operation.Get(LARGE);
+
+        assertRefused(write(get, get, get), 3 * 1_400_000);
+    }
+
+    @Test
+    void when_manyWritesReturnMuch_then_fewAreProposedWithoutAReservation_andSmallOnesPass() {
         log.losesWrites = true;
-        List<CompletableFuture<Outcome>> large = Stream.generate(() -> write(new Operation.Get(LARGE)))
-                .limit(100)
-                .toList();
+        for (int i = 0; i < 100; i++) {
+            write(new Operation.Get(LARGE));
+        }
         int proposed = log.proposed.size();
-        assertTrue(proposed < large.size(), proposed + " were proposed");
+        assertTrue(proposed > 0 && proposed < 20, proposed + " were proposed");
 
         log.losesWrites = false;
         assertInstanceOf(
                 Outcome.Transacted.class, write(new Operation.Get(SMALL)).getNow(null));
-
-        scheduler.advance(TIMEOUT);
-        large.subList(proposed, large.size()).forEach(this::assertRefused);
-        assertEquals(proposed + 1, log.proposed.size());
     }
 
     private List<CompletableFuture<?>> reads(byte[] key) {
@@ -192,15 +203,34 @@ class LargeResultsTest {
                 keys.read(get, TIMEOUT, Runnable::run));
     }
 
-    private CompletableFuture<Outcome> write(Operation returning) {
-        Command transaction =
-                new Command.Transaction(List.of(), List.of(new Operation.Delete(OTHER, false), returning), List.of());
-        return keys.write(new Write(transaction), TIMEOUT, Runnable::run);
+    private CompletableFuture<Outcome> write(Operation... returning) {
+        List<Operation> operations = Stream.concat(Stream.of(new Operation.Delete(OTHER, false)), Stream.of(returning))
+                .toList();
+        return keys.write(
+                new Write(new Command.Transaction(List.of(), operations, List.of())),
+                TIMEOUT,
+                Runnable::run,
+                this::reserve);
     }
 
-    private void assertRefused(CompletableFuture<?> operation) {
-        scheduler.advance(TIMEOUT);
-        Throwable failure = Threads.unwrap(assertThrows(RuntimeException.class, () -> operation.getNow(null)));
+    private void fillResponses() {
+        memory.responses().new Account().take(memory.responses().limit());
+    }
+
+    private CompletableFuture<Boolean> reserve(long bytes) {
+        return asked.computeIfAbsent(bytes, same -> new CompletableFuture<>());
+    }
+
+    private CompletableFuture<Boolean> awaitReservation(long recordBytes) {
+        Poll.until(() -> !asked.isEmpty());
+        long bytes = asked.keySet().iterator().next();
+        assertEquals(recordBytes, bytes, recordBytes / 5.0);
+        return asked.remove(bytes);
+    }
+
+    private void assertRefused(CompletableFuture<?> operation, long recordBytes) {
+        awaitReservation(recordBytes).complete(false);
+        Throwable failure = Threads.unwrap(assertThrows(RuntimeException.class, operation::join));
         assertEquals(Failure.Cause.OVERLOADED, Failure.causeOf(assertInstanceOf(FailureException.class, failure)));
     }
 }

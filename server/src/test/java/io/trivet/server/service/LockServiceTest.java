@@ -46,7 +46,7 @@ class LockServiceTest {
                         request,
                         Duration.ofSeconds(waitSeconds),
                         Duration.ofSeconds(5),
-                        new WaitingClient(departure, () -> true),
+                        new WaitingClient(departure, () -> true, () -> true),
                         Runnable::run);
                 if (hasLeft) {
                     departure.complete(null);

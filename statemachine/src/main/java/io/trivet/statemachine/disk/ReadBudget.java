@@ -16,16 +16,9 @@ public final class ReadBudget {
 
     /** A read has more than its budget. It has changed nothing. */
     public static final class ExceededException extends RuntimeException {
-        private final long bytes;
 
-        private ExceededException(long bytes) {
+        private ExceededException() {
             super(null, null, false, false);
-            this.bytes = bytes;
-        }
-
-        /** How many bytes the read has at least. */
-        public long bytes() {
-            return bytes;
         }
     }
 
@@ -53,7 +46,7 @@ public final class ReadBudget {
         if (budget.most != NONE) {
             budget.spent += bytes;
             if (budget.spent > budget.most) {
-                throw new ExceededException(budget.spent);
+                throw new ExceededException();
             }
         }
     }

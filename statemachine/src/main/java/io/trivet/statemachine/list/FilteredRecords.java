@@ -58,6 +58,7 @@ public final class FilteredRecords {
     private long count;
     private boolean more;
     private long bytes;
+    private long unreadBytes;
 
     public FilteredRecords(RangeFilter filter) {
         this.filter = filter;
@@ -135,7 +136,8 @@ public final class FilteredRecords {
         add(new Item(key, record));
     }
 
-    private void add(Found found) {
+    /** Takes the next record, as it was listed. */
+    public void add(Found found) {
         count++;
         if (filter.countOnly() || !isWanted(found.fields())) {
             return;
@@ -146,10 +148,13 @@ public final class FilteredRecords {
             if (!(kept instanceof PriorityQueue<Found> sorted) || order.compare(item, sorted.element()) >= 0) {
                 return;
             }
-            bytes -= bytes(sorted.remove());
+            Found last = sorted.remove();
+            bytes -= bytes(last);
+            unreadBytes -= unreadBytes(last);
         }
         kept.add(item);
         bytes += bytes(item);
+        unreadBytes += unreadBytes(item);
     }
 
     /** Whether it has as many as are wanted. */
@@ -178,6 +183,15 @@ public final class FilteredRecords {
         return bytes;
     }
 
+    /** As {@link #bytes}, without the values that are {@link ListResult.Unread}. */
+    public long bytesInMemory() {
+        return bytes - unreadBytes;
+    }
+
+    private static long unreadBytes(Found found) {
+        return found.valueLength() - found.fields().valueLength();
+    }
+
     /** What is selected, in the order that is wanted. It must have been given {@link Item}s alone. */
     public List<Item> items() {
         return selected().stream().map(Item.class::cast).toList();
@@ -200,6 +214,7 @@ public final class FilteredRecords {
         taken += items.size();
         kept.clear();
         bytes = 0;
+        unreadBytes = 0;
         return items;
     }
 

@@ -46,7 +46,8 @@ public record RecordFields(
         return withValue(NONE);
     }
 
-    RecordFields withValue(byte[] value) {
+    /** @param value must not be changed afterwards */
+    public RecordFields withValue(byte[] value) {
         return new RecordFields(modRevision, createRevision, version, lease, contentTypeLength, value, 0);
     }
 }

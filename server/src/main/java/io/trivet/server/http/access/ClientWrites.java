@@ -45,7 +45,10 @@ public final class ClientWrites {
     public CompletableFuture<Outcome> write(
             Request request, Command command, @Nullable IdempotencyKey key, @Nullable HeldLock lock) {
         Write write = new Write(command, request.authorization().token(), key, lock);
-        return whenAllowed(request, write, () -> keys.write(write, request.timeout(), request.executor()));
+        return whenAllowed(
+                request,
+                write,
+                () -> keys.write(write, request.timeout(), request.executor(), request::reserveResponse));
     }
 
     /** Does a transaction through the log, or where it cannot change anything as a linearizable read. */

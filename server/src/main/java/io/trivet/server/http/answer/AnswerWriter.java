@@ -1,8 +1,11 @@
 package io.trivet.server.http.answer;
 
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.Pool;
+import io.trivet.server.flow.Transfers;
 import io.trivet.server.http.connection.ClientConnection;
+import io.trivet.server.http.connection.Flow;
 import io.trivet.server.transport.IoThreads;
-import io.trivet.statemachine.command.Entry;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpServerConnection;
 import java.io.IOException;
@@ -18,17 +21,11 @@ import org.xnio.channels.StreamSinkChannel;
 /**
  * Writes one answer as fast as its client takes it, and cuts off a client that takes nothing for {@link AnswerLimits#patience}. Over HTTP/2 a
  * client can leave one stream unread while it goes on with others, so each answer has a limit of time of its own. Its end does not wait for that
- * of the request's body. It counts what waits for the client in the {@link Backlog}. Runs on the connection's I/O thread.
+ * of the request's body. It counts what waits for the client as {@link Unread}. Runs on the connection's I/O thread.
  * Does not block.
  */
 final class AnswerWriter {
     static final long ANY_RATE = 0;
-
-    /**
-     * In bytes a second. While a long answer or a backup waits for its client, that has to read at least at this rate, or it could keep old data
-     * on the disk for ever.
-     */
-    static final long MIN_RATE = 64 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(AnswerWriter.class);
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -38,7 +35,7 @@ final class AnswerWriter {
      * a whole response in memory, uncounted. And the JDK would copy all of a part into direct memory, however little the socket takes.
      */
     private static final ThreadLocal<ByteBuffer> SLICE =
-            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(128 << 10));
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(FlowLimits.PART_BYTES));
 
     /** Makes the parts of an answer. */
     interface Listener {
@@ -48,8 +45,8 @@ final class AnswerWriter {
          */
         void taken();
 
-        /** Whether there may be more than one. */
-        default boolean hasParts() {
+        /** Whether aborting the response would free memory for others. */
+        default boolean givesWay() {
             return true;
         }
 
@@ -62,8 +59,8 @@ final class AnswerWriter {
     private final long minRate;
     private final Listener listener;
     private final StreamSinkChannel channel;
-    private final Backlog backlog;
-    private final Backlog.Entry unread;
+    private final Transfers connection;
+    private final Unread unread;
 
     /** What the connection had sent before this response. The rate is that of all its streams. */
     private final long sentBefore;
@@ -73,6 +70,9 @@ final class AnswerWriter {
     private boolean isShut;
     private boolean isClosed;
     private @Nullable Exception failure;
+
+    /** Since the last wait for the client. They are progress only when the next one ends, as they may still be queued. */
+    private long writtenBytes;
 
     private long waitedNanos;
     private long waitsSince;
@@ -86,14 +86,16 @@ final class AnswerWriter {
         this.limits = limits;
         this.minRate = minRate;
         this.listener = listener;
-        this.backlog = Backlog.of(exchange, limits.unread());
-        this.unread = backlog.new Entry(exchange, listener.hasParts(), this::retry, this::cutOff);
-        this.sentBefore = backlog.sentBytes();
+        this.connection = Flow.transfers(exchange);
+        this.unread = new Unread(exchange, this::shorten, listener.givesWay() ? this::cutOff : null);
+        this.sentBefore = connection.movedBytes();
         this.channel = exchange.getResponseChannel();
         channel.getWriteSetter().set(writable -> goOn()); // over HTTP/2 in place of the watch for a departure
     }
 
     private void goOn() {
+        unread.sent(writtenBytes);
+        writtenBytes = 0;
         if (writeRest()) {
             listener.taken();
         }
@@ -121,6 +123,14 @@ final class AnswerWriter {
         end();
     }
 
+    /** Takes over the reservation for what is written next. */
+    void adopt(Pool.@Nullable Reservation reserved) {
+        unread.adopt(reserved);
+        if (isClosed) {
+            count();
+        }
+    }
+
     /** Lets go of the rest of the part. The listener hears when the client can take more. */
     void dropPart() {
         part = NOTHING;
@@ -138,7 +148,7 @@ final class AnswerWriter {
     }
 
     private void count() {
-        unread.hold(isClosed ? 0 : (long) part.capacity() + backlog.overhead);
+        unread.hold(isClosed ? 0 : Flow.responseBytes(exchange, part.capacity()));
     }
 
     /** Writes what the client has not taken yet. Returns whether the next part may follow. */
@@ -153,15 +163,17 @@ final class AnswerWriter {
                     awaitClient();
                     return false;
                 }
-                unread.sent(count);
+                writtenBytes += count;
                 stopTimer();
             }
-            if (part.capacity() > 0) {
-                dropPart();
-            }
             if (!isLastPart) {
+                if (part.capacity() > 0) {
+                    dropPart();
+                }
                 return true;
-            } else if (!isShut) {
+            }
+            part = NOTHING;
+            if (!isShut) {
                 isShut = true;
                 channel.shutdownWrites();
             }
@@ -210,7 +222,7 @@ final class AnswerWriter {
 
     /** Goes on once the client can take more, and the thread's other connections have had their turn. */
     void awaitClient() {
-        long takenBytes = backlog.sentBytes() - sentBefore;
+        long takenBytes = connection.movedBytes() - sentBefore + writtenBytes;
         long allowedNanos = minRate == ANY_RATE
                 ? Long.MAX_VALUE
                 : limits.patience().toNanos() + TimeUnit.SECONDS.toNanos(takenBytes) / minRate;
@@ -231,13 +243,10 @@ final class AnswerWriter {
     }
 
     /** Runs at intervals while the client is slow. Frees what it has read of a long part. */
-    private void retry() {
-        if (part.capacity() > ResponseMemory.SHORT_BYTES && part.remaining() <= part.capacity() / 2) {
+    private void shorten() {
+        if (part.capacity() > FlowLimits.SMALL_BYTES && part.remaining() <= part.capacity() / 2) {
             part = ByteBuffer.allocate(part.remaining()).put(part).flip();
             count();
-        }
-        if (exchange.getConnection() instanceof HttpServerConnection && part.hasRemaining()) {
-            goOn();
         }
     }
 

@@ -3,6 +3,7 @@ package io.trivet.server.http.answer;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.service.BackupService.Backup;
 import io.undertow.server.HttpServerExchange;
 import java.io.IOException;
@@ -31,7 +32,7 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
     private BackupAnswer(HttpServerExchange exchange, Authorization authorization, AnswerLimits limits) {
         this.exchange = exchange;
         this.authorization = authorization;
-        this.writer = new AnswerWriter(exchange, limits, AnswerWriter.MIN_RATE, this);
+        this.writer = new AnswerWriter(exchange, limits, FlowLimits.MIN_RATE, this);
     }
 
     /** Writes a backup in some format, on its thread. */
@@ -123,6 +124,12 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
     public void taken() {
         writer.pause();
         pending.countDown();
+    }
+
+    /** A node sends one backup at a time, from one buffer. */
+    @Override
+    public boolean givesWay() {
+        return false;
     }
 
     @Override

@@ -2,13 +2,12 @@ package io.trivet.server.http.answer;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The first parts of a long answer, which were made before the client could take them. Keeping them only saves making them again. So it keeps
- * no more once memory is short, and forgets all when it has had memory for long that others need. Thread-safe.
+ * no more once memory is short. Thread-safe.
  *
  * @param <P> a place between two parts
  */
@@ -19,16 +18,14 @@ public final class KeptParts<P> {
     private record Kept<P>(PartMemory.Room room, P behind) {}
 
     private final PartMemory memory;
-    private final Executor executor;
+
     private final Queue<Kept<P>> parts = new ArrayDeque<>();
 
     /** Set once a part is missing, because the parts that are kept must have no gap. */
     private boolean isFull;
 
-    /** @param executor forgets the parts when others need their memory */
-    public KeptParts(PartMemory memory, Executor executor) {
+    public KeptParts(PartMemory memory) {
         this.memory = memory;
-        this.executor = executor;
     }
 
     /**
@@ -37,7 +34,7 @@ public final class KeptParts<P> {
      * @param bytes makes the part, which has that length; called only if it is kept
      */
     public synchronized void offer(int length, Supplier<byte[]> bytes, P behind) {
-        PartMemory.Room room = isFull ? null : memory.tryTake(length, () -> executor.execute(this::forget));
+        PartMemory.Room room = isFull ? null : memory.tryTake(length);
         if (room == null) {
             isFull = true;
         } else {

@@ -3,13 +3,16 @@ package io.trivet.server.http.answer;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.Pool;
+import io.trivet.server.flow.Transfers;
+import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.RequestEnd;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,17 +27,14 @@ import org.xnio.XnioIoThread;
 final class LongAnswer implements AnswerWriter.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(LongAnswer.class);
 
-    /** How long a part is kept of which the client takes nothing. */
-    private static final Duration MEMORY_TIME = Duration.ofMillis(200);
-
     private final HttpServerExchange exchange;
     private final XnioIoThread thread;
     private final Body.InParts body;
-    private final Backlog backlog;
+    private final Transfers connection;
     private final AnswerWriter writer;
 
     /** Set while the next part waits for memory. */
-    private ResponseMemory.@Nullable Share share;
+    private Pool.@Nullable Reservation share;
 
     private XnioExecutor.@Nullable Key timer;
 
@@ -42,7 +42,7 @@ final class LongAnswer implements AnswerWriter.Listener {
     private @Nullable Forgotten forgotten;
 
     /** A part ends with a whole record, so the last one is the best guess for the next. */
-    private int expectedBytes = Body.Parts.BYTES;
+    private int expectedBytes = FlowLimits.PART_BYTES;
 
     private boolean isMaking;
     private boolean isClosed;
@@ -53,8 +53,8 @@ final class LongAnswer implements AnswerWriter.Listener {
         this.exchange = exchange;
         this.thread = exchange.getIoThread();
         this.body = body;
-        this.backlog = Backlog.of(exchange, limits.unread());
-        this.writer = new AnswerWriter(exchange, limits, AnswerWriter.MIN_RATE, this);
+        this.connection = Flow.transfers(exchange);
+        this.writer = new AnswerWriter(exchange, limits, FlowLimits.MIN_RATE, this);
     }
 
     /** Begins to send an answer. Any thread. */
@@ -88,54 +88,54 @@ final class LongAnswer implements AnswerWriter.Listener {
         } else {
             isMaking = true;
             RequestLoad.endPhase(exchange, Wait.CLIENT);
-            share = backlog.account.tryTake((long) expectedBytes + backlog.overhead, true);
+            long bytes = Flow.responseBytes(exchange, expectedBytes);
+            share = connection.responses().tryReserve(bytes);
             if (share != null) {
-                granted();
+                granted(share);
             } else {
-                share = backlog.await(expectedBytes, true, this::granted);
+                share = connection.reserveResponse(bytes, this::granted);
             }
         }
     }
 
-    private void granted() {
-        ResponseMemory.Share taken = share;
-        if (taken != null) {
+    private void granted(Pool.Reservation taken) {
+        if (taken.equals(share)) {
             share = null;
             body.executor().execute(() -> make(taken));
         }
     }
 
     /** Runs on the executor, so few parts at a time can turn out longer than expected. */
-    private void make(ResponseMemory.Share taken) {
+    private void make(Pool.Reservation taken) {
         if (!taken.isCovered()) {
-            taken.giveBack();
+            taken.close();
             Threads.execute(thread, this::next);
             return;
         }
         try {
             byte[] next = body.parts().next();
-            taken.resize(next == null ? 0 : next.length);
+            taken.resize(Flow.responseBytes(exchange, next == null ? 0 : next.length));
             Threads.execute(thread, () -> made(next, taken));
         } catch (RuntimeException | Error e) {
-            taken.giveBack();
+            taken.close();
             Threads.execute(thread, () -> failed(e));
         }
     }
 
-    private void made(byte @Nullable [] next, ResponseMemory.Share taken) {
+    private void made(byte @Nullable [] next, Pool.Reservation taken) {
         isMaking = false;
         RequestLoad.endPhase(exchange, Wait.STORE);
-        try {
-            if (isClosed) {
-                closeParts();
-            } else if (next == null) {
-                writer.end();
-            } else {
-                expectedBytes = next.length;
-                write(next);
-            }
-        } finally {
-            taken.giveBack(); // the writer counts what is left
+        if (isClosed) {
+            taken.close();
+            closeParts();
+            return;
+        }
+        writer.adopt(taken);
+        if (next == null) {
+            writer.end();
+        } else {
+            expectedBytes = next.length;
+            write(next);
         }
     }
 
@@ -158,7 +158,7 @@ final class LongAnswer implements AnswerWriter.Listener {
 
     /** Forgets a part if its client takes nothing of it for a while. The writer then has nothing left, and asks for more once it can write. */
     private void watch(int remaining) {
-        timer = IoThreads.after(thread, MEMORY_TIME, () -> {
+        timer = IoThreads.after(thread, FlowLimits.KEEP_PART, () -> {
             if (writer.remaining() < remaining) {
                 watch(writer.remaining());
             } else if (body.parts().back()) {
@@ -196,7 +196,7 @@ final class LongAnswer implements AnswerWriter.Listener {
             timer = null;
         }
         if (share != null) {
-            share.giveBack();
+            share.close();
             share = null;
         }
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.http.answer;
 
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.DepartureMonitor;
 import io.trivet.server.http.connection.RequestEnd;
@@ -14,10 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class MessageSender extends Sender implements AnswerWriter.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(MessageSender.class);
 
-    /** After so many bytes it is the turn of the thread's other connections. */
-    private static final int TURN_BYTES = 64 << 10;
-
-    private static final int SHORT_BYTES = ResponseMemory.TINY_BYTES;
+    private static final int SHORT_BYTES = FlowLimits.REQUEST_BYTES;
 
     /** Null until the first message, as until then a failure can still have a status of HTTP. */
     private @Nullable AnswerWriter writer;
@@ -67,7 +65,7 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
             if (source.hasEnded()) {
                 writer().end();
                 return;
-            } else if (sent >= TURN_BYTES) {
+            } else if (sent >= FlowLimits.SMALL_BYTES) { // it is the turn of the thread's other streams
                 writer().awaitClient();
                 return;
             }
@@ -83,10 +81,10 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
             byte[] message = isShort(next.length) ? together(next) : next;
 
             sent += message.length;
+            begun.adopt(handOverReservation());
             if (!begun.write(ByteBuffer.wrap(message))) {
                 return;
             }
-            endReservation();
         }
     }
 

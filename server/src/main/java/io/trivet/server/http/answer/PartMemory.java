@@ -1,7 +1,5 @@
 package io.trivet.server.http.answer;
 
-import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.http.connection.TransferMemory;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,40 +12,34 @@ import org.jspecify.annotations.Nullable;
 public final class PartMemory {
     static final int BLOCK_BYTES = 16 << 10;
 
-    private final TransferMemory transfers;
     private final Deque<ByteBuffer> free = new ArrayDeque<>();
 
     /** How many more blocks may be allocated. */
     private long unallocated;
 
     /** @param limit in bytes */
-    public PartMemory(Scheduler scheduler, long limit) {
-        this.transfers = new TransferMemory(scheduler, limit);
+    public PartMemory(long limit) {
+
         this.unallocated = limit / BLOCK_BYTES;
     }
 
     /**
      * Takes room for a part.
      *
-     * @param giveUp asks for the room back when it was held for long and others need it; must not block
+     *
      * @return null if others have too much
      */
-    synchronized @Nullable Room tryTake(int length, Runnable giveUp) {
+    synchronized @Nullable Room tryTake(int length) {
         int count = (length + BLOCK_BYTES - 1) / BLOCK_BYTES;
-        TransferMemory.Share share = transfers.tryTake((long) count * BLOCK_BYTES, giveUp);
-        if (share == null) {
-            return null;
-        }
         allocate(count);
-        if (free.size() < count) { // a slow client's blocks are not back yet, or the part is larger than the limit
-            share.giveBack();
+        if (free.size() < count) {
             return null;
         }
         ByteBuffer[] blocks = new ByteBuffer[count];
         for (int i = 0; i < count; i++) {
             blocks[i] = free.pop();
         }
-        return new Room(share, blocks, length);
+        return new Room(blocks, length);
     }
 
     private void allocate(int count) {
@@ -62,12 +54,12 @@ public final class PartMemory {
 
     /** The blocks of one part. One thread at a time, and not after it was given back. */
     final class Room {
-        private final TransferMemory.Share share;
+
         private final ByteBuffer[] blocks;
         private final int length;
 
-        private Room(TransferMemory.Share share, ByteBuffer[] blocks, int length) {
-            this.share = share;
+        private Room(ByteBuffer[] blocks, int length) {
+
             this.blocks = blocks;
             this.length = length;
         }
@@ -91,7 +83,6 @@ public final class PartMemory {
                 for (ByteBuffer block : blocks) {
                     free.push(block);
                 }
-                share.giveBack();
             }
         }
     }

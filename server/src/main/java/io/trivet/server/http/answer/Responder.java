@@ -1,5 +1,10 @@
 package io.trivet.server.http.answer;
 
+import io.trivet.server.concurrent.Threads;
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.Pool;
+import io.trivet.server.flow.RequestMemory;
+import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.LastingAnswers;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorAnswers;
@@ -9,21 +14,17 @@ import io.trivet.server.http.message.Response;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpAttachments;
 import io.undertow.server.protocol.http.HttpServerConnection;
-import io.undertow.util.AttachmentKey;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Sends answers, on any thread, once for each exchange. */
 public final class Responder {
-    /** The memory of a response that is not being written yet. */
-    static final AttachmentKey<ResponseMemory.Share> RESERVED = AttachmentKey.create(ResponseMemory.Share.class);
 
     private static final byte[] NOTHING = {};
 
@@ -41,26 +42,23 @@ public final class Responder {
     }
 
     /**
-     * Reserves memory for the response to a read. If there is none, the read waits for it and is repeated.
+     * Reserves memory for the response to a read. If there is none, the response is dropped, as it would take memory while it waits. Its length is
+     * reserved, and then the read is repeated.
      *
      * @param again repeats the read, on the I/O thread
-     * @param timeout how long it may wait
      */
     public CompletableFuture<Response> reserveForRead(
-            HttpServerExchange exchange,
-            Response response,
-            Supplier<CompletableFuture<Response>> again,
-            Supplier<Duration> timeout) {
-        if (needsMemory(exchange, response)) {
-            Backlog backlog = Backlog.of(exchange, limits.unread());
-            ResponseMemory.Share share =
-                    backlog.account.tryTake((long) bytesInMemory(response) + backlog.overhead, false);
-            if (share == null) {
-                return new RepeatedRead(exchange, backlog, again).start(bytesInMemory(response), timeout.get());
-            }
-            exchange.putAttachment(RESERVED, share);
+            HttpServerExchange exchange, Response response, Supplier<CompletableFuture<Response>> again) {
+        RequestMemory memory = Flow.memory(exchange);
+        long bytes = Flow.responseBytes(exchange, bytesInMemory(response));
+        if (!needsMemory(exchange, response) || memory.tryReserveResponse(bytes)) {
+            return CompletableFuture.completedFuture(response);
         }
-        return CompletableFuture.completedFuture(response);
+        return CompletableFuture.completedFuture(bytes + bytes / 16) // the records may grow meanwhile
+                .thenComposeAsync(memory::reserveResponse, task -> Threads.execute(exchange.getIoThread(), task))
+                .thenCompose(isReserved ->
+                        isReserved ? again.get() : CompletableFuture.failedFuture(ErrorAnswers.answersPending()))
+                .thenCompose(repeated -> reserveForRead(exchange, repeated, again));
     }
 
     /**
@@ -71,42 +69,37 @@ public final class Responder {
      * @return the response, or such an error
      */
     public Response reserve(HttpServerExchange exchange, Response response, boolean write, ErrorFormat errors) {
-        if (!needsMemory(exchange, response) || exchange.getAttachment(RESERVED) != null) {
+        if (!needsMemory(exchange, response)
+                || Flow.memory(exchange).takeResponse(Flow.responseBytes(exchange, bytesInMemory(response)))) {
             return response;
         }
-        ResponseMemory.Share share =
-                Backlog.of(exchange, limits.unread()).account.tryTakeForWrite(bytesInMemory(response));
-        if (share == null) {
-            boolean hasWritten = write && !Request.onlyReads(exchange);
-            return errors.response(hasWritten ? ErrorAnswers.answerLost() : ErrorAnswers.answersPending(), write);
-        }
-        exchange.putAttachment(RESERVED, share);
-        return response;
+        boolean hasWritten = write && !Request.onlyReads(exchange);
+        return errors.response(hasWritten ? ErrorAnswers.answerLost() : ErrorAnswers.answersPending(), write);
     }
 
     /** Starts to send an answer. Does not block. */
     public void send(HttpServerExchange exchange, Response response) {
-        ResponseMemory.Share reserved = exchange.removeAttachment(RESERVED);
+        Pool.Reservation reserved = Flow.memory(exchange).handOverResponse();
         if (reserved != null && !needsMemory(exchange, response)) { // it was for another response
-            reserved.giveBack();
+            reserved.close();
             reserved = null;
         }
         try {
             write(exchange, response, new WholeAnswer(exchange, limits, reserved));
         } catch (RuntimeException e) { // the exchange has ended with its connection
             if (reserved != null) {
-                reserved.giveBack();
+                reserved.close();
             }
             throw e;
         }
     }
 
     private static boolean needsMemory(HttpServerExchange exchange, Response response) {
-        return bytesInMemory(response) > ResponseMemory.TINY_BYTES
+        return bytesInMemory(response) > FlowLimits.REQUEST_BYTES
                 && !exchange.getRequestMethod().equals(Methods.HEAD);
     }
 
-    static int bytesInMemory(Response response) {
+    private static int bytesInMemory(Response response) {
         return response.body() instanceof Body.Whole whole ? whole.bytes().length : 0;
     }
 
@@ -147,6 +140,7 @@ public final class Responder {
             exchange.getResponseSender().send(ByteBuffer.wrap(whole.bytes()));
         } else if (body instanceof Body.Pushed pushed) {
             lasting.attachTo(exchange);
+            Flow.memory(exchange).stay();
             pushed.sender().accept(exchange);
         } else {
             throw new AssertionError(body);
@@ -154,7 +148,7 @@ public final class Responder {
     }
 
     private static boolean isTiny(Body.Whole body) {
-        return body.trailers().isEmpty() && body.length() <= ResponseMemory.TINY_BYTES;
+        return body.trailers().isEmpty() && body.length() <= FlowLimits.REQUEST_BYTES;
     }
 
     /** Has headers sent behind the body; for HTTP/2 alone. */

@@ -1,6 +1,9 @@
 package io.trivet.server.http.answer;
 
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.Pool;
+import io.trivet.server.http.connection.Flow;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import java.time.Duration;
@@ -13,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * call.
  */
 public abstract class Sender {
-    /** How long a large reservation is kept while the source reads its message again. */
-    private static final Duration KEEP = Duration.ofSeconds(1);
 
     /** The messages of one answer. Called on the connection's I/O thread, and must not block. */
     public interface Source {
@@ -36,10 +37,8 @@ public abstract class Sender {
     protected final Source source;
     private final AtomicBoolean isAwake = new AtomicBoolean();
 
-    protected final Backlog backlog;
-
     /** The memory for a message that had to wait, or its place in the queue. */
-    private ResponseMemory.@Nullable Share reservation;
+    private Pool.@Nullable Reservation reservation;
 
     /** Whether a message was made with it. */
     private boolean isUsed;
@@ -48,7 +47,6 @@ public abstract class Sender {
         this.exchange = exchange;
         this.limits = limits;
         this.source = source;
-        this.backlog = Backlog.of(exchange, limits.unread());
     }
 
     /** Begins to send. Must be called once. */
@@ -77,15 +75,15 @@ public abstract class Sender {
 
     /** Whether a message of about so many bytes may be made now. */
     public final boolean hasRoom(int bytes) {
-        return backlog.hasRoom(bytes, true);
+        return Flow.hasRoom(exchange, bytes);
     }
 
     /** The same, but if not, it queues for the memory. The source is asked again once that is reserved. */
     public final boolean reserve(int bytes) {
+        long needed = Flow.responseBytes(exchange, bytes);
         if (reservation != null && reservation.isHeld()) {
-            long needed = (long) bytes + backlog.overhead;
-            if (needed <= Math.max(reservation.bytes(), ResponseMemory.SHORT_BYTES) && reservation.isCovered()) {
-                isUsed |= bytes >= (reservation.bytes() - backlog.overhead) / 2;
+            if (reservation.tryGrow(needed)) {
+                isUsed |= needed >= reservation.bytes() / 2;
                 return true;
             }
             cancelReservation();
@@ -93,7 +91,7 @@ public abstract class Sender {
         if (hasRoom(bytes)) {
             return true;
         } else if (reservation == null) {
-            reservation = backlog.await(bytes, true, this::granted);
+            reservation = Flow.transfers(exchange).reserveResponse(needed, this::granted);
         }
         return false;
     }
@@ -103,11 +101,10 @@ public abstract class Sender {
         return reservation != null && !reservation.isHeld();
     }
 
-    private void granted() {
-        ResponseMemory.Share granted = reservation;
+    private void granted(Pool.Reservation granted) {
         send();
-        if (granted != null && granted.isHeld()) {
-            IoThreads.after(exchange.getIoThread(), KEEP, () -> {
+        if (granted.isHeld()) {
+            IoThreads.after(exchange.getIoThread(), FlowLimits.KEEP_RESERVATION, () -> {
                 if (granted.isHeld()) {
                     cancelReservation();
                 }
@@ -115,7 +112,15 @@ public abstract class Sender {
         }
     }
 
-    /** Must be called once the source's message is counted as unread, or it had none. */
+    /** Hands over the reservation with which the source has made its message; null if it needed none. */
+    protected final Pool.@Nullable Reservation handOverReservation() {
+        Pool.Reservation used = isUsed ? reservation : null;
+        reservation = isUsed ? null : reservation;
+        isUsed = false;
+        return used;
+    }
+
+    /** Must be called after the source was asked, in case it had no message. */
     protected final void endReservation() {
         if (isUsed) {
             cancelReservation();
@@ -125,7 +130,7 @@ public abstract class Sender {
     protected final void cancelReservation() {
         isUsed = false;
         if (reservation != null) {
-            reservation.giveBack();
+            reservation.close();
             reservation = null;
         }
     }

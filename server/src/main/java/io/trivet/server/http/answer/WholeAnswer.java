@@ -1,6 +1,8 @@
 package io.trivet.server.http.answer;
 
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.flow.Pool;
+import io.trivet.server.http.connection.Flow;
 import io.undertow.server.HttpServerExchange;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -9,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 final class WholeAnswer implements AnswerWriter.Listener {
     private final HttpServerExchange exchange;
     private final AnswerLimits limits;
-    private ResponseMemory.@Nullable Share reserved;
+    private final Pool.@Nullable Reservation reserved;
 
-    /** @param reserved is given back once the writer counts the body; null for a tiny one */
-    WholeAnswer(HttpServerExchange exchange, AnswerLimits limits, ResponseMemory.@Nullable Share reserved) {
+    /** @param reserved is closed once the body is sent; null for a tiny one */
+    WholeAnswer(HttpServerExchange exchange, AnswerLimits limits, Pool.@Nullable Reservation reserved) {
         this.exchange = exchange;
         this.limits = limits;
         this.reserved = reserved;
@@ -28,24 +30,27 @@ final class WholeAnswer implements AnswerWriter.Listener {
 
     /** Even a tiny body takes buffers of HTTP/2, and a connection may get thousands at once. */
     private void writeInTurn(byte[] body) {
-        Backlog backlog = Backlog.of(exchange, limits.unread());
-        if (reserved != null || backlog.hasRoom(body.length, false)) {
-            write(body);
+        if (reserved != null || Flow.hasRoom(exchange, body.length)) {
+            write(body, reserved);
         } else {
-            reserved = backlog.await(body.length, false, () -> write(body));
+            Flow.transfers(exchange)
+                    .reserveResponse(Flow.responseBytes(exchange, body.length), granted -> write(body, granted));
         }
     }
 
-    private void write(byte[] body) {
+    private void write(byte[] body, Pool.@Nullable Reservation memory) {
+        Pool.Reservation left = memory;
         try {
             if (exchange.isResponseChannelAvailable()
                     && !exchange.isResponseComplete()) { // or the connection has ended
-                new AnswerWriter(exchange, limits, AnswerWriter.ANY_RATE, this).end(ByteBuffer.wrap(body));
+                AnswerWriter writer = new AnswerWriter(exchange, limits, AnswerWriter.ANY_RATE, this);
+                writer.adopt(memory);
+                left = null;
+                writer.end(ByteBuffer.wrap(body));
             }
         } finally {
-            if (reserved != null) {
-                reserved.giveBack();
-                reserved = null;
+            if (left != null) {
+                left.close();
             }
         }
     }
@@ -53,10 +58,5 @@ final class WholeAnswer implements AnswerWriter.Listener {
     @Override
     public void taken() {
         // the only part is the last
-    }
-
-    @Override
-    public boolean hasParts() {
-        return false;
     }
 }

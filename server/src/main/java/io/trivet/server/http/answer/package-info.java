@@ -3,7 +3,7 @@
  * and sends one that is whole itself. {@code LongAnswer} makes lists part by part, {@code MessageSender} sends watches and other streams,
  * and {@code BackupAnswer} a backup. All of them write through {@code AnswerWriter}, which alone waits for the client. {@code KeptParts}
  * holds parts of a list that were read ahead.
- * {@code ResponseMemory} is the one limit on what clients have not read.
+ * {@code Unread} counts what a client has not read, in the pool for responses.
  */
 @NullMarked
 package io.trivet.server.http.answer;

@@ -2,7 +2,6 @@ package io.trivet.server.http.connection;
 
 import io.trivet.server.transport.IoThreads;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,12 +32,9 @@ final class BandwidthPings {
         this.sink = sink;
     }
 
-    /** Returns whether this class acknowledges the frame whose payload begins at an index; then Undertow must not see it. */
-    boolean takes(Http2Frame frame, ByteBuffer received, int index) {
-        if (!frame.equals(Http2Frame.CLIENT_PING)
-                || isHolding
-                || received.position() - index < Long.BYTES
-                || received.getLong(index) != PAYLOAD) {
+    /** Returns whether this class acknowledges a ping; then Undertow must not see it. */
+    boolean takes(long payload) {
+        if (isHolding || payload != PAYLOAD) {
             return false;
         } else if (sink.sentBytes() - sentBefore >= MUCH_BYTES) {
             sentBefore = sink.sentBytes();

@@ -2,24 +2,22 @@ package io.trivet.server.http.connection;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.flow.NodeMemory;
+import io.trivet.server.flow.Transfers;
 import io.trivet.server.transport.IoThreads;
-import io.undertow.protocols.http2.Http2StreamSinkChannel;
+import io.undertow.protocols.http2.Http2Channel;
+import io.undertow.protocols.http2.Internals;
 import io.undertow.server.AbstractServerConnection;
 import io.undertow.server.HttpServerExchange;
-import io.undertow.server.ServerConnection;
-import io.undertow.server.protocol.http.HttpServerConnection;
-import io.undertow.util.AttachmentKey;
+import io.undertow.server.protocol.http.HttpOpenListener;
+import io.undertow.server.protocol.http2.Http2ReceiveListener;
 import io.undertow.util.SameThreadExecutor;
 import java.io.IOException;
-import java.lang.reflect.Field;
-import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,26 +31,30 @@ import org.xnio.conduits.ConduitStreamSourceChannel;
 public final class ClientConnection {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
-    private static final AttachmentKey<ClientConnection> KEY = AttachmentKey.create(ClientConnection.class);
-
     /** How long requests may still come that a client sent before it heard that the connection ends. */
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
     private static final String HTTPS = "https";
 
+    final SocketSource socket;
+    final Http2Streams streams;
+    final Transfers transfers;
+
     private final Scheduler scheduler;
     private final StreamConnection channel;
+    private final HttpOpenListener undertow;
     private final Duration bodyTimeout;
     private final Activity activity;
-    private final Http2Streams streams;
+
     private volatile @Nullable Http2Start http2Start;
     private @Nullable Http2Source http2Source;
     private @Nullable Http2Sink http2Sink;
+    private @Nullable Http2Requests http2;
     private @Nullable MalformedRequests malformed;
     private volatile boolean isEncrypted;
     private volatile @Nullable String certificateName;
     private volatile boolean isEnding;
-    private volatile boolean isCutOff;
+    private volatile boolean isHeard;
     private volatile boolean isGrpc;
     private volatile boolean isSentAway;
     private volatile boolean isAskedWhetherItKnows;
@@ -66,15 +68,56 @@ public final class ClientConnection {
     private long askedAt;
     private long checkedAt;
 
-    /** @param bodyTimeout how long a client may go on with a body after the answer */
-    ClientConnection(Scheduler scheduler, StreamConnection channel, Duration bodyTimeout) {
+    /** Must be called before anything is read. */
+    ClientConnection(
+            Scheduler scheduler,
+            StreamConnection channel,
+            HttpOpenListener undertow,
+            NodeMemory memory,
+            Transfers.Timeouts timeouts) {
         this.scheduler = scheduler;
         this.channel = channel;
-        this.bodyTimeout = bodyTimeout;
+        this.undertow = undertow;
+        this.bodyTimeout = timeouts.body();
         this.activity = new Activity(scheduler);
-        this.streams = new Http2Streams(scheduler, activity);
+        this.socket = SocketSource.of(channel);
+        this.streams = new Http2Streams(activity);
+        this.transfers = new Transfers(scheduler, memory, timeouts, new Link());
         this.heardAt = scheduler.nanoTime();
         this.checkedAt = heardAt;
+    }
+
+    private final class Link implements Transfers.Link {
+        @Override
+        public void execute(Runnable task) {
+            try {
+                channel.getIoThread().execute(task);
+            } catch (RejectedExecutionException e) {
+                LOG.debug("the node stops, and a connection has ended with its thread", e);
+            }
+        }
+
+        @Override
+        public void later(Duration time, Runnable task) {
+            IoThreads.after(channel.getIoThread(), time, () -> Turn.afterPoll(task));
+        }
+
+        @Override
+        public void flush() {
+            if (isSocketFull()) {
+                channel.getSinkChannel().wakeupWrites();
+            }
+        }
+
+        /** The client's window updates may be among what is unread. They would change nothing while the socket is full. */
+        @Override
+        public boolean isNodeBehind() {
+            return socket.isBehind() && !isSocketFull();
+        }
+    }
+
+    private boolean isSocketFull() {
+        return channel.getSinkChannel().isWriteResumed();
     }
 
     /**
@@ -95,84 +138,84 @@ public final class ClientConnection {
      * Adds what Undertow lacks, between it and the socket or TLS. Must be called before anything is read or written.
      *
      * @param isServed whether clients of gRPC may use this node
-     * @param http2 has Undertow read HTTP/2 from the connection
+     *
      */
-    void prepare(BooleanSupplier isServed, Consumer<StreamConnection> http2) {
+    void prepare(BooleanSupplier isServed) {
         ConduitStreamSinkChannel sink = channel.getSinkChannel();
         ConduitStreamSourceChannel source = channel.getSourceChannel();
         Http2Sink frames = new Http2Sink(sink.getConduit(), streams, this::endRequest);
         http2Sink = frames;
         sink.setConduit(frames);
         http2Start = new Http2Start(source.getConduit(), channel.getIoThread(), isServed, () -> {
-            http2.accept(channel);
+            serveHttp2(channel, null).resumeReceives();
             if (!isServed.getAsBoolean()) { // it may have changed meanwhile
                 sendAway();
             }
         });
-        http2Source = new Http2Source(http2Start, frames, streams, new BandwidthPings(channel.getIoThread(), frames));
+        http2Source = new Http2Source(http2Start, socket.turn);
         source.setConduit(http2Source);
         malformed = MalformedRequests.answerOn(channel);
         ReadEventFilter.add(channel, LazyReadSuspension::new);
         ReadEventFilter.add(channel, next -> new DepartureMonitor(next, this));
     }
 
+    private Http2Requests serveHttp2(StreamConnection connection, @Nullable ByteBuffer upgrade) {
+        Http2Sink sink = Objects.requireNonNull(http2Sink);
+        sink.begin();
+        Objects.requireNonNull(http2Source).begin();
+        Http2Requests requests = new Http2Requests(connection, undertow, this, sink, upgrade);
+        requests.getReceiveSetter().set(listener());
+        http2 = requests;
+        return requests;
+    }
+
+    private Http2ReceiveListener listener() {
+        int bufferBytes = undertow.getBufferPool().getBufferSize();
+        return new Http2ReceiveListener(undertow.getRootHandler(), undertow.getUndertowOptions(), bufferBytes, null);
+    }
+
+    /** Goes on with HTTP/2, whose first stream is the request that has asked for it. */
+    void upgrade(StreamConnection connection, HttpServerExchange first, ByteBuffer settings) {
+        streams.upgraded();
+        Http2Requests requests = serveHttp2(connection, settings);
+        Internals.handleUpgraded(listener(), first, requests);
+        requests.resumeReceives();
+    }
+
     /**
-     * Undertow goes on to read the request, and drops it: some clients take note of the answer only once they have sent all. A client that is
-     * not done in time is told to stop (RFC 9113, 8.1), and Undertow too, after all that has come.
+     * Undertow goes on to read the request, and drops it: some clients take note of the response only once they have sent all. A client that is
+     * not done in time is told to stop (RFC 9113, 8.1).
      */
     private void endRequest(int stream) {
-        IoThreads.after(channel.getIoThread(), bodyTimeout, () -> reset(stream, Http2Frame.NO_ERROR));
+        IoThreads.after(channel.getIoThread(), bodyTimeout, () -> reset(stream, Http2Channel.ERROR_NO_ERROR));
     }
 
-    /** Ends a stream for the client, and for Undertow after all that has come of it. */
     private void reset(int stream, int code) {
-        if (http2Source == null || http2Sink == null || !streams.close(stream)) {
-            return;
-        }
-        ByteBuffer reset = Http2Frame.of(Http2Frame.RST_STREAM, stream, code);
-        try {
-            http2Source.add(reset.duplicate());
-            http2Sink.add(reset);
-            channel.getSourceChannel().wakeupReads();
-        } catch (IOException e) {
-            LOG.debug("a client has left in the middle of a request", e);
-        }
+        Objects.requireNonNull(http2).sendRstStream(stream, code);
     }
 
-    /** The connection of a request over HTTP/1; null over HTTP/2. */
-    private static @Nullable ClientConnection of(HttpServerExchange exchange) {
+    /** The connection of a request. */
+    static ClientConnection of(HttpServerExchange exchange) {
         return exchange.getConnection() instanceof AbstractServerConnection http1
-                        && http1.getOriginalSourceConduit() instanceof DepartureMonitor source
-                ? source.client
-                : null;
+                ? ((DepartureMonitor) http1.getOriginalSourceConduit()).client
+                : Objects.requireNonNull(Http2Requests.of(exchange)).client;
     }
 
-    /** Both ends of a connection, which no other open connection has: clients use a port for several connections. */
-    record Ends(SocketAddress client, SocketAddress node) {}
-
-    /** The connection of a request; null if it has ended. */
-    static @Nullable ClientConnection of(HttpServerExchange exchange, Map<Ends, ClientConnection> open) {
-        ClientConnection http1 = of(exchange);
-        return http1 == null ? ofHttp2(exchange, open) : http1;
+    private static boolean isHttp1(HttpServerExchange exchange) {
+        return exchange.getConnection() instanceof AbstractServerConnection;
     }
 
-    /** The connection of a request over HTTP/2; null if it has ended. */
-    static @Nullable ClientConnection ofHttp2(HttpServerExchange exchange, Map<Ends, ClientConnection> open) {
-        ServerConnection connection = exchange.getConnection();
-        ClientConnection known = connection.getAttachment(KEY);
-        if (known == null) {
-            known = open.get(new Ends(connection.getPeerAddress(), connection.getLocalAddress()));
-            if (known != null) {
-                connection.putAttachment(KEY, known);
-            }
+    /** The client has sent something over HTTP/2. */
+    void heard() {
+        if (!isHeard) {
+            isHeard = true;
         }
-        return known;
     }
 
     /** Must be called when a request has come. */
     public static void requestBegins(HttpServerExchange exchange) {
-        ClientConnection client = of(exchange);
-        if (client != null) {
+        if (isHttp1(exchange)) {
+            ClientConnection client = of(exchange);
             client.activity.begins();
             if (client.isEncrypted) {
                 exchange.setRequestScheme(
@@ -183,8 +226,8 @@ public final class ClientConnection {
 
     /** Must be called when a request is answered. */
     public static void requestEnds(HttpServerExchange exchange) {
-        ClientConnection client = of(exchange);
-        if (client != null) {
+        if (isHttp1(exchange)) {
+            ClientConnection client = of(exchange);
             client.activity.ends();
             if (client.malformed != null) {
                 client.malformed.expectNext();
@@ -193,28 +236,26 @@ public final class ClientConnection {
     }
 
     /**
-     * Ends an answer that is not whole: closes the connection over HTTP/1.1, and resets the stream over HTTP/2. The channel must be closed first: an
-     * HTTP/2 stream that waits for the client's window would otherwise end normally, as if it were complete.
+     * Ends a response that is not whole: closes the connection over HTTP/1.1, and resets the stream over HTTP/2.
+     *
+     * @param response null if it has not begun
      */
-    public static void cutOff(HttpServerExchange exchange, @Nullable StreamSinkChannel channel) {
-        IoUtils.safeClose(channel);
-        IoUtils.safeClose(exchange.getConnection());
+    public static void cutOff(HttpServerExchange exchange, @Nullable StreamSinkChannel response) {
+        if (isHttp1(exchange)) {
+            IoUtils.safeClose(response);
+            IoUtils.safeClose(exchange.getConnection());
+        } else {
+            of(exchange).reset(Http2Requests.stream(exchange), Http2Channel.ERROR_CANCEL);
+        }
         exchange.endExchange();
     }
 
-    /**
-     * Must be called before a request is answered that asks for HTTP/2, with which the client then goes on if the answer agrees.
-     *
-     * @return what the client sends, which tells when it has done so; null if the request has come over HTTP/2
-     */
-    static @Nullable Http2Source awaitHttp2(HttpServerExchange exchange) {
+    /** Closes the connection of a request if its socket takes nothing: no reset would get through, and what is queued for it would stay. */
+    public static void closeIfFull(HttpServerExchange exchange) {
         ClientConnection client = of(exchange);
-        if (client == null || client.http2Source == null || client.http2Sink == null) {
-            return null;
+        if (client.isSocketFull()) {
+            client.cutOff();
         }
-        client.http2Source.awaitPreface();
-        client.http2Sink.beginAfterAnswer();
-        return client.http2Source;
     }
 
     /** As {@link KeepAlive#start}. */
@@ -238,97 +279,22 @@ public final class ClientConnection {
         }
     }
 
-    /** How many requests over HTTP/2 are not answered to their end. */
-    int unanswered() {
-        return streams.unanswered();
-    }
-
-    /** Has a WebSocket, or the HTTP/2 connection of a request, write as much as its socket takes now. */
-    public static void tryWrite(HttpServerExchange exchange) {
-        ClientConnection http1 = of(exchange);
-        ClientConnection client =
-                http1 != null ? http1 : exchange.getConnection().getAttachment(KEY);
-        if (client != null && client.channel.getSinkChannel().isWriteResumed()) {
-            client.channel.getSinkChannel().wakeupWrites();
-        }
-    }
-
-    /**
-     * Stops opening the flow-control window of a request's body. What is under way must still be read, or it would hold up the other streams.
-     *
-     * @return lets the client send so many more bytes, and must be called; null if the connection did not begin with HTTP/2
-     */
-    public static @Nullable IntConsumer pauseRequest(HttpServerExchange exchange) {
-        return !(exchange.getConnection() instanceof HttpServerConnection)
-                        && response(exchange).getChannel() instanceof Http2Requests requests
-                ? requests.pause(stream(exchange))
-                : null;
-    }
-
-    /** Whether a request is a stream of HTTP/2 on which nothing may be sent any more. */
-    public static boolean isStreamClosed(HttpServerExchange exchange) {
-        ClientConnection client = exchange.getConnection() instanceof HttpServerConnection
-                ? null
-                : exchange.getConnection().getAttachment(KEY);
-        return client != null && !client.streams.isUnanswered(stream(exchange));
-    }
-
-    /** Whether a request is a stream of HTTP/2 whose own flow-control window is used up. */
-    public static boolean isWindowClosed(HttpServerExchange exchange) {
-        return !(exchange.getConnection() instanceof HttpServerConnection)
-                && (int) field(Http2StreamSinkChannel.class, "flowControlWindow", response(exchange)) <= 0;
-    }
-
-    /** How many requests over HTTP/2 were cancelled of late; 0 once the connection ends. */
-    int resets(long now) {
-        return isCutOff || !channel.isOpen() ? 0 : streams.resets(now);
-    }
-
-    /** Closes the connection because too many requests were cancelled on it. */
-    void endForResets(long now) {
-        LOG.warn(
-                "the connection of {} was closed: {} requests were cancelled on it within two minutes",
-                channel.getPeerAddress(),
-                resets(now));
-        cutOff();
-    }
-
     private void cutOff() {
-        isCutOff = true;
+
         Threads.execute(channel.getIoThread(), () -> IoUtils.safeClose(channel));
     }
 
     /** Ends a request of which nothing was done, and says so. */
     void refuse(HttpServerExchange exchange) {
-        int stream = stream(exchange);
-        exchange.dispatch(SameThreadExecutor.INSTANCE, () -> reset(stream, Http2Frame.REFUSED_STREAM));
+        int stream = Http2Requests.stream(exchange);
+        exchange.dispatch(SameThreadExecutor.INSTANCE, () -> reset(stream, Http2Channel.ERROR_REFUSED_STREAM));
     }
 
     /** The same for a request that has been handled, and the client is to make it at another node. */
     void sendOn(HttpServerExchange exchange) {
         sendAway();
-        streams.refuse(stream(exchange));
-        cutOff(exchange, exchange.getResponseChannel());
-    }
-
-    /** Undertow hides on which stream a request has come. */
-    private static int stream(HttpServerExchange exchange) {
-        return response(exchange).getStreamId();
-    }
-
-    private static Http2StreamSinkChannel response(HttpServerExchange exchange) {
-        ServerConnection connection = exchange.getConnection();
-        return (Http2StreamSinkChannel) field(connection.getClass(), "responseChannel", connection);
-    }
-
-    private static Object field(Class<?> type, String name, Object of) {
-        try {
-            Field field = type.getDeclaredField(name);
-            field.setAccessible(true);
-            return field.get(of);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Undertow has no such field", e);
-        }
+        reset(Http2Requests.stream(exchange), Http2Channel.ERROR_REFUSED_STREAM);
+        exchange.endExchange();
     }
 
     /**
@@ -341,8 +307,9 @@ public final class ClientConnection {
         if (isEnding) {
             return;
         }
-        Http2Sink http2 = http2Sink != null && http2Sink.isHttp2() ? http2Sink : null;
-        if (http2 == null || (http2Source != null && http2Source.wasHeard())) {
+        Http2Sink frames = http2Sink != null && http2Sink.isHttp2() ? http2Sink : null;
+        if (frames == null || isHeard) {
+            isHeard = false;
             heardAt = now;
             isAsked = false;
         }
@@ -354,12 +321,12 @@ public final class ClientConnection {
         boolean isSilent = isAsked && now - askedAt > timeout / 2;
         if (idleNanos(now) > timeout && (isSilent || !isGrpc)) {
             closeIdle();
-        } else if (http2 != null && isSilent) {
+        } else if (frames != null && isSilent) {
             cutOff();
-        } else if (http2 != null && !isAsked && now - heardAt > timeout / 2) {
+        } else if (frames != null && !isAsked && now - heardAt > timeout / 2) {
             isAsked = true;
             askedAt = now;
-            ping(http2);
+            ping(frames);
         }
     }
 

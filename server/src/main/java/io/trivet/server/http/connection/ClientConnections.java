@@ -2,23 +2,23 @@ package io.trivet.server.http.connection;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Throttle;
-import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.config.Quota;
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.NodeMemory;
+import io.trivet.server.flow.Transfers;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
+import io.undertow.protocols.http2.Internals;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpOpenListener;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,14 +29,7 @@ import org.xnio.XnioIoThread;
 public final class ClientConnections {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
 
-    /** How many requests a client may have under way on one connection. Each watch of a gRPC client may be one. */
-    public static final int MAX_STREAMS = 10_000;
-
-    /** What Undertow keeps of a cancelled request over HTTP/2, for up to two minutes. */
-    private static final int RESET_BYTES = 3 << 10;
-
-    /** Clients on the same machine can cancel 4,000 requests in as long. */
-    private static final Duration RESET_CHECK_INTERVAL = Duration.ofMillis(100);
+    private static final ThreadLocal<Turn> NEW_CONNECTIONS = ThreadLocal.withInitial(Turn::new);
 
     private static final Duration MAX_CHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -65,20 +58,15 @@ public final class ClientConnections {
     private final NodeConfig.Http http;
     private final @Nullable TlsConnections tls;
     private final HttpOpenListener undertow;
-    private final int bufferBytes;
-    private final Quota openRequests;
+    private final NodeMemory memory;
+    private final Transfers.Timeouts timeouts;
     private final int maxConnections;
-
-    /** How many connections count against {@link #openRequests}. */
-    private final AtomicInteger counted = new AtomicInteger();
-
-    private final Predicate<HttpServerExchange> isClogged;
     private final Throttle warnings;
 
     /** Also some that are closed by now. */
-    private final Map<ClientConnection.Ends, ClientConnection> open = new ConcurrentHashMap<>();
+    private final Set<ClientConnection> open = ConcurrentHashMap.newKeySet();
 
-    private final AtomicBoolean checksOften = new AtomicBoolean();
+    private final AtomicBoolean awaitsIdle = new AtomicBoolean();
 
     private volatile Grpc grpc = Grpc.NONE;
 
@@ -88,26 +76,23 @@ public final class ClientConnections {
     /**
      * @param tls null for connections without
      * @param undertow serves the connections
-     * @param bufferBytes the size of Undertow's buffers
-     * @param memory connections count as open requests, and cancelled requests may use what those leave
-     * @param isClogged whether responses queue for a client that has stopped reading; then it gets no further stream
      */
     public ClientConnections(
             Scheduler scheduler,
-            NodeConfig.Http http,
+            NodeConfig config,
             @Nullable TlsConnections tls,
             HttpOpenListener undertow,
-            int bufferBytes,
-            MemoryBudget memory,
-            Predicate<HttpServerExchange> isClogged) {
+            NodeMemory memory) {
+        Internals.check();
         this.scheduler = scheduler;
-        this.http = http;
+        this.http = config.http();
         this.tls = tls;
         this.undertow = undertow;
-        this.bufferBytes = bufferBytes;
-        this.openRequests = memory.openRequests();
+        this.memory = memory;
+        this.timeouts = new Transfers.Timeouts(
+                http.requestBodyTimeout(), config.limits().maxTimeout());
         this.maxConnections = Math.min(http.maxConnections(), memory.maxConnections());
-        this.isClogged = isClogged;
+
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
     }
 
@@ -126,17 +111,19 @@ public final class ClientConnections {
         });
     }
 
-    /** Takes over a connection that was accepted. */
+    /** Takes over a connection that was accepted. Must be called on its thread. */
     public void accept(StreamConnection connection) {
-        ClientConnection client = new ClientConnection(scheduler, connection, http.requestBodyTimeout());
-        open.put(new ClientConnection.Ends(connection.getPeerAddress(), connection.getLocalAddress()), client);
-        checkOften(connection.getIoThread());
-        makeRoom();
+        NEW_CONNECTIONS.get().run(FlowLimits.ACCEPT_COST, () -> serve(connection));
+    }
+
+    private void serve(StreamConnection connection) {
+        ClientConnection client = new ClientConnection(scheduler, connection, undertow, memory, timeouts);
+        memory.lasting().take(FlowLimits.CONNECTION_BYTES);
+        open.add(client);
+        makeRoom(connection.getIoThread());
         WriteTimeout.on(scheduler, connection, http.idleTimeout()); // below TLS it sees what really goes out
         Consumer<StreamConnection> served = prepared -> {
-            client.prepare(
-                    speaksHttp2(client, connection.getIoThread()),
-                    begun -> Http2Requests.serve(begun, undertow, bufferBytes));
+            client.prepare(speaksHttp2(client, connection.getIoThread()));
             undertow.handleEvent(prepared);
         };
         if (tls == null) {
@@ -160,26 +147,9 @@ public final class ClientConnections {
         return () -> grpc == Grpc.ALL || (grpc == Grpc.LEADERLESS && hasWaited.get());
     }
 
-    /**
-     * As {@link DepartureMonitor#watch}, and notices too if the client's machine vanishes. For answers that may be held back for long.
-     */
-    public void watch(HttpServerExchange exchange, Runnable departed) {
-        DepartureMonitor.watch(exchange, departed);
-        probe(exchange);
-    }
-
-    /** The common name of the certificate that the client of a request has shown; null if it has shown none, or has left. */
+    /** The common name of the certificate that the client of a request has shown; null if it has shown none. */
     public @Nullable String certificateName(HttpServerExchange exchange) {
-        ClientConnection client = ClientConnection.of(exchange, open);
-        return client == null ? null : client.certificateName();
-    }
-
-    /** Notices soon if the machine of a request's client vanishes. */
-    void probe(HttpServerExchange exchange) {
-        ClientConnection client = ClientConnection.of(exchange, open);
-        if (client != null) {
-            client.probe();
-        }
+        return ClientConnection.of(exchange).certificateName();
     }
 
     /**
@@ -189,14 +159,12 @@ public final class ClientConnections {
      * @param isGrpc whether the client speaks gRPC
      */
     public boolean admits(HttpServerExchange exchange, boolean isGrpc) {
-        ClientConnection client = ClientConnection.ofHttp2(exchange, open);
-        if (client == null) {
-            return true; // it has left
-        } else if (isGrpc) {
+        ClientConnection client = ClientConnection.of(exchange);
+        if (isGrpc) {
             client.speaksGrpc();
         }
         boolean isLeft = isGrpc && isStopping;
-        if (isLeft || client.unanswered() > MAX_STREAMS || isClogged.test(exchange)) {
+        if (isLeft || client.streams.openResponses() > FlowLimits.MAX_STREAMS || client.transfers.isClogged()) {
             client.refuse(exchange);
             if (isLeft) {
                 client.bidFarewell();
@@ -212,7 +180,7 @@ public final class ClientConnections {
     public synchronized void serveGrpc() {
         if (grpc != Grpc.ALL && !isLeaving) {
             grpc = Grpc.ALL;
-            open.values().forEach(ClientConnection::beginHttp2);
+            open.forEach(ClientConnection::beginHttp2);
         }
     }
 
@@ -223,7 +191,7 @@ public final class ClientConnections {
     public synchronized void sendGrpcAway() {
         if (grpc == Grpc.ALL) {
             grpc = Grpc.LEADERLESS;
-            open.values().forEach(ClientConnection::sendAway);
+            open.forEach(ClientConnection::sendAway);
         }
     }
 
@@ -238,7 +206,7 @@ public final class ClientConnections {
             grpc = Grpc.NONE; // or they would connect anew
         }
         boolean allKnow = true;
-        for (ClientConnection client : open.values()) {
+        for (ClientConnection client : open) {
             allKnow &= client.knowsOfStop();
         }
         return allKnow;
@@ -247,48 +215,31 @@ public final class ClientConnections {
     /** From now on nothing new is done for clients that speak gRPC. */
     public void refuseGrpc() {
         isStopping = true;
-        open.values().forEach(ClientConnection::bidFarewell);
+        open.forEach(ClientConnection::bidFarewell);
     }
 
     private void closeIdle() {
         long now = scheduler.nanoTime();
-        open.values().removeIf(client -> !client.isOpen());
-        for (ClientConnection client : open.values()) {
+        forgetClosed();
+        for (ClientConnection client : open) {
             client.checkPresence(now, http.idleTimeout());
         }
     }
 
-    /** Looks for clients that cancel too much, and for room, as long as there are clients. */
-    private void checkOften(XnioIoThread thread) {
-        if (!open.isEmpty() && checksOften.compareAndSet(false, true)) {
-            IoThreads.after(thread, RESET_CHECK_INTERVAL, () -> {
-                checksOften.set(false);
-                checkOften(thread);
-                int now = open.size();
-                openRequests.take(MemoryBudget.CONNECTION_BYTES * (now - counted.getAndSet(now)));
-                limitResets(scheduler.nanoTime());
-                makeRoom();
-            });
-        }
-    }
-
-    /** Closes the connections on which most requests were cancelled, once there are too many: Undertow forgets them then. */
-    private void limitResets(long now) {
-        long most = Math.max(openRequests.free(), openRequests.limit() / 8) / RESET_BYTES;
-        while (open.values().stream().mapToLong(client -> client.resets(now)).sum() > most) {
-            open.values().stream()
-                    .max(Comparator.comparingInt(client -> client.resets(now)))
-                    .filter(client -> client.resets(now) > 0)
-                    .ifPresent(client -> client.endForResets(now));
+    private void forgetClosed() {
+        for (ClientConnection client : open) {
+            if (!client.isOpen() && open.remove(client)) {
+                memory.lasting().giveBack(FlowLimits.CONNECTION_BYTES);
+            }
         }
     }
 
     /** Closes the connection that has been idle for longest if there are too many, so that a probe or an operator gets through. */
-    private void makeRoom() {
+    private void makeRoom(XnioIoThread thread) {
         if (open.size() <= maxConnections) {
             return;
         }
-        open.values().removeIf(client -> !client.isOpen());
+        forgetClosed();
         long now = scheduler.nanoTime();
         if (open.size() > maxConnections) {
             if (warnings.admits()) {
@@ -296,10 +247,16 @@ public final class ClientConnections {
                         "this node has all {} connections of clients that it takes: idle ones are closed, and new ones wait for that",
                         maxConnections);
             }
-            open.values().stream()
+            open.stream()
                     .max(Comparator.comparingLong(client -> client.idleNanos(now)))
                     .filter(client -> client.idleNanos(now) > MIN_IDLE.toNanos())
                     .ifPresent(ClientConnection::closeIdle);
+            if (awaitsIdle.compareAndSet(false, true)) {
+                IoThreads.after(thread, MIN_IDLE.dividedBy(2), () -> {
+                    awaitsIdle.set(false);
+                    makeRoom(thread);
+                });
+            }
         }
     }
 }

@@ -16,6 +16,7 @@ record Http2Frame(int length, int type, int flags, int stream) {
     static final int HEADERS = 1;
     static final int PRIORITY = 2;
     static final int RST_STREAM = 3;
+    static final int SETTINGS = 4;
     static final int PING = 6;
     static final int GOAWAY = 7;
     static final int WINDOW_UPDATE = 8;
@@ -28,16 +29,8 @@ record Http2Frame(int length, int type, int flags, int stream) {
     static final int END_HEADERS = 4;
 
     static final int NO_ERROR = 0;
-    static final int INTERNAL_ERROR = 2;
-    static final int STREAM_CLOSED = 5;
 
-    /** Nothing was done for the request, so the client may ask again. */
-    static final int REFUSED_STREAM = 7;
-
-    static final int CANCEL = 8;
-
-    /** The header of a well-formed ping that asks for an acknowledgement. */
-    static final Http2Frame CLIENT_PING = new Http2Frame(Long.BYTES, PING, 0, 0);
+    private static final short INITIAL_WINDOW_SIZE = 4;
 
     /** Reads a header; the buffer's position stays. */
     static Http2Frame at(ByteBuffer bytes, int index) {
@@ -64,6 +57,18 @@ record Http2Frame(int length, int type, int flags, int stream) {
     /** The whole frame that acknowledges a ping. */
     static ByteBuffer pingAnswer(long payload) {
         return of(PING, 0, (int) (payload >>> Integer.SIZE), (int) payload).put(FLAGS_INDEX, (byte) ACK);
+    }
+
+    /** The whole frame that sets the flow-control window of each stream (RFC 9113, 6.9.2). */
+    static ByteBuffer initialWindow(int bytes) {
+        int length = Short.BYTES + Integer.BYTES;
+        return ByteBuffer.allocate(HEADER_BYTES + length)
+                .putInt((length << 8) | SETTINGS)
+                .put((byte) 0)
+                .putInt(0)
+                .putShort(INITIAL_WINDOW_SIZE)
+                .putInt(bytes)
+                .flip();
     }
 
     /** Whether more headers have to come next. */

@@ -1,69 +1,110 @@
 package io.trivet.server.http.connection;
 
-import io.undertow.connector.ByteBufferPool;
+import io.trivet.server.concurrent.Threads;
+import io.trivet.server.flow.FlowLimits;
+import io.undertow.connector.PooledByteBuffer;
 import io.undertow.protocols.http2.AbstractHttp2StreamSourceChannel;
+import io.undertow.protocols.http2.ConnectionErrorException;
 import io.undertow.protocols.http2.Http2Channel;
 import io.undertow.protocols.http2.Http2StreamSourceChannel;
+import io.undertow.protocols.http2.Internals;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.protocol.framed.AbstractFramedStreamSourceChannel;
 import io.undertow.server.protocol.framed.FrameHeaderData;
 import io.undertow.server.protocol.http.HttpOpenListener;
-import io.undertow.server.protocol.http2.Http2ReceiveListener;
+import io.undertow.server.protocol.http2.Http2ServerConnection;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
-import org.xnio.OptionMap;
 import org.xnio.StreamConnection;
+import org.xnio.channels.StreamSourceChannel;
 
 /**
- * Undertow's HTTP/2 on one connection, without the check of {@code :authority} for gRPC: its clients put there what they were given to find the
- * servers, such as {@code #initially=[10.0.0.1:8001;10.0.0.2:8001]}. A call's message that has come with its headers is parsed before the
- * call is handled, so that it needs no listener and no timer.
+ * Undertow's HTTP/2 on one connection, with these changes:
+ *
+ * <ul>
+ *   <li>{@link Http2Streams} decides which frames Undertow handles.
+ *   <li>A reset ends only its stream, and frees all that the stream held.
+ *   <li>The reader of a body decides when its flow-control window opens.
+ *   <li>{@code :authority} is not checked for gRPC, whose clients put there what they were given to find the servers, such as {@code
+ *       #initially=[10.0.0.1:8001;10.0.0.2:8001]}.
+ *   <li>A call's message that has come with its headers is parsed before the call is handled, so that it needs no listener and no timer.
+ * </ul>
+ *
+ * <p>Used by the I/O thread, except for resets.
  */
-final class Http2Requests extends Http2Channel {
+public final class Http2Requests extends Http2Channel {
     private static final String GRPC = "application/grpc";
+
+    /** A frame that Undertow skips. */
+    private record Ignored(long getFrameLength) implements FrameHeaderData {
+        @Override
+        public @Nullable AbstractFramedStreamSourceChannel<?, ?, ?> getExistingChannel() {
+            return null;
+        }
+    }
+
+    final ClientConnection client;
+
+    private final Http2Streams streams;
+    private final Http2Sink sink;
+    private final BandwidthPings pings;
 
     /** The frame after the one that was parsed last, if its header has come. */
     private @Nullable Http2Frame following;
 
-    /** The streams whose clients must not send on. */
-    private final Set<Integer> paused = ConcurrentHashMap.newKeySet();
+    /** Waits for the first frame; null when nothing does. */
+    private @Nullable Runnable whenBegun;
 
-    private Http2Requests(StreamConnection connection, ByteBufferPool buffers, OptionMap options) {
-        super(connection, null, buffers, null, false, false, options);
+    private boolean hasBegun;
+    private boolean keepsWindow;
+    private int waitingBodies;
+
+    /** @param upgrade the settings of a client that has asked for HTTP/2 by an {@code Upgrade} header; otherwise null */
+    Http2Requests(
+            StreamConnection connection,
+            HttpOpenListener undertow,
+            ClientConnection client,
+            Http2Sink sink,
+            @Nullable ByteBuffer upgrade) {
+        super(
+                connection,
+                null,
+                undertow.getBufferPool(),
+                null,
+                false,
+                upgrade != null,
+                true,
+                upgrade,
+                undertow.getUndertowOptions());
+        this.client = client;
+        this.streams = client.streams;
+        this.sink = sink;
+        this.pings = new BandwidthPings(getIoThread(), sink);
     }
 
-    /** Has Undertow read the preface and all that follows. */
-    static void serve(StreamConnection connection, HttpOpenListener undertow, int bufferBytes) {
-        OptionMap options = undertow.getUndertowOptions();
-        Http2Channel channel = new Http2Requests(connection, undertow.getBufferPool(), options);
-        channel.getReceiveSetter().set(new Http2ReceiveListener(undertow.getRootHandler(), options, bufferBytes, null));
-        channel.resumeReceives();
+    /** The connection of a request; null over HTTP/1. */
+    public static @Nullable Http2Requests of(HttpServerExchange exchange) {
+        return exchange.getConnection() instanceof Http2ServerConnection stream
+                ? (Http2Requests) Internals.response(stream).getChannel()
+                : null;
     }
 
-    /** See {@link ClientConnection#pauseRequest}. */
-    IntConsumer pause(int stream) {
-        paused.add(stream);
-        return bytes -> {
-            try {
-                if (paused.remove(stream) && isOpen()) {
-                    sendUpdateWindowSize(stream, bytes);
-                }
-            } catch (IOException e) {
-                IoUtils.safeClose(this);
-            }
-        };
+    /** The number of a request's stream. */
+    static int stream(HttpServerExchange exchange) {
+        return Internals.response(exchange.getConnection()).getStreamId();
     }
 
-    @Override
-    public void sendUpdateWindowSize(int stream, int bytes) throws IOException {
-        if (!paused.contains(stream)) {
-            super.sendUpdateWindowSize(stream, bytes);
-        }
+    /** Runs a task once the client has sent its first frame. */
+    void whenBegun(Runnable task) {
+        whenBegun = task;
+    }
+
+    boolean hasBegun() {
+        return hasBegun;
     }
 
     @Override
@@ -87,16 +128,151 @@ final class Http2Requests extends Http2Channel {
         return following != null
                 && following.type() == Http2Frame.DATA
                 && following.stream() == request.getStreamId()
-                && !request.getHeaders().contains(Headers.CONTENT_LENGTH);
+                && !request.getHeaders().contains(Headers.CONTENT_LENGTH)
+                && request.isOpen();
     }
 
     @Override
     protected @Nullable FrameHeaderData parseFrame(ByteBuffer received) throws IOException {
+        client.heard();
+        following = null;
         FrameHeaderData parsed = super.parseFrame(received);
-        boolean isAtFrame = parsed != null && parsed.getFrameLength() == 0; // only DATA leaves its payload
-        following = isAtFrame && received.remaining() >= Http2Frame.HEADER_BYTES
-                ? Http2Frame.at(received, received.position())
-                : null;
-        return parsed;
+        if (parsed == null
+                || Internals.isFollowed(
+                        parsed)) { // Undertow would take the headers so far for all, if a read ends there
+            return null;
+        } else if (parsed.getFrameLength() == 0 && received.remaining() >= Http2Frame.HEADER_BYTES) {
+            following = Http2Frame.at(received, received.position()); // only DATA leaves its payload
+        }
+        client.socket.turn.spend(FlowLimits.FRAME_COST);
+        begin();
+        return isForUndertow(Internals.header(parsed, Http2Frame::new), parsed)
+                ? parsed
+                : new Ignored(parsed.getFrameLength());
+    }
+
+    private void begin() {
+        Runnable task = whenBegun;
+        whenBegun = null; // or its request would stay in memory as long as the connection
+        hasBegun = true;
+        if (task != null) {
+            task.run();
+        }
+    }
+
+    private boolean isForUndertow(Http2Frame frame, FrameHeaderData parsed) throws IOException {
+        if (frame.isPingAnswer()) {
+            sink.pingAnswered();
+            return false;
+        } else if (frame.type() == Http2Frame.PING) {
+            return !pings.takes(ByteBuffer.wrap(Internals.ping(parsed)).getLong());
+        } else if (frame.type() == Http2Frame.DATA) {
+            sink.received(frame);
+        }
+        return switch (streams.received(frame)) {
+            case HANDLE -> true;
+            case IGNORE -> false;
+            case STREAM_CLOSED -> {
+                streams.reset(frame.stream());
+                sendReset(frame.stream(), ERROR_STREAM_CLOSED);
+                yield false;
+            }
+            case STREAM_REUSED -> throw new ConnectionErrorException(ERROR_STREAM_CLOSED);
+            case PROTOCOL_ERROR -> throw new ConnectionErrorException(ERROR_PROTOCOL_ERROR);
+        };
+    }
+
+    @Override
+    protected @Nullable AbstractHttp2StreamSourceChannel createChannel(FrameHeaderData parsed, PooledByteBuffer payload)
+            throws IOException {
+        if (parsed instanceof Ignored) {
+            return null;
+        }
+        Http2Frame frame = Internals.header(parsed, Http2Frame::new);
+        if (frame.type() == Http2Frame.DATA) { // its stream was reset since it was parsed
+            return null;
+        }
+        AbstractHttp2StreamSourceChannel created = super.createChannel(parsed, payload);
+        if (frame.type() == Http2Frame.RST_STREAM) {
+            forget(frame.stream());
+        } else if (frame.type() == Http2Frame.SETTINGS) {
+            recalculateHeldFrames(); // Undertow does not notice that they may have opened windows
+        }
+        return created;
+    }
+
+    /**
+     * Resets a stream, once. Undertow resets what was aborted as if it were cancelled. Clients of gRPC take that for their own wish: etcd's would end
+     * all its watches for good.
+     */
+    @Override
+    public void sendRstStream(int stream, int code) {
+        boolean isAbort = code == ERROR_CANCEL || code == ERROR_STREAM_CLOSED;
+        int corrected = !isAbort ? code : streams.isResponseOpen(stream) ? ERROR_INTERNAL_ERROR : ERROR_NO_ERROR;
+        if (streams.reset(stream) || code == ERROR_PROTOCOL_ERROR) {
+            sendReset(stream, corrected);
+        }
+    }
+
+    private void sendReset(int stream, int code) {
+        super.sendRstStream(stream, code);
+        forget(stream);
+    }
+
+    /** A frame that is queued for the socket must stay: Undertow closes its stream once it is sent. Closing that earlier ends the connection. */
+    private void forget(int stream) {
+        Threads.execute(getIoThread(), () -> {
+            Internals.removeHeldFrames(this, stream).forEach(IoUtils::safeClose);
+            Internals.forgetResets(this);
+        });
+    }
+
+    /** Undertow opens the window of a stream again when half of this is read, which must hold while windows are narrow too. */
+    @Override
+    public int getInitialReceiveWindowSize() {
+        return FlowLimits.NARROW_WINDOW_BYTES;
+    }
+
+    /** {@link Http2Sink} opens the connection's window. */
+    @Override
+    public void sendUpdateWindowSize(int stream, int bytes) throws IOException {
+        if (stream != 0 && !keepsWindow) {
+            super.sendUpdateWindowSize(stream, bytes);
+        }
+    }
+
+    /** Reads a body without letting its client send more. What is in transit must be read, or it would hold up the other streams. */
+    public int readWithinWindow(StreamSourceChannel body, ByteBuffer into) throws IOException {
+        keepsWindow = true;
+        try {
+            return body.read(into);
+        } finally {
+            keepsWindow = false;
+        }
+    }
+
+    /** Lets the client of a request send more of its body. */
+    public void openWindow(HttpServerExchange exchange, int bytes) {
+        try {
+            if (isOpen() && streams.isResponseOpen(stream(exchange))) {
+                super.sendUpdateWindowSize(stream(exchange), bytes);
+            }
+        } catch (IOException e) {
+            IoUtils.safeClose(this);
+        }
+    }
+
+    /** Counts the bodies that wait for memory. While there are any, all windows are narrow, or each further body would bring a whole one. */
+    public void countWaitingBodies(int change) {
+        boolean wasNarrow = waitingBodies > 0;
+        waitingBodies += change;
+        try {
+            if (wasNarrow != waitingBodies > 0 && isOpen()) {
+                sink.add(Http2Frame.initialWindow(
+                        wasNarrow ? FlowLimits.STREAM_WINDOW_BYTES : FlowLimits.NARROW_WINDOW_BYTES));
+            }
+        } catch (IOException e) {
+            IoUtils.safeClose(this);
+        }
     }
 }

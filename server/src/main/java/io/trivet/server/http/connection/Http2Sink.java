@@ -1,8 +1,8 @@
 package io.trivet.server.http.connection;
 
+import io.trivet.server.flow.FlowLimits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.IntConsumer;
@@ -15,22 +15,6 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     /** How many bytes a client may send at first, over all streams (RFC 9113, 6.9.2). */
     private static final int FIRST_WINDOW = 65_535;
 
-    /**
-     * How many it may send after that. Undertow does not open the window again for what it leaves unread of a request, so a client that
-     * cancels uploads could send nothing in the end. Each stream has a window of its own.
-     */
-    private static final int WINDOW = 16 << 20;
-
-    private static final String SWITCHED = "HTTP/1.1 101 ";
-
-    /** The size of a whole {@link Http2Frame#RST_STREAM}, and how it begins. */
-    private static final int RESET_BYTES = Http2Frame.HEADER_BYTES + Integer.BYTES;
-
-    private static final int RESET = (Integer.BYTES << 8) | Http2Frame.RST_STREAM;
-
-    /** Undertow writes each frame from so many buffers, the first of which begins with the frame's header. */
-    private static final int BUFFERS_PER_FRAME = 3;
-
     private final Http2Streams streams;
     private final IntConsumer answeredEarly;
 
@@ -38,11 +22,6 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     private final Queue<ByteBuffer> added = new ArrayDeque<>();
 
     private volatile boolean isHttp2;
-
-    /** Whether the client has asked for HTTP/2 by an {@code Upgrade} header; the answer decides. */
-    private boolean isAsked;
-
-    private boolean isGranted;
 
     /** The header of the frame that Undertow is writing. */
     private final ByteBuffer header = ByteBuffer.allocate(Http2Frame.HEADER_BYTES);
@@ -52,9 +31,6 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
 
     /** What is still to be written of its payload. */
     private int payload;
-
-    /** Its latest bytes, which are the whole of a window update. */
-    private int number;
 
     /** Whether a frame may be added: not before the first one, nor within the headers of an answer. */
     private boolean isBetweenFrames;
@@ -90,34 +66,12 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
         isHttp2 = true;
     }
 
-    /** The same once the next answer, which says so, is written. */
-    void beginAfterAnswer() {
-        isAsked = true;
-    }
-
-    private int writeHttp1(ByteBuffer from) throws IOException {
-        if (!isAsked) {
-            return next.write(from);
-        }
-        isGranted |=
-                StandardCharsets.US_ASCII.decode(from.duplicate()).toString().startsWith(SWITCHED);
-        int written = next.write(from);
-        if (!from.hasRemaining()) {
-            isAsked = false;
-            if (isGranted) {
-                streams.upgraded();
-                begin();
-            }
-        }
-        return written;
-    }
-
-    /** Takes note of what the client has sent, and lets it send more. */
+    /** Lets the client send more. Undertow would not for what it leaves unread, so a client that cancels uploads could send nothing in the end. */
     synchronized void received(Http2Frame data) throws IOException {
         window -= data.length();
-        if (window < WINDOW / 2) {
-            add(Http2Frame.of(Http2Frame.WINDOW_UPDATE, 0, WINDOW - window));
-            window = WINDOW;
+        if (window < FlowLimits.CONNECTION_WINDOW_BYTES / 2) {
+            add(Http2Frame.of(Http2Frame.WINDOW_UPDATE, 0, FlowLimits.CONNECTION_WINDOW_BYTES - window));
+            window = FlowLimits.CONNECTION_WINDOW_BYTES;
         }
     }
 
@@ -147,23 +101,6 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
         return pings <= 0;
     }
 
-    /**
-     * Undertow resets what was cut off as if it were cancelled. Clients of gRPC take that for their own wish: etcd's would end all its watches
-     * for good. Only the error code may change, and only in a reset of which no byte is written yet. That needs the whole reset in the first of
-     * its frame's {@link #BUFFERS_PER_FRAME} buffers: the others hold payload, which may look like a reset and must stay as it is.
-     */
-    private void correctResets(ByteBuffer[] from, int offset, int length) {
-        for (int i = offset; i < offset + length; i += BUFFERS_PER_FRAME) {
-            ByteBuffer frame = from[i];
-            if (frame.position() == 0 && frame.limit() == RESET_BYTES && frame.getInt(0) == RESET) {
-                int code = frame.getInt(Http2Frame.HEADER_BYTES);
-                if (code == Http2Frame.CANCEL || code == Http2Frame.STREAM_CLOSED) {
-                    frame.putInt(Http2Frame.HEADER_BYTES, streams.resetCode(Http2Frame.at(frame, 0).stream()));
-                }
-            }
-        }
-    }
-
     /** Sends a short frame as soon as that is possible. */
     synchronized void add(ByteBuffer whole) throws IOException {
         added.add(whole);
@@ -187,7 +124,7 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
 
     @Override
     public int write(ByteBuffer from) throws IOException {
-        return isHttp2 ? (int) write(new ByteBuffer[] {from}, 0, 1) : writeHttp1(from);
+        return isHttp2 ? (int) write(new ByteBuffer[] {from}, 0, 1) : next.write(from);
     }
 
     @Override
@@ -199,7 +136,7 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
             if (!writeAdded()) {
                 return 0;
             }
-            correctResets(from, offset, length);
+
             ByteBuffer[] sent = new ByteBuffer[length];
             for (int i = 0; i < length; i++) {
                 sent[i] = from[offset + i].duplicate();
@@ -244,9 +181,6 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
                 }
                 frame = Http2Frame.at(header.clear(), 0);
                 payload = frame.length();
-            } else if (frame.type() == Http2Frame.WINDOW_UPDATE) {
-                number = (number << Byte.SIZE) | (sent.get() & 0xFF);
-                payload--;
             } else {
                 int count = Math.min(payload, sent.remaining());
                 sent.position(sent.position() + count);
@@ -261,9 +195,7 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
 
     private void end(Http2Frame whole) {
         isBetweenFrames = !whole.isFollowed();
-        if (whole.type() == Http2Frame.WINDOW_UPDATE && whole.stream() == 0) {
-            window += number;
-        } else if (streams.sent(whole)) {
+        if (streams.sent(whole)) {
             answeredEarly.accept(whole.stream());
         }
     }

@@ -1,140 +1,144 @@
 package io.trivet.server.http.connection;
 
-import io.trivet.server.concurrent.Scheduler;
 import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The streams of an HTTP/2 connection, followed by the frames of both sides. Decides which frames of the client Undertow may see: it ends
- * the whole connection for some that ordinary clients send after they, or the server, have cancelled a request. Thread-safe.
+ * The states of the streams of an HTTP/2 connection (RFC 9113, 5.1), by the frames of both sides. Undertow ends the whole connection for some frames
+ * that ordinary clients send after they, or the server, have cancelled a request. So this class decides about each frame. Thread-safe.
  */
 final class Http2Streams {
-    private final Scheduler scheduler;
+    /** What to do with a client's frame. */
+    enum Verdict {
+        HANDLE,
+        IGNORE,
+        /** A stream error STREAM_CLOSED. */
+        STREAM_CLOSED,
+        /** A connection error STREAM_CLOSED. */
+        STREAM_REUSED,
+        /** A connection error PROTOCOL_ERROR. */
+        PROTOCOL_ERROR
+    }
+
     private final Activity activity;
 
     /** Streams on which the client may still send. */
     private final Set<Integer> requests = new HashSet<>();
 
     /** Streams on which the server may still send. */
-    private final Set<Integer> answers = new HashSet<>();
-
-    /** Those of them whose client is to hear that nothing was done for it. */
-    private final Set<Integer> refused = new HashSet<>();
-
-    private final RecentResets resets;
+    private final Set<Integer> responses = new HashSet<>();
 
     private int latest;
 
+    /** The newest stream that the server has reset. Up to there, a frame on a closed stream may have crossed a reset. */
+    private int latestReset;
+
     /** @param activity learns when the first stream is opened and the last one is closed */
-    Http2Streams(Scheduler scheduler, Activity activity) {
-        this.scheduler = scheduler;
+    Http2Streams(Activity activity) {
         this.activity = activity;
-        this.resets = new RecentResets(scheduler.nanoTime());
     }
 
     /** Begins with the stream of the request that asked for HTTP/2 by an {@code Upgrade} header (RFC 7540, 3.2). */
     synchronized void upgraded() {
         latest = 1;
-        answers.add(1);
+        responses.add(1);
         activity.begins();
     }
 
-    /** Takes note of a client's frame, and returns whether Undertow may see it. */
-    synchronized boolean received(Http2Frame frame) {
+    /** Takes note of a client's frame. */
+    synchronized Verdict received(Http2Frame frame) {
         int stream = frame.stream();
-        switch (frame.type()) {
-            case Http2Frame.HEADERS -> { // always passed on, because the state of the compression depends on it
-                if (stream > latest) {
-                    latest = stream;
-                    requests.add(stream);
-                    answers.add(stream);
-                    activity.begins();
-                }
-            }
-            case Http2Frame.DATA -> {
-                if (!requests.contains(stream)) {
-                    return false;
-                }
-            }
-            case Http2Frame.RST_STREAM -> {
-                return close(stream);
-            }
-            case Http2Frame.WINDOW_UPDATE -> {
-                return stream == 0 || answers.contains(stream);
-            }
-            case Http2Frame.GOAWAY, Http2Frame.PRIORITY -> { // the client still waits for its answers, and closes then
-                return false;
-            }
-            default -> {
-                return !frame.isPingAnswer(); // Undertow asks for none
-            }
+        boolean isIdle = stream > latest || stream % 2 == 0;
+        return switch (frame.type()) {
+            case Http2Frame.HEADERS -> stream > latest && stream % 2 == 1 ? open(frame) : continued(frame, isIdle);
+            case Http2Frame.DATA -> continued(frame, isIdle);
+            case Http2Frame.RST_STREAM -> // The RFC forbids it on an idle stream, where gRPC's C core sends it.
+                stream == 0 ? Verdict.PROTOCOL_ERROR : handleIf(close(stream));
+            case Http2Frame.WINDOW_UPDATE ->
+                stream != 0 && isIdle ? Verdict.PROTOCOL_ERROR : handleIf(stream == 0 || responses.contains(stream));
+            case Http2Frame.GOAWAY -> Verdict.IGNORE; // the client still waits for its responses, and closes then
+            case Http2Frame.PRIORITY -> Verdict.IGNORE;
+            default -> Verdict.HANDLE;
+        };
+    }
+
+    private static Verdict handleIf(boolean isOpen) {
+        return isOpen ? Verdict.HANDLE : Verdict.IGNORE;
+    }
+
+    private Verdict open(Http2Frame headers) {
+        latest = headers.stream();
+        responses.add(latest);
+        if (!headers.endsStream()) {
+            requests.add(latest);
         }
-        if (frame.endsStream()) {
-            requests.remove(stream);
-            endIfIdle();
+        activity.begins();
+        return Verdict.HANDLE;
+    }
+
+    /** Decides about DATA, or HEADERS that open no stream. */
+    private Verdict continued(Http2Frame frame, boolean isIdle) {
+        int stream = frame.stream();
+        if (isIdle) {
+            return Verdict.PROTOCOL_ERROR;
+        } else if (requests.contains(stream)) {
+            if (frame.endsStream()) {
+                requests.remove(stream);
+                endIfIdle();
+            }
+            return Verdict.HANDLE;
+        } else if (responses.contains(stream)) {
+            return Verdict.STREAM_CLOSED;
+        } else if (stream <= latestReset) {
+            return Verdict.IGNORE;
+        } else if (frame.type() == Http2Frame.DATA) {
+            return Verdict.STREAM_CLOSED;
         }
-        return true;
+        return stream == latest
+                ? Verdict.STREAM_REUSED
+                : Verdict.PROTOCOL_ERROR; // an older one may never have been opened
     }
 
     /**
      * Takes note of a frame that was sent to the client.
      *
-     * @return whether the answer has ended before the request
+     * @return whether the response has ended before the request
      */
     synchronized boolean sent(Http2Frame frame) {
-        if (frame.type() == Http2Frame.RST_STREAM) {
-            close(frame.stream());
-        } else if (frame.endsStream()) {
-            answers.remove(frame.stream());
-            endIfIdle();
-            return requests.contains(frame.stream());
+        if (!frame.endsStream() || !responses.remove(frame.stream())) {
+            return false;
         }
-        return false;
+        endIfIdle();
+        return requests.contains(frame.stream());
     }
 
-    /** Lets the client send nothing more on a stream; returns false if it has ended already. */
-    synchronized boolean close(int stream) {
-        refused.remove(stream);
-        boolean isReceived = requests.remove(stream);
-        boolean isOpen = answers.remove(stream) || isReceived;
+    /** The server is about to reset a stream. Returns false if that has ended already. */
+    synchronized boolean reset(int stream) {
+        boolean isOpen = close(stream);
+        latestReset = isOpen ? Math.max(latestReset, stream) : latestReset;
+        return isOpen;
+    }
+
+    private boolean close(int stream) {
+        boolean isReceiving = requests.remove(stream);
+        boolean isOpen = responses.remove(stream) || isReceiving;
         if (isOpen) {
-            resets.add(scheduler.nanoTime());
             endIfIdle();
         }
         return isOpen;
     }
 
-    /** Says that a stream is about to be reset, and that nothing was done for it. */
-    synchronized void refuse(int stream) {
-        if (answers.contains(stream)) {
-            refused.add(stream);
-        }
+    /** How many responses have not been sent to their end. */
+    synchronized int openResponses() {
+        return responses.size();
     }
 
-    /** The error code with which the server resets a stream. */
-    synchronized int resetCode(int stream) {
-        if (refused.contains(stream)) {
-            return Http2Frame.REFUSED_STREAM;
-        }
-        return answers.contains(stream) ? Http2Frame.INTERNAL_ERROR : Http2Frame.NO_ERROR;
-    }
-
-    /** As {@link RecentResets#count}. */
-    synchronized int resets(long now) {
-        return resets.count(now);
-    }
-
-    /** How many requests are not answered to their end. */
-    synchronized int unanswered() {
-        return answers.size();
-    }
-
-    synchronized boolean isUnanswered(int stream) {
-        return answers.contains(stream);
+    synchronized boolean isResponseOpen(int stream) {
+        return responses.contains(stream);
     }
 
     private void endIfIdle() {
-        if (requests.isEmpty() && answers.isEmpty()) {
+        if (requests.isEmpty() && responses.isEmpty()) {
             activity.ends();
         }
     }

@@ -9,13 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LastingAnswers {
     private static final AttachmentKey<LastingAnswers> KEY = AttachmentKey.create(LastingAnswers.class);
 
-    private final ClientConnections connections;
     private final Set<Runnable> ends = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
-
-    public LastingAnswers(ClientConnections connections) {
-        this.connections = connections;
-    }
 
     /** Must be called before an exchange may be passed to {@link #add}. */
     public void attachTo(HttpServerExchange exchange) {
@@ -31,7 +26,7 @@ public final class LastingAnswers {
         LastingAnswers all = exchange.getAttachment(KEY);
         all.ends.add(end);
         RequestEnd.then(exchange, () -> all.ends.remove(end));
-        all.connections.probe(exchange);
+        ClientConnection.of(exchange).probe();
         if (all.isStopping) {
             end.run();
         }

@@ -44,7 +44,13 @@ final class HashCall {
         Consistency consistency = cluster.readiness().ok() ? Consistency.LINEARIZABLE : Consistency.STALE;
         ReadOptions options =
                 new ReadOptions(consistency, null, 0, Math.max(0, asked.getRevision()), request.timeout());
-        return lists.read(KeyRange.ALL, RangeFilter.ALL, options, request.executor(), reader -> hash(reader, options))
+        return lists.read(
+                        KeyRange.ALL,
+                        RangeFilter.ALL,
+                        options,
+                        options.timeout(),
+                        request.executor(),
+                        reader -> hash(reader, options))
                 .thenCompose(Function.identity());
     }
 

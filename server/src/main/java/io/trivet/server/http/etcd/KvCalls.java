@@ -36,6 +36,7 @@ import io.trivet.statemachine.list.ListResult.Found;
 import io.trivet.statemachine.list.ListResult.Item;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.storage.KeyRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -57,7 +58,7 @@ final class KvCalls {
         this.writes = writes;
         this.deletions = new RangeDeletions(services, writes);
         this.headers = headers;
-        PartMemory kept = new PartMemory(services.scheduler(), keys.memory().keptPartBytes());
+        PartMemory kept = new PartMemory(keys.memory().budget().keptPartBytes());
         this.longRanges = new LongRange.Context(
                 lists.parts(), kept, headers::at, config.limits().maxTimeout());
     }
@@ -103,7 +104,10 @@ final class KvCalls {
             return keys.read(key, options, request.executor())
                     .thenApply(read -> new RangeAnswer.InMemory(found(key, read)));
         }
-        return lists.read(range, filter, options, request.executor(), reader -> {
+        // etcd reads a range for as long as its client waits.
+        Duration timeout =
+                request.header("grpc-timeout") == null ? request.limits().maxTimeout() : request.timeout();
+        return lists.read(range, filter, options, timeout, request.executor(), reader -> {
             CompactedRevision.requireReadable(options.revision(), lists);
             return LongRange.read(reader, longRanges);
         });

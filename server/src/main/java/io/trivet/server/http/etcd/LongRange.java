@@ -3,6 +3,7 @@ package io.trivet.server.http.etcd;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.ResponseHeader;
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.http.answer.KeptParts;
 import io.trivet.server.http.answer.KeptParts.Encoded;
 import io.trivet.server.http.answer.PartMemory;
@@ -61,7 +62,7 @@ final class LongRange implements RangeAnswer {
     private LongRange(Context context, RangeReader reader) {
         this.context = context;
         this.reader = reader;
-        this.kept = new KeptParts<>(context.memory(), context.executor());
+        this.kept = new KeptParts<>(context.memory());
     }
 
     /** Reads all of a short answer, or the beginning of a long one. */
@@ -69,7 +70,7 @@ final class LongRange implements RangeAnswer {
         LongRange range = new LongRange(context, reader);
         List<Found> records = new ArrayList<>();
         for (long bytes = 0; bytes < SHORT_BYTES; ) {
-            Part part = reader.next(Body.Parts.BYTES);
+            Part part = reader.next(FlowLimits.PART_BYTES);
             records.addAll(part.records());
             if (part.isLast()) {
                 reader.close();
@@ -87,7 +88,7 @@ final class LongRange implements RangeAnswer {
         long firstBytes = first.stream().mapToLong(this::keep).sum();
         first.clear();
         reader.skipLongValues();
-        return reader.sum(context.executor(), Body.Parts.BYTES, context.timeout(), this::keep)
+        return reader.sum(context.executor(), FlowLimits.PART_BYTES, context.timeout(), this::keep)
                 .thenApply(rest -> {
                     long length = firstBytes + rest;
                     if (length > Integer.MAX_VALUE) {
@@ -191,7 +192,7 @@ final class LongRange implements RangeAnswer {
             Encoded<Position> next = nextKept();
             if (next == null) {
                 reader.goTo(position);
-                Part part = reader.next(BYTES);
+                Part part = reader.next(FlowLimits.PART_BYTES);
                 next = new Encoded<>(encoding.apply(part), part.behind());
             }
             before = position;
@@ -213,6 +214,7 @@ final class LongRange implements RangeAnswer {
         @Override
         public boolean back() {
             kept.forget();
+            reader.giveWay();
             position = before;
             return true;
         }

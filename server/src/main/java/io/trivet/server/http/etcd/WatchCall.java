@@ -42,7 +42,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.xnio.XnioExecutor;
 
-/** {@code etcdserverpb.Watch/Watch}: any number of watches over one stream. */
+/** {@code etcdserverpb.Watch/Watch}: any number of watches over one stream. Most have one, so its collections begin small. */
 final class WatchCall implements StreamedCall<WatchRequest> {
     /** Stands for no watch, or for all. */
     private static final long NO_ID = -1;
@@ -64,7 +64,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     private final MessageStream<WatchRequest> stream;
     private final @Nullable Duration patience;
     private final OrderedAnswers answers;
-    private final Map<Long, WatchEvents> watches = new HashMap<>();
+    private final Map<Long, WatchEvents> watches = new HashMap<>(2);
 
     /** Those that may have something to send. Any thread may add to it. */
     private final Queue<WatchEvents> ready = new ConcurrentLinkedQueue<>();
@@ -82,10 +82,10 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     private boolean isProgressAsked;
 
     /** Those whose client has to hear how far they are. */
-    private final Queue<WatchEvents> quiet = new ArrayDeque<>();
+    private final Queue<WatchEvents> quiet = new ArrayDeque<>(0);
 
     /** What the client has sent while a watch begins or is {@link #unfinished}: its messages are handled one after the other. */
-    private final Queue<Runnable> received = new ArrayDeque<>();
+    private final Queue<Runnable> received = new ArrayDeque<>(0);
 
     private boolean isBeginning;
     private boolean isClosed;

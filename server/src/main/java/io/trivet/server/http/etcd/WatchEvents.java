@@ -123,7 +123,7 @@ final class WatchEvents {
         if (isInParts() && (bytes == 0 ? watch.reached() >= longRevision : revision != longRevision)) {
             throw changed();
         }
-        return bytes == 0 ? null : message(events, bytes, revision);
+        return bytes == 0 ? null : message(events, revision);
     }
 
     /** @param before how many bytes the message has already */
@@ -132,7 +132,7 @@ final class WatchEvents {
             return !set.more() && before + bytes <= MESSAGE_BYTES && stream.hasRoom(before + bytes);
         } else if (set.more() && set.revision() != longRevision && !isInParts()) {
             longRevision = set.revision();
-            length = watch.measure(longRevision, change -> addEvents(change, event -> {}));
+            length = watch.measure(longRevision, this::bytesInStream);
             length.thenRun(ready);
             return false;
         }
@@ -141,12 +141,13 @@ final class WatchEvents {
         return isMeasured && !awaitsMemory;
     }
 
-    private WatchResponse message(List<Event> events, int bytes, long revision) {
+    private WatchResponse message(List<Event> events, long revision) {
         WatchResponse.Builder message = WatchResponse.newBuilder().addAllEvents(events);
         if (rest() == 0) {
             message.setHeader(headers.at(revision)).setWatchId(id);
         }
         if (revision == longRevision) {
+            long bytes = bytesInStream(events);
             long unsent = isInParts() ? left : heard < revision ? length.join() : 0;
             if (bytes > unsent) {
                 throw changed();
@@ -157,6 +158,16 @@ final class WatchEvents {
         heard = Math.max(heard, isInParts() ? revision - 1 : revision);
         hasToldInInterval = true;
         return message.build();
+    }
+
+    private long bytesInStream(KeyChange change) {
+        List<Event> events = new ArrayList<>();
+        addEvents(change, events::add);
+        return bytesInStream(events);
+    }
+
+    private long bytesInStream(List<Event> events) {
+        return events.stream().mapToLong(stream::elementBytes).sum();
     }
 
     /** A lock can move to another lease without a new revision. The client resumes the watch. */

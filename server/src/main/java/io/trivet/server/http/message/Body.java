@@ -39,10 +39,8 @@ public sealed interface Body {
         }
     }
 
-    /** Makes the content of an answer. Used by one thread at a time. */
+    /** Makes the content of a response, in parts of about {@link io.trivet.server.flow.FlowLimits#PART_BYTES}. Used by one thread at a time. */
     interface Parts extends AutoCloseable {
-        /** A part is about so long, or as long as the record in it. */
-        int BYTES = 128 << 10;
 
         /**
          * The next part; null behind the last.

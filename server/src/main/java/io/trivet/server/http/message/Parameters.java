@@ -47,7 +47,7 @@ public final class Parameters {
             byte[] value = PercentEncoding.decodeQuery(equals < 0 ? "" : pair.substring(equals + 1));
             values.computeIfAbsent(name, first -> new ArrayList<>()).add(value);
         }
-        return new Parameters(values);
+        return new Parameters(values.isEmpty() ? Map.of() : values);
     }
 
     public byte @Nullable [] bytes(String name) {

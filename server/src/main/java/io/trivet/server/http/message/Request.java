@@ -3,6 +3,7 @@ package io.trivet.server.http.message;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.config.NodeConfig.Limits;
+import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
@@ -37,21 +38,14 @@ public final class Request {
     private final byte[] body;
     private final Limits limits;
     private final Authorization authorization;
-    private final Departures departures;
-    private final @Nullable Duration timeout;
 
-    /** Notices that a request's client leaves. */
-    @FunctionalInterface
-    public interface Departures {
-        /** @throws ProblemException 503 if the request may wait, and too many do */
-        void watch(boolean mayWait, Runnable departed);
-    }
+    private final @Nullable Duration timeout;
 
     /**
      * @param key what follows the route's prefix in the path, decoded; empty for routes without a key
      * @param body the whole body; empty for routes without one
      * @param authorization what the sender may do
-     * @param departures has a task run if the client leaves before the answer is sent
+     *
      * @param timeout null when the query or the limits give it
      */
     public Request(
@@ -61,7 +55,6 @@ public final class Request {
             byte[] body,
             Limits limits,
             Authorization authorization,
-            Departures departures,
             @Nullable Duration timeout) {
         this.exchange = exchange;
         this.parameters = parameters;
@@ -69,18 +62,18 @@ public final class Request {
         this.body = body;
         this.limits = limits;
         this.authorization = authorization;
-        this.departures = departures;
+
         this.timeout = timeout;
     }
 
     /** The same request with a timeout that does not stand in its parameters. */
     public Request withTimeout(Duration other) {
-        return new Request(exchange, parameters, key, body, limits, authorization, departures, other);
+        return new Request(exchange, parameters, key, body, limits, authorization, other);
     }
 
     /** The same request with what its sender may do at a later moment. */
     public Request withAuthorization(Authorization other) {
-        return new Request(exchange, parameters, key, body, limits, other, departures, timeout);
+        return new Request(exchange, parameters, key, body, limits, other, timeout);
     }
 
     /** The I/O thread of the connection. An answer that is sent from there wakes no other thread. */
@@ -215,9 +208,12 @@ public final class Request {
             return timeout;
         }
         String text = parameters.text("timeout");
-        return text == null
-                ? limits.defaultTimeout()
-                : Durations.parse("timeout", text, MIN_TIMEOUT, limits.maxTimeout());
+        return text == null ? limits.defaultTimeout() : timeout(text, limits);
+    }
+
+    /** Parses the parameter {@code timeout}. */
+    public static Duration timeout(String text, Limits limits) {
+        return Durations.parse("timeout", text, MIN_TIMEOUT, limits.maxTimeout());
     }
 
     /** How long the answer may be held back until it changes; null when that was not asked for. */
@@ -251,15 +247,19 @@ public final class Request {
 
     /** The client of a request that may wait. From this call on it is noticed when the client leaves before it has its answer. */
     public WaitingClient waitingClient() {
-        return client(true);
+        expectToLast(exchange);
+        Flow.of(exchange).probe();
+        return new WaitingClient(Flow.of(exchange).departure(), authorization::isCurrent, this::tryStay);
     }
 
-    /** The same for a request that may turn out not to wait. */
-    public WaitingClient client(boolean mayWait) {
-        expectToLast(exchange);
-        CompletableFuture<Void> departure = new CompletableFuture<>();
-        departures.watch(mayWait, () -> departure.complete(null));
-        return new WaitingClient(departure, authorization::isCurrent);
+    /** As {@link io.trivet.server.flow.RequestMemory#tryStay}. */
+    public boolean tryStay() {
+        return Flow.memory(exchange).tryStay();
+    }
+
+    /** Waits until there is memory for a response with this much content. The result is false if there is none in time. */
+    public CompletableFuture<Boolean> reserveResponse(long bytes) {
+        return Flow.memory(exchange).reserveResponse(Flow.responseBytes(exchange, bytes));
     }
 
     /** Keeps this request out of the log of slow ones, as its answer takes its time by design. */

@@ -48,7 +48,7 @@ public final class SnapshotCall {
     public SnapshotCall(Services services, Duration idleTimeout) {
         this.backups = services.backups();
         this.cluster = services.cluster();
-        this.limits = AnswerLimits.ofBackup(services.scheduler(), idleTimeout);
+        this.limits = new AnswerLimits(services.scheduler(), idleTimeout);
     }
 
     public void addTo(EtcdMethods methods) {

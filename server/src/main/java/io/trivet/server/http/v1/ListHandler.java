@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Json;
@@ -18,6 +19,7 @@ import io.trivet.server.service.KvList;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.list.ListRequest;
@@ -98,7 +100,7 @@ public final class ListHandler {
             list = list(parameters, options.revision(), pageLimit);
             request.authorization().require(Access.READ, list.range());
         }
-        ListRequest asked = lines ? list.withMaxBytes(Body.Parts.BYTES) : list;
+        ListRequest asked = lines ? list.withMaxBytes(FlowLimits.PART_BYTES) : list;
         CompletableFuture<KvList> page = lists.list(asked, options, request.executor());
         if (cursor != null) {
             page = page.exceptionallyCompose(failure -> CompletableFuture.failedFuture(withNewCursor(failure, asked)));
@@ -269,11 +271,12 @@ public final class ListHandler {
         return new Response(200, headers, LINES, new Body.InParts(lines, lists.parts(), Map.of()));
     }
 
-    /** The pages are read from the store one by one, so a list of any length takes only the memory of a page. */
+    /** The pages are read from the store one by one, so a list of any length takes only the memory of a page. No compaction ends it. */
     private final class Lines implements Body.Parts {
         private final Consistency consistency;
         private final long limit;
         private ListRequest list;
+        private @Nullable HeldView view;
         private long sent;
         private boolean hasEnded;
 
@@ -289,12 +292,20 @@ public final class ListHandler {
                 return null;
             }
             try {
-                return of(lists.next(list));
+                view = view == null ? lists.hold() : view;
+                return of(lists.next(view, list));
             } catch (FailureException e) {
                 hasEnded = true;
                 ObjectNode problem = Json.object();
                 problem.set("problem", ErrorAnswers.json(e));
                 return Json.line(problem);
+            }
+        }
+
+        @Override
+        public void close() {
+            if (view != null) {
+                view.close();
             }
         }
 

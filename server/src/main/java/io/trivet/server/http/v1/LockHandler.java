@@ -49,7 +49,7 @@ public final class LockHandler {
     public CompletableFuture<Response> lock(Request request) {
         byte[] key = request.key();
         LockJson asked = LockJson.parse(request);
-        WaitingClient client = request.client(!asked.patience().isZero());
+        WaitingClient client = request.waitingClient();
         LockService.Request wanted = wanted(request, key, asked);
         request.authorization().require(Access.WRITE, KeyRange.ofKey(key));
         return locks.lock(wanted, asked.patience(), request.timeout(), client, request.executor())

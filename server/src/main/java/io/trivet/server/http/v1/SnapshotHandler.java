@@ -24,7 +24,7 @@ public final class SnapshotHandler {
     /** @param idleTimeout how long a client may take nothing */
     public SnapshotHandler(Services services, Duration idleTimeout) {
         this.backups = services.backups();
-        this.limits = AnswerLimits.ofBackup(services.scheduler(), idleTimeout);
+        this.limits = new AnswerLimits(services.scheduler(), idleTimeout);
     }
 
     public CompletableFuture<Response> get(Request request) {

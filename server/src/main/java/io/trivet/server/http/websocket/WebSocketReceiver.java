@@ -1,7 +1,6 @@
 package io.trivet.server.http.websocket;
 
-import io.trivet.server.http.connection.BodyLimits;
-import io.trivet.server.http.connection.UnfinishedMessage;
+import io.trivet.server.flow.Transfers;
 import io.undertow.websockets.core.CloseMessage;
 import io.undertow.websockets.core.StreamSourceFrameChannel;
 import io.undertow.websockets.core.WebSocketCallback;
@@ -33,7 +32,7 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
     private static final int TRY_AGAIN_LATER = 1013;
 
     private final int maxBytes;
-    private final BodyLimits limits;
+    private final Transfers transfers;
     private final Consumer<ByteBuffer> received;
     private final Runnable closing;
 
@@ -46,9 +45,9 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
     private @Nullable ByteBuffer ping;
 
     /** @param closing runs when the client sends nothing more */
-    WebSocketReceiver(int maxBytes, BodyLimits limits, Consumer<ByteBuffer> received, Runnable closing) {
+    WebSocketReceiver(int maxBytes, Transfers transfers, Consumer<ByteBuffer> received, Runnable closing) {
         this.maxBytes = maxBytes;
-        this.limits = limits;
+        this.transfers = transfers;
         this.received = received;
         this.closing = closing;
     }
@@ -114,13 +113,18 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
 
         private final WebSocketChannel channel;
         private final StreamSourceFrameChannel message;
-        private final UnfinishedMessage counted;
+        private final Transfers.UnfinishedMessage counted;
         private @Nullable ByteBuffer bytes = ByteBuffer.allocate(FIRST_BYTES);
 
         Reception(WebSocketChannel channel, StreamSourceFrameChannel message) {
             this.channel = channel;
             this.message = message;
-            this.counted = new UnfinishedMessage(limits, channel.getIoThread(), this::refuse);
+            this.counted = transfers.new UnfinishedMessage() {
+                @Override
+                protected void abort(Transfers.Reason reason) {
+                    refuse(reason);
+                }
+            };
         }
 
         @Override
@@ -138,6 +142,7 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
         /** Returns whether there may be more to read at once. */
         private boolean read(ByteBuffer into) throws IOException {
             int count = message.read(into);
+            counted.moved(Math.max(count, 0));
             if (into.position() > maxBytes) {
                 refuse(CloseMessage.MSG_TOO_BIG, "a message has at most " + maxBytes + " bytes");
             } else if (count < 0) {
@@ -150,15 +155,17 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
                 unfinished.add(this);
                 message.getReadSetter().set(this);
                 message.resumeReads();
-                counted.holds(into.capacity());
+                if (!counted.holds(into.capacity())) {
+                    refuse(Transfers.Reason.STALLED);
+                }
             }
             return count > 0;
         }
 
-        private void refuse(UnfinishedMessage.Refusal why) {
+        private void refuse(Transfers.Reason why) {
             switch (why) {
                 case LATE -> refuse(POLICY_VIOLATION, "the rest of the message was not sent in time");
-                case NO_MEMORY -> refuse(TRY_AGAIN_LATER, "too many bytes of messages are under way on this node");
+                case STALLED -> refuse(TRY_AGAIN_LATER, "too many bytes of messages are under way on this node");
             }
         }
 

@@ -2,12 +2,10 @@ package io.trivet.server.http.websocket;
 
 import com.google.common.primitives.Bytes;
 import io.trivet.server.http.answer.AnswerLimits;
-import io.trivet.server.http.answer.Backlog;
 import io.trivet.server.http.answer.Sender;
-import io.trivet.server.http.connection.BodyLimits;
-import io.trivet.server.http.connection.ClientConnection;
+import io.trivet.server.http.answer.Unread;
+import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.RequestEnd;
-import io.trivet.statemachine.command.Entry;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.ImmediatePooledByteBuffer;
 import io.undertow.websockets.core.StreamSinkFrameChannel;
@@ -39,7 +37,7 @@ public final class WebSocketSender extends Sender {
     /** Null until the handshake is over. */
     private @Nullable WebSocketChannel channel;
 
-    private final Backlog.Entry unread;
+    private final Unread unread;
 
     /** The parts of a line of which nothing is sent yet. */
     private final List<byte[]> gathered = new ArrayList<>();
@@ -65,13 +63,13 @@ public final class WebSocketSender extends Sender {
     public WebSocketSender(
             HttpServerExchange exchange,
             AnswerLimits limits,
-            BodyLimits bodies,
             Source source,
             int maxBytes,
             Consumer<ByteBuffer> received) {
         super(exchange, limits, source);
-        this.unread = backlog.new Entry(exchange, true, this::noteProgress, this::cutOff);
-        this.receiver = new WebSocketReceiver(maxBytes, bodies, received, () -> cutOffAfter(FAREWELL));
+        this.unread = new Unread(exchange, this::noteProgress, this::cutOff);
+        this.receiver =
+                new WebSocketReceiver(maxBytes, Flow.transfers(exchange), received, () -> cutOffAfter(FAREWELL));
     }
 
     @Override
@@ -146,6 +144,7 @@ public final class WebSocketSender extends Sender {
         if (isOneFrame && !message.send(new ImmediatePooledByteBuffer(part))) {
             throw new IOException("the frame was refused");
         }
+        unread.adopt(handOverReservation());
         unread.hold(text.length);
     }
 
@@ -175,7 +174,6 @@ public final class WebSocketSender extends Sender {
         if (part != null) {
             unread.sent(part.position() - counted);
             counted = part.position();
-            ClientConnection.tryWrite(exchange);
         }
     }
 

@@ -3,9 +3,9 @@ package io.trivet.server.service.usage;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.config.Quota;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.Pool;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.WaitingClient;
@@ -97,9 +97,9 @@ public final class UsageService implements AutoCloseable {
 
     private Usage read(UsageQuery query, Deadline deadline, WaitingClient client) {
         requireWanted(deadline, client); // the store may have been closed while it waited
-        Quota sorts = keys.memory().sorts();
-        long bytes = Math.max(sorts.limit() / 16, sorts.free() / 2);
-        sorts.take(bytes);
+        Pool sorts = keys.memory().sorts();
+        long bytes = Math.max(sorts.limit() / 8, (sorts.limit() - sorts.used()) / 2);
+        Pool.Reservation memory = sorts.new Account().take(bytes);
         try (HeldView view = store.hold()) {
             Usage usage = view.usage(new UsageScan(query, bytes), () -> requireWanted(deadline, client));
             if (usage == null) {
@@ -108,7 +108,7 @@ public final class UsageService implements AutoCloseable {
             }
             return usage;
         } finally {
-            sorts.giveBack(bytes);
+            memory.close();
         }
     }
 

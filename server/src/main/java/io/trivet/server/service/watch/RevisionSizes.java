@@ -1,7 +1,6 @@
 package io.trivet.server.service.watch;
 
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.statemachine.changes.ChangesRequest;
 import io.trivet.statemachine.changes.ChangesResult;
 import io.trivet.statemachine.changes.KeyChange;
@@ -22,7 +21,7 @@ import java.util.function.ToLongFunction;
 final class RevisionSizes {
     private static final int PAGE_BYTES = 512 << 10;
 
-    private final KeyValueService keys;
+    private final RevisionViews views;
     private final Executor threads;
 
     /** The scans that have not begun, by revision. */
@@ -34,8 +33,8 @@ final class RevisionSizes {
 
     private record Scan(long revision, WatchIndex watches, Map<Watch, Sum> sums) {}
 
-    RevisionSizes(KeyValueService keys, Executor threads) {
-        this.keys = keys;
+    RevisionSizes(RevisionViews views, Executor threads) {
+        this.views = views;
         this.threads = threads;
     }
 
@@ -84,11 +83,13 @@ final class RevisionSizes {
 
     private ChangesResult.Page read(Scan scan, int ordinal) {
         ChangesRequest request = new ChangesRequest(scan.revision(), ordinal, scan.watches()::isWatched, 1, PAGE_BYTES);
-        ChangesResult result = keys.view(view -> view.changes(request));
-        if (result instanceof ChangesResult.Compacted past) {
-            throw WatchStart.compacted(scan.revision(), past.compactedRevision());
+        try (RevisionViews.View view = views.open(scan.revision())) {
+            ChangesResult result = view.changes(request);
+            if (result instanceof ChangesResult.Compacted past) {
+                throw WatchStart.compacted(scan.revision(), past.compactedRevision());
+            }
+            return (ChangesResult.Page) result;
         }
-        return (ChangesResult.Page) result;
     }
 
     private static void add(Scan scan, List<KeyChange> changes) {

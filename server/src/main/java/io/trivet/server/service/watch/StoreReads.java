@@ -5,6 +5,7 @@ import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ListService;
+import io.trivet.statemachine.Store;
 import io.trivet.statemachine.changes.ChangePosition;
 import io.trivet.statemachine.changes.ChangesRequest;
 import io.trivet.statemachine.changes.ChangesResult;
@@ -50,17 +51,19 @@ final class StoreReads {
     /** What was read and not polled yet is among them, unless a client is slow. */
     private final RecentChanges pages;
 
+    private final RevisionViews views;
     private final RevisionSizes sizes;
 
     private final Set<Watch> waiting = new LinkedHashSet<>();
     private boolean reading;
 
     /** @param bytes the memory for pages */
-    StoreReads(Scheduler scheduler, KeyValueService keys, long bytes) {
+    StoreReads(Scheduler scheduler, KeyValueService keys, Store store, long bytes) {
         this.pages = new RecentChanges(bytes);
         this.keys = keys;
         this.threads = scheduler.pool("trivet-watch-reads", THREADS);
-        this.sizes = new RevisionSizes(keys, threads);
+        this.views = new RevisionViews(keys, store, threads);
+        this.sizes = new RevisionSizes(views, threads);
     }
 
     RevisionSizes sizes() {
@@ -91,7 +94,7 @@ final class StoreReads {
         WatchIndex group = new WatchIndex();
         ChangePosition start = group(group);
         if (start != null) {
-            try {
+            try (RevisionViews.View view = views.open(start.revision())) {
                 boolean continues = start.ordinal() > 0
                         && group.all().stream()
                                 .allMatch(watch -> watch.hasPartOf(start.revision())
@@ -102,9 +105,9 @@ final class StoreReads {
                         group::isWatched,
                         Watch.MAX_PENDING,
                         continues ? PART_BYTES : RecentChanges.MAX_SET_BYTES);
-                ChangesResult result = keys.view(view -> view.changes(request));
+                ChangesResult result = view.changes(request);
                 if (result instanceof ChangesResult.Page page) {
-                    give(page, group);
+                    give(page, group, view);
                 } else if (result instanceof ChangesResult.Compacted compacted) {
                     refuse(compacted.compactedRevision(), group.all());
                 }
@@ -145,7 +148,7 @@ final class StoreReads {
         return served;
     }
 
-    private void give(ChangesResult.Page page, WatchIndex group) {
+    private void give(ChangesResult.Page page, WatchIndex group, RevisionViews.View view) {
         ChangePosition next = new ChangePosition(page.revision(), page.ordinal());
         Map<Watch, List<ChangeSet>> found = new HashMap<>();
         for (Watch watch : group.all()) {
@@ -168,6 +171,11 @@ final class StoreReads {
             pages.add(all);
         }
         take(found.keySet());
+        if (next.ordinal() > 0) {
+            found.keySet().stream()
+                    .filter(watch -> watch.position().revision() == view.revision)
+                    .forEach(watch -> watch.keep(view.share()));
+        }
         found.forEach((watch, sets) -> watch.found(sets, next));
     }
 

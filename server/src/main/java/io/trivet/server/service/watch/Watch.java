@@ -64,7 +64,7 @@ public final class Watch implements AutoCloseable {
     /** What to tell before everything else. */
     private @Nullable Message greeting;
 
-    private final Deque<ChangeSet> pending = new ArrayDeque<>();
+    private final Deque<ChangeSet> pending = new ArrayDeque<>(1);
     private Phase phase = Phase.BEHIND;
     private ChangePosition position;
     private long first;
@@ -73,6 +73,9 @@ public final class Watch implements AutoCloseable {
     private long lastTold;
 
     private long partlyTold;
+
+    /** Of the revision that comes in parts, until the client has all of them. */
+    private RevisionViews.@Nullable View view;
 
     /** Whether what comes next has happened before the client had caught up. */
     private boolean isBehind;
@@ -196,6 +199,7 @@ public final class Watch implements AutoCloseable {
                 lastTold = next.more() ? lastTold : next.revision();
                 backlog = Math.max(0, backlog - 1);
                 isBehind &= phase != Phase.LIVE || backlog > 0;
+                releaseView();
                 return new Changes(next, changes);
             }
             pending.clear();
@@ -317,11 +321,29 @@ public final class Watch implements AutoCloseable {
         }
     }
 
+    /** Takes over the view of a revision whose first part it is about to get. */
+    synchronized void keep(RevisionViews.View next) {
+        RevisionViews.View before = view;
+        view = next;
+        if (before != null) {
+            before.close();
+        }
+        releaseView();
+    }
+
+    private void releaseView() {
+        if (view != null && (isClosed() || reached() >= view.revision)) {
+            view.close();
+            view = null;
+        }
+    }
+
     /** Takes what was read from its position up to the next. */
     synchronized void found(List<ChangeSet> sets, ChangePosition next) {
         phase = Phase.BEHIND;
         position = next;
         pending.addAll(sets);
+        releaseView();
         if (!sets.isEmpty() || reached() >= until()) {
             wake();
         } else {
@@ -361,6 +383,7 @@ public final class Watch implements AutoCloseable {
     synchronized void fail(FailureException why) {
         if (failure == null && !closed) {
             failure = why;
+            releaseView();
             ready.run();
         }
     }
@@ -375,6 +398,7 @@ public final class Watch implements AutoCloseable {
         synchronized (this) {
             closed = true;
             pending.clear();
+            releaseView();
         }
         whenClosed.accept(this);
     }

@@ -35,11 +35,11 @@ final class WatchIndex {
         WatchedKeys keys = watch.keys();
         keys.keys()
                 .forEach(key ->
-                        byKey.computeIfAbsent(key, same -> new HashSet<>()).add(watch));
+                        byKey.computeIfAbsent(key, same -> new HashSet<>(2)).add(watch));
         for (ByteBuffer prefix : keys.prefixes()) {
             byPrefix.computeIfAbsent(prefix, same -> {
                         lengths.merge(prefix.remaining(), 1, Integer::sum);
-                        return new HashSet<>();
+                        return new HashSet<>(2);
                     })
                     .add(watch);
         }

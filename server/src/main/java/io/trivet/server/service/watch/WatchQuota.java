@@ -1,13 +1,12 @@
 package io.trivet.server.service.watch;
 
-import io.trivet.server.config.Quota;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.Quota;
 
 /** Limits the open watches of a node: their number, the connections that they keep, and their memory. Thread-safe. */
 public final class WatchQuota {
-    /** About how much memory a watch takes beside its keys. */
-    private static final int WATCH_BYTES = 1_500;
 
     /** A watch has its keys as the client has sent them, and as it looks for them. */
     private static final int COPIES_OF_KEYS = 2;
@@ -21,7 +20,7 @@ public final class WatchQuota {
 
     /**
      * @param maxConnections of all clients. Watches leave a tenth of them to writes, and to probes of whether the node is ready
-     * @param memory what watches share with other open requests
+     * @param memory what watches share with connections, streams and waiters
      */
     public WatchQuota(int maxWatches, int maxConnections, Quota memory) {
         this.maxWatches = maxWatches;
@@ -35,24 +34,24 @@ public final class WatchQuota {
             throw overloaded("this node has as many watches as limits.max_watches allows");
         } else if (watcher.ownsConnection() && owned == maxOwned) {
             throw overloaded("watches have nine tenths of the connections that this node accepts");
-        } else if (!memory.hasSpare(bytes(keys))) {
+        } else if (!memory.tryTakeSpare(bytes(keys))) {
             throw overloaded("watches take all the memory that this node has for them");
         }
-        add(1, keys, watcher);
+        add(1, watcher);
     }
 
     synchronized void giveBack(WatchedKeys keys, Watcher watcher) {
-        add(-1, keys, watcher);
+        add(-1, watcher);
+        memory.giveBack(bytes(keys));
     }
 
-    private void add(int count, WatchedKeys keys, Watcher watcher) {
+    private void add(int count, Watcher watcher) {
         watches += count;
         owned += watcher.ownsConnection() ? count : 0;
-        memory.take(count * bytes(keys));
     }
 
     private static long bytes(WatchedKeys keys) {
-        return WATCH_BYTES + COPIES_OF_KEYS * keys.bytes();
+        return FlowLimits.WATCH_BYTES + COPIES_OF_KEYS * keys.bytes();
     }
 
     private static FailureException overloaded(String detail) {

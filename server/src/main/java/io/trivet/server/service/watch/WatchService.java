@@ -75,8 +75,8 @@ public final class WatchService implements AutoCloseable {
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
         this.maxUntold = retained / 4;
         this.patience = patience;
-        long bytes = Math.min(MAX_CHANGE_BYTES, keys.memory().changeBytes());
-        this.reads = new StoreReads(scheduler, keys, bytes / 3);
+        long bytes = Math.min(MAX_CHANGE_BYTES, keys.memory().budget().changeBytes());
+        this.reads = new StoreReads(scheduler, keys, store, bytes / 3);
         this.live = new LiveChanges(scheduler, store::revision, reads, bytes - bytes / 3, this::rewritten);
         this.timer = scheduler.timer("trivet-watch-timer");
         this.checkedAt = scheduler.nanoTime();

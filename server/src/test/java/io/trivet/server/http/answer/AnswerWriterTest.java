@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.ManualScheduler;
-import io.undertow.Undertow;
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.http.connection.TestListener;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.SameThreadExecutor;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.xnio.Options;
 
 /** How long a client is waited for. The test moves the clock while the writer waits. */
 class AnswerWriterTest {
@@ -35,19 +34,15 @@ class AnswerWriterTest {
     private final CompletableFuture<Boolean> takenAtOnce = new CompletableFuture<>();
     private final CompletableFuture<@Nullable Exception> failure = new CompletableFuture<>();
 
-    @AutoClose("stop")
-    private final Undertow server = Undertow.builder()
-            .addHttpListener(0, "127.0.0.1")
-            .setIoThreads(1)
-            .setSocketOption(Options.SEND_BUFFER, BUFFER_BYTES)
-            .setHandler(exchange -> exchange.dispatch(SameThreadExecutor.INSTANCE, () -> new OnePart(exchange).send()))
-            .build();
+    @AutoClose
+    private TestListener server;
 
     private volatile Duration patience = Duration.ofSeconds(30);
 
     @BeforeEach
-    void start() {
-        server.start();
+    void start() throws Exception {
+        server = new TestListener(
+                null, exchange -> exchange.dispatch(SameThreadExecutor.INSTANCE, () -> new OnePart(exchange).send()));
     }
 
     /** It could hold the only backup of a node for days, a byte at a time. */
@@ -83,7 +78,7 @@ class AnswerWriterTest {
         Socket client = new Socket();
         client.setReceiveBufferSize(BUFFER_BYTES);
         client.setSoTimeout(30_000);
-        client.connect((InetSocketAddress) server.getListenerInfo().get(0).getAddress());
+        client.connect(server.address);
         client.getOutputStream()
                 .write("GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         assertFalse(takenAtOnce.get(30, TimeUnit.SECONDS));
@@ -104,8 +99,7 @@ class AnswerWriterTest {
         private final AnswerWriter writer;
 
         OnePart(HttpServerExchange exchange) {
-            writer =
-                    new AnswerWriter(exchange, AnswerLimits.ofBackup(scheduler, patience), AnswerWriter.MIN_RATE, this);
+            writer = new AnswerWriter(exchange, new AnswerLimits(scheduler, patience), FlowLimits.MIN_RATE, this);
         }
 
         void send() {

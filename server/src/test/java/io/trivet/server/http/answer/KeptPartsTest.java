@@ -3,22 +3,16 @@ package io.trivet.server.http.answer;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.http.answer.KeptParts.Encoded;
-import io.trivet.server.http.connection.TransferMemory;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class KeptPartsTest {
     private static final int BLOCK = PartMemory.BLOCK_BYTES;
 
-    private final ManualScheduler scheduler = new ManualScheduler();
-    private final PartMemory memory = new PartMemory(scheduler, 4 * BLOCK);
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final PartMemory memory = new PartMemory(4 * BLOCK);
 
     @Test
     void when_partsFit_then_theyComeBackUnchanged_andTheirMemoryIsUsedAgain() {
@@ -33,21 +27,8 @@ class KeptPartsTest {
         assertEquals(List.of(BLOCK, 3 * BLOCK), takeAll(keep(BLOCK, 3 * BLOCK)));
     }
 
-    @Test
-    void when_partsWereKeptForLong_then_theyAreForgottenForOthers() {
-        KeptParts<Integer> slow = keep(BLOCK, 3 * BLOCK);
-        assertEquals(List.of(), takeAll(keep(1)));
-        assertEquals(0, tasks.size());
-        scheduler.advance(TransferMemory.PATIENCE.multipliedBy(2));
-        assertEquals(List.of(), takeAll(keep(1)), "the memory is not back yet");
-        tasks.forEach(Runnable::run);
-        slow.offer(1, () -> bytes(1), 1);
-        assertEquals(List.of(4 * BLOCK), takeAll(keep(4 * BLOCK)));
-        assertEquals(List.of(), takeAll(slow));
-    }
-
     private KeptParts<Integer> keep(int... lengths) {
-        KeptParts<Integer> kept = new KeptParts<>(memory, tasks::add);
+        KeptParts<Integer> kept = new KeptParts<>(memory);
         for (int length : lengths) {
             kept.offer(length, () -> bytes(length), length);
         }

@@ -1,17 +1,18 @@
 package io.trivet.server.http.answer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.flow.Pool;
+import io.trivet.server.http.connection.TestListener;
 import io.trivet.testing.Poll;
-import io.undertow.Undertow;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.SameThreadExecutor;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ref.WeakReference;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,41 +20,37 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.xnio.Options;
 
 /** Which clients are cut off when others need the memory.  */
 class WholeAnswerTest {
     private static final int MIB = 1 << 20;
 
-    /** Many times what the sockets' buffers hold, and all that a large response may have. */
+    /** Many times what the sockets' buffers hold, and most of the memory. */
     private static final int BYTES = 7 * MIB;
 
     private static final int BUFFER_BYTES = 16 << 10;
 
     private final ManualScheduler scheduler = new ManualScheduler();
-    private final ResponseMemory memory = new ResponseMemory(scheduler, 8 * MIB);
-    private final Undertow server = Undertow.builder()
-            .addHttpListener(0, "127.0.0.1")
-            .setIoThreads(1)
-            .setSocketOption(Options.SEND_BUFFER, BUFFER_BYTES)
-            .setHandler(exchange -> exchange.dispatch(SameThreadExecutor.INSTANCE, () -> send(exchange)))
-            .build();
+    private TestListener server;
+    private Pool memory;
     private final Socket client = new Socket();
     private volatile WeakReference<byte[]> body = new WeakReference<>(null);
 
     @BeforeEach
-    void start() throws IOException {
-        server.start();
+    void start() throws Exception {
+        server = new TestListener(
+                null, exchange -> exchange.dispatch(SameThreadExecutor.INSTANCE, () -> send(exchange)));
+        memory = server.memory.responses();
         client.setReceiveBufferSize(BUFFER_BYTES);
         client.setSoTimeout(30_000);
-        client.connect((InetSocketAddress) server.getListenerInfo().get(0).getAddress());
+        client.connect(server.address);
         client.getOutputStream().write("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     }
 
     @AfterEach
     void stop() throws IOException {
         client.close();
-        server.stop();
+        server.close();
     }
 
     @Test
@@ -73,9 +70,10 @@ class WholeAnswerTest {
         client.getInputStream().skipNBytes(MIB);
         Poll.until(() -> memory.used() == BYTES);
 
-        Poll.until(() -> memory.hasRoomForWrite(MIB));
-
-        assertEquals(0, memory.used());
+        Pool.Reservation other = memory.new Account().reserve(3 * MIB, held -> {});
+        assertFalse(other.isHeld());
+        Poll.until(other::isHeld);
+        assertEquals(3 * MIB, memory.used());
         assertTrue(rest() < BYTES - MIB);
     }
 
@@ -89,8 +87,7 @@ class WholeAnswerTest {
     }
 
     private void send(HttpServerExchange exchange) {
-        WholeAnswer answer =
-                new WholeAnswer(exchange, new AnswerLimits(scheduler, memory, Duration.ofMinutes(1)), null);
+        WholeAnswer answer = new WholeAnswer(exchange, new AnswerLimits(scheduler, Duration.ofMinutes(1)), null);
         exchange.setResponseContentLength(BYTES);
 
         byte[] bytes = new byte[BYTES];

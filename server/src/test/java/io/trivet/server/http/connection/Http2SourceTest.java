@@ -6,16 +6,10 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.tls.CertificateAuthority;
 import io.trivet.server.tls.KeyMaterial;
-import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
 import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
-import io.undertow.UndertowOptions;
-import io.undertow.server.DefaultByteBufferPool;
 import io.undertow.server.HttpHandler;
-import io.undertow.server.protocol.http.HttpOpenListener;
-import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,12 +21,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.xnio.OptionMap;
 import org.xnio.channels.StreamSinkChannel;
 
 @Tag("gate")
 class Http2SourceTest {
-    private static final int BUFFER_BYTES = 16 << 10;
+
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /** Of the upload since another socket was served, and the most that this has been. Used by the I/O thread. */
@@ -44,15 +37,17 @@ class Http2SourceTest {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource({"false, 16384, 20, 150", "true, 16384, 20, 150", "false, 6000, 20, 150", "false, 100, 1, 1000"})
+    @CsvSource({
+        "false, 16384, 20, 150",
+        "true, 16384, 20, 150",
+        "true, 16375, 20, 150",
+        "false, 6000, 20, 150",
+        "false, 100, 1, 1000"
+    })
     void when_anUploadIsAheadOfItsThread_then_aTurnReadsManyFrames_butNotAll(
             boolean isEncrypted, int frameBytes, int least, int most) throws Exception {
         CompletableFuture<Integer> longestTurn = new CompletableFuture<>();
-        try (IoThreads threads = IoThreads.start("test", 1);
-                TlsConnections tls = tls()) {
-            StreamSinkChannel other = threads.worker().createHalfDuplexPipe().getRightSide();
-            other.getWriteSetter().set(ready -> turnBytes = 0);
-            other.resumeWrites();
+        try (TlsConnections tls = tls()) {
             HttpHandler slowReader =
                     exchange -> exchange.getRequestReceiver().receivePartialBytes((same, piece, isLast) -> {
                         Poll.pause(Duration.ofMillis(1));
@@ -62,7 +57,11 @@ class Http2SourceTest {
                             longestTurn.complete(mostBytes);
                         }
                     });
-            try (RawHttp2 client = connect(serve(threads, tls, slowReader), isEncrypted)) {
+            try (TestListener server = new TestListener(isEncrypted ? tls : null, slowReader);
+                    RawHttp2 client = connect(server.address, isEncrypted)) {
+                StreamSinkChannel other = server.thread().createHalfDuplexPipe().getRightSide();
+                other.getWriteSetter().set(ready -> turnBytes = 0);
+                other.resumeWrites();
                 client.post(1, "/");
                 for (int i = 0; i < 2 * most; i++) {
                     client.send(RawHttp2.DATA, 0, 1, "x".repeat(frameBytes));
@@ -93,22 +92,5 @@ class Http2SourceTest {
                         .getSocketFactory()
                 : SocketFactory.getDefault();
         return new RawHttp2(sockets.createSocket(server.getAddress(), server.getPort()));
-    }
-
-    private static InetSocketAddress serve(IoThreads threads, TlsConnections tls, HttpHandler handler)
-            throws IOException {
-        HttpOpenListener undertow = new HttpOpenListener(
-                new DefaultByteBufferPool(true, BUFFER_BYTES), OptionMap.create(UndertowOptions.MAX_ENTITY_SIZE, -1L));
-        undertow.setRootHandler(handler);
-        var server = threads.listen(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), OptionMap.EMPTY, accepted -> {
-                    ClientConnection client = new ClientConnection(SystemScheduler.INSTANCE, accepted, PATIENCE);
-                    tls.accept(accepted, PATIENCE, new TlsClient(client, true, connection -> {
-                        client.prepare(() -> true, begun -> Http2Requests.serve(begun, undertow, BUFFER_BYTES));
-                        undertow.handleEvent(connection);
-                    }));
-                });
-        server.resumeAccepts();
-        return server.getLocalAddress(InetSocketAddress.class);
     }
 }

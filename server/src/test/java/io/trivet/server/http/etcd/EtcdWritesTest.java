@@ -33,8 +33,7 @@ class EtcdWritesTest {
             Queue<Runnable> tasks = new ArrayDeque<>();
             HttpServerExchange exchange = new HttpServerExchange(null);
             exchange.putAttachment(Request.THREAD, new TimedRequest(clock, tasks::add, 0));
-            Request request = new Request(
-                            exchange, null, new byte[0], new byte[0], null, Authorizations.ALL, null, null)
+            Request request = new Request(exchange, null, new byte[0], new byte[0], null, Authorizations.ALL, null)
                     .withTimeout(Duration.ofSeconds(1));
 
             CompletableFuture<Long> watchBegins = CompletableFuture.supplyAsync(store::revision, tasks::add);

@@ -12,8 +12,10 @@ import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.ResponseHeader;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.MemoryBudget;
-import io.trivet.server.config.Quota;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.NodeMemory;
+import io.trivet.server.flow.Pool;
 import io.trivet.server.http.answer.PartMemory;
 import io.trivet.server.http.etcd.rpc.GrpcMessages;
 import io.trivet.server.http.message.Body;
@@ -31,6 +33,7 @@ import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.StoreOptions;
+import io.trivet.testing.Poll;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,6 +44,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,7 +65,7 @@ class LongRangeTest {
 
     private final Random random = new Random(1);
     private final List<String> halts = new ArrayList<>();
-    private final MemoryBudget budget = MemoryBudget.ofHeap(512 << 20);
+    private final NodeMemory node = new NodeMemory(SystemScheduler.INSTANCE, MemoryBudget.ofHeap(40 << 20));
 
     @AutoClose
     private Store store;
@@ -82,8 +86,7 @@ class LongRangeTest {
                 store,
                 Runnable::run,
                 10,
-                budget,
-                bytes -> true,
+                node,
                 (message, cause) -> halts.add(message),
                 new Metrics());
         lists = new ListService(SystemScheduler.INSTANCE, keys, store, 1);
@@ -175,7 +178,7 @@ class LongRangeTest {
     @Test
     void when_aPartIsForgotten_then_itIsMadeAgainWithTheSameBytes() {
         byte[] expected = rest(parts(ALL, memory(PLENTY)));
-        for (int forgotten = 0; forgotten * Body.Parts.BYTES < expected.length; forgotten++) {
+        for (int forgotten = 0; forgotten * FlowLimits.PART_BYTES < expected.length; forgotten++) {
             Body.Parts parts = parts(ALL, memory(PLENTY));
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             for (int i = 0; i < forgotten; i++) {
@@ -191,26 +194,43 @@ class LongRangeTest {
     }
 
     @Test
-    void when_aRangeIsSorted_then_itComesInParts_andOnlyItsKeysAreKept() {
+    void when_aRangeIsSorted_then_itComesInParts_andItsLongValuesStayInTheStore() {
         List<KeyValue> all = decode(rest(parts(ALL, memory(0)))).getKvsList();
         Map<RangeRequest.SortTarget, Comparator<KeyValue>> orders = Map.of(
                 RangeRequest.SortTarget.MOD, Comparator.comparingLong(KeyValue::getModRevision),
                 RangeRequest.SortTarget.VALUE,
                         Comparator.comparing(KeyValue::getValue, ByteString.unsignedLexicographicalComparator()));
-        Quota sorts = budget.sorts();
+        Pool sorts = node.sorts();
         orders.forEach((target, order) -> {
             Body.Parts parts = parts(
                     ALL.toBuilder().setSortTarget(target).setLimit(RECORDS - 1).build(), memory(SOME));
 
-            assertTrue(parts.next().length < 2 * Body.Parts.BYTES);
-            assertTrue(sorts.limit() - sorts.free() < RECORDS * 100);
+            assertTrue(parts.next().length < 2 * FlowLimits.PART_BYTES);
+            assertTrue(target == RangeRequest.SortTarget.VALUE || sorts.used() < RECORDS * VALUE_BYTES / 5);
             assertTrue(parts.back());
             RangeResponse sorted = decode(rest(parts));
             assertEquals(all.stream().sorted(order).limit(RECORDS - 1).toList(), sorted.getKvsList());
             assertEquals(RECORDS, sorted.getCount());
             assertTrue(sorted.getMore());
-            assertEquals(sorts.limit(), sorts.free());
+            assertEquals(0, sorts.used());
         });
+    }
+
+    @Test
+    void when_aSortFindsNoRoom_then_itWaits_andALargeOneGivesWay() {
+        RangeRequest byValue =
+                ALL.toBuilder().setSortTarget(RangeRequest.SortTarget.VALUE).build();
+
+        Body.Parts slow = parts(byValue, memory(0));
+        assertTrue(node.sorts().used() > node.sorts().limit() / 2);
+        CompletableFuture<Body.Parts> next = CompletableFuture.supplyAsync(() -> parts(byValue, memory(0)));
+        Poll.until(node.sorts()::hasWaiting);
+
+        slow.back();
+
+        RangeResponse sorted = decode(rest(next.join()));
+        assertEquals(RECORDS, sorted.getKvsCount());
+        assertEquals(sorted.getKvsList(), decode(rest(slow)).getKvsList());
     }
 
     @Test
@@ -266,6 +286,7 @@ class LongRangeTest {
                         new KeyRange(request.getKey().toByteArray(), null),
                         RangeFilters.of(request),
                         new ReadOptions(Consistency.STALE, null, 0, request.getRevision(), TIMEOUT),
+                        TIMEOUT,
                         Runnable::run,
                         reader -> LongRange.read(reader, context))
                 .thenCompose(RangeAnswer::overGrpc)
@@ -281,7 +302,7 @@ class LongRangeTest {
     }
 
     private static PartMemory memory(int bytes) {
-        return new PartMemory(SystemScheduler.INSTANCE, bytes);
+        return new PartMemory(bytes);
     }
 
     private static byte[] rest(Body.Parts parts) {

@@ -130,7 +130,7 @@ class UsageServiceTest {
                 new UsageQuery(new byte[0], List.of(readable), 1, 1),
                 ReadOptions.linearizable(TIMEOUT),
                 TIMEOUT,
-                new WaitingClient(departure, allowed),
+                new WaitingClient(departure, allowed, () -> true),
                 Runnable::run);
     }
 

@@ -3,8 +3,8 @@ package io.trivet.server.service.watch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.trivet.server.config.Quota;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.Quota;
 import io.trivet.statemachine.command.KeyRange;
 import org.junit.jupiter.api.Test;
 

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
-import io.trivet.server.config.Quota;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.Quota;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.service.AppliedLog;
@@ -319,7 +319,7 @@ class WatchServiceTest {
             throw new AssertionError("expected by this test");
         };
         KeyValueService keys = new Confirming(store).service(SystemScheduler.INSTANCE, 100, failing);
-        StoreReads reads = new StoreReads(SystemScheduler.INSTANCE, keys, 8 << 20);
+        StoreReads reads = new StoreReads(SystemScheduler.INSTANCE, keys, store, 8 << 20);
         WatchRequest request =
                 new WatchRequest(new WatchedKeys(Set.of(), Set.of(), KeyRange.ALL), Start.AT, 1, false, 9);
         store.close();

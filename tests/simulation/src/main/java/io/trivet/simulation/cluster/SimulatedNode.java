@@ -2,7 +2,8 @@ package io.trivet.simulation.cluster;
 
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.config.Quota;
+import io.trivet.server.flow.NodeMemory;
+import io.trivet.server.flow.Quota;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.SpaceLeft;
 import io.trivet.server.service.Expiry;
@@ -53,8 +54,7 @@ public record SimulatedNode(
                 store,
                 workers,
                 MOST,
-                MemoryBudget.ofHeap(512 << 20),
-                bytes -> true,
+                new NodeMemory(scheduler, MemoryBudget.ofHeap(512 << 20)),
                 (message, cause) -> {
                     throw new IllegalStateException(message, cause);
                 },

@@ -48,6 +48,7 @@ final class Requests {
         LockService.Asking asking = waits -> node.keys()
                 .write(new Write(new Command.Lock(key, wanted, waits), null, name, null), TIMEOUT, node.client());
         LockService.Request request = new LockService.Request(key, wanted.ticket(), name != null, asking);
-        return node.locks().lock(request, patience, TIMEOUT, new WaitingClient(departure, () -> true), node.client());
+        return node.locks()
+                .lock(request, patience, TIMEOUT, new WaitingClient(departure, () -> true, () -> true), node.client());
     }
 }

@@ -55,7 +55,7 @@ public final class Waits implements Scenario {
                             ReadOptions.linearizable(Duration.ofSeconds(1)),
                             read -> revision(read.record()) <= known,
                             patience,
-                            new WaitingClient(new CompletableFuture<>(), () -> true),
+                            new WaitingClient(new CompletableFuture<>(), () -> true, () -> true),
                             at.client());
         });
     }

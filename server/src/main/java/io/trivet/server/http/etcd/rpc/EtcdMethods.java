@@ -10,7 +10,6 @@ import io.trivet.etcd.StatusRequest;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.answer.AnswerLimits;
-import io.trivet.server.http.connection.BodyLimits;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Endpoint;
 import io.trivet.server.http.message.Json;
@@ -50,18 +49,15 @@ public final class EtcdMethods {
     public record Signature(String name, List<String> gateway, Rule rule, boolean isWrite, int maxBytes) {}
 
     private final AnswerLimits streams;
-    private final BodyLimits bodies;
+
     private final long maxJsonBytes;
     private final CallMetrics metrics;
     private final List<EtcdMethod> all = new ArrayList<>();
 
-    /**
-     * @param streams for calls that last
-     * @param bodies for their clients' messages
-     */
-    public EtcdMethods(AnswerLimits streams, BodyLimits bodies, MemoryBudget memory, CallMetrics metrics) {
-        this.maxJsonBytes = memory.resultBytes() / 2;
-        this.bodies = bodies;
+    /** @param streams for calls that last */
+    public EtcdMethods(AnswerLimits streams, MemoryBudget memory, CallMetrics metrics) {
+        this.maxJsonBytes = memory.largestResultBytes() / 2;
+
         this.streams = streams;
         this.metrics = metrics;
     }
@@ -155,20 +151,29 @@ public final class EtcdMethods {
      */
     public <Q extends Message> void addStream(
             Signature signature, Q prototype, BiFunction<Request, MessageStream<Q>, StreamedCall<Q>> call) {
-        StreamFormat<Q> lines = new GatewayStreamFormat<>(prototype); // has no state
+        StreamFormat<Q> lines = GatewayStreamFormat.overWebSocket(prototype); // has no state
         int maxBytes = GATEWAY_FACTOR * signature.maxBytes();
-        MessageStream.Starter<Q> starter = new MessageStream.Starter<>(streams, bodies, call);
-        addGateway(signature, request -> allowed(signature, request, starter.inJson(request, lines)));
+        MessageStream.Starter<Q> starter = new MessageStream.Starter<>(streams, call);
+        addGateway(signature, request -> allowed(signature, request, starter.inJson(request, prototype)));
         addWebSocket(
-                signature, request -> allowed(signature, request, starter.overWebSocket(request, lines, maxBytes)));
+                signature, request -> lasting(signature, request, starter.overWebSocket(request, lines, maxBytes)));
         addGrpc(signature, 0, request -> {
             if (request.isLeaderless()) { // a watch would stay here, and hear nothing
                 throw EtcdErrors.NO_LEADER.exception();
             }
             StreamFormat<Q> format =
                     new GrpcStreamFormat<>(prototype, request.header("grpc-encoding"), signature.maxBytes());
-            return allowed(signature, request, starter.overGrpc(request, format));
+            return lasting(signature, request, starter.overGrpc(request, format));
         });
+    }
+
+    /** For a stream that lasts for as long as its client likes. One whose messages have all come lasts only by its watches, which have their quota. */
+    private static CompletableFuture<Response> lasting(Signature signature, Request request, Response stream) {
+        CompletableFuture<Response> allowed = allowed(signature, request, stream);
+        if (!request.tryStay()) {
+            throw EtcdErrors.forNextNode(EtcdErrors.TOO_MANY_REQUESTS).exception();
+        }
+        return allowed;
     }
 
     private static CompletableFuture<Response> allowed(Signature signature, Request request, Response stream) {

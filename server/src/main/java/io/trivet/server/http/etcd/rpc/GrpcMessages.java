@@ -12,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
@@ -54,12 +55,29 @@ public final class GrpcMessages {
         return bytes;
     }
 
-    /** The length of a request's body by its first {@link #HEADER_BYTES}; negative if it is not gRPC. */
-    public static long announcedBytes(HttpServerExchange exchange, byte[] first) {
+    public static boolean isGrpc(HttpServerExchange exchange) {
         String type = exchange.getRequestHeaders().getFirst(Headers.CONTENT_TYPE);
-        return type != null && type.startsWith(MEDIA_TYPE)
-                ? HEADER_BYTES + Integer.toUnsignedLong(ByteBuffer.wrap(first).getInt(1))
+        return type != null && type.startsWith(MEDIA_TYPE);
+    }
+
+    /** The length of a request's body by its first bytes; negative if they do not tell how much memory it takes. */
+    public static long announcedLength(HttpServerExchange exchange, byte[] body, int size) {
+        return size >= HEADER_BYTES && body[0] == 0 && isGrpc(exchange)
+                ? HEADER_BYTES + Integer.toUnsignedLong(ByteBuffer.wrap(body).getInt(1))
                 : -1;
+    }
+
+    /** The length of a request's whole body once it is decompressed. */
+    public static long decodedLength(HttpServerExchange exchange, byte[] body, int size) {
+        return size > 0 && body[0] != 0 && isGrpc(exchange) ? Math.max(size, gunzippedLength(body, size)) : size;
+    }
+
+    /** The last four bytes of gzip have it (RFC 1952, 2.3.1). */
+    private static long gunzippedLength(byte[] gzip, int size) {
+        return size < Integer.BYTES
+                ? 0
+                : Integer.toUnsignedLong(
+                        ByteBuffer.wrap(gzip).order(ByteOrder.LITTLE_ENDIAN).getInt(size - Integer.BYTES));
     }
 
     /**
@@ -95,9 +113,12 @@ public final class GrpcMessages {
         byte[] packed = new byte[message.remaining()];
         message.get(packed);
         try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(packed))) {
-            byte[] plain = in.readNBytes(Math.toIntExact(maxBytes + 1));
+            long length = Math.min(gunzippedLength(packed, packed.length), maxBytes);
+            byte[] plain = in.readNBytes(Math.toIntExact(length + 1));
             if (plain.length > maxBytes) {
                 throw EtcdErrors.TOO_LARGE.exception();
+            } else if (plain.length > length) { // its memory was reserved by that length
+                throw new IOException("it is longer than its last bytes say");
             }
             return ByteBuffer.wrap(plain);
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.trivet.server.http.etcd.rpc;
 
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import io.undertow.server.HttpServerExchange;
 import java.nio.ByteBuffer;
@@ -81,6 +82,12 @@ final class GrpcStreamFormat<Q extends Message> implements StreamFormat<Q> {
     @Override
     public byte[] encode(Message part, boolean isFirst, long rest) {
         return isFirst ? GrpcMessages.encode(part, rest) : part.toByteArray();
+    }
+
+    /** The numbers of all fields are below 16, so each tag is one byte. */
+    @Override
+    public int elementBytes(Message element) {
+        return 1 + CodedOutputStream.computeMessageSizeNoTag(element);
     }
 
     @Override

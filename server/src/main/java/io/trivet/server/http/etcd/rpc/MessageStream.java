@@ -2,12 +2,12 @@ package io.trivet.server.http.etcd.rpc;
 
 import com.google.protobuf.Message;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.flow.Transfers;
 import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.answer.MessageSender;
 import io.trivet.server.http.answer.Sender;
-import io.trivet.server.http.connection.BodyLimits;
+import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.LastingAnswers;
-import io.trivet.server.http.connection.UnfinishedMessage;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Json;
@@ -46,7 +46,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
 
     private final HttpServerExchange exchange;
     private final StreamFormat<Q> format;
-    private final UnfinishedMessage unfinished;
+    private final Transfers.UnfinishedMessage unfinished;
     private final Sender sender;
     private final StreamedCall<Q> call;
 
@@ -63,7 +63,12 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
             Function<MessageStream<Q>, Sender> sender) {
         this.exchange = exchange;
         this.format = format;
-        this.unfinished = new UnfinishedMessage(starter.bodies(), exchange.getIoThread(), this::refuse);
+        this.unfinished = Flow.transfers(exchange).new UnfinishedMessage() {
+            @Override
+            protected void abort(Transfers.Reason reason) {
+                refuse(reason);
+            }
+        };
         this.sender = sender.apply(this);
         this.call = starter.call().apply(request, this);
     }
@@ -74,7 +79,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
      * @param call makes one; may use the stream later
      */
     record Starter<Q extends Message>(
-            AnswerLimits limits, BodyLimits bodies, BiFunction<Request, MessageStream<Q>, StreamedCall<Q>> call) {
+            AnswerLimits limits, BiFunction<Request, MessageStream<Q>, StreamedCall<Q>> call) {
 
         /** What the client sends is read as it comes. */
         Response overGrpc(Request request, StreamFormat<Q> format) {
@@ -87,9 +92,9 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
         }
 
         /** The request's body is all that the client sends. */
-        Response inJson(Request request, StreamFormat<Q> format) {
+        Response inJson(Request request, Q prototype) {
             return response(200, Json.MEDIA_TYPE, exchange -> {
-                MessageStream<Q> stream = inBody(exchange, request, format);
+                MessageStream<Q> stream = inBody(exchange, request, GatewayStreamFormat.inBody(prototype, exchange));
                 stream.start();
                 stream.execute(() -> stream.receiveAll(request.body()));
             });
@@ -99,7 +104,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
         Response overWebSocket(Request request, StreamFormat<Q> format, int maxBytes) {
             return response(101, null, exchange -> {
                 Function<MessageStream<Q>, Sender> sender =
-                        stream -> new WebSocketSender(exchange, limits, bodies, stream, maxBytes, stream::receive);
+                        stream -> new WebSocketSender(exchange, limits, stream, maxBytes, stream::receive);
                 new MessageStream<>(exchange, request, format, this, sender).start();
             });
         }
@@ -144,6 +149,11 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     /** See {@link Sender#hasRoom}. */
     public boolean hasRoom(int bytes) {
         return sender.hasRoom(bytes);
+    }
+
+    /** How many bytes an element of a message's last field takes in this stream. Any thread. */
+    public int elementBytes(Message element) {
+        return format.elementBytes(element);
     }
 
     /** Says that there is something to send. */
@@ -207,23 +217,25 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     }
 
     private void decode(ByteBuffer received) {
+        unfinished.moved(received.remaining());
         List<Q> whole = format.decode(received);
         if (!whole.isEmpty()) {
             unfinished.finished();
         }
         whole.forEach(call::received);
-        if (format.unfinishedBytes() >= 0) {
-            unfinished.holds(format.unfinishedBytes());
+        if (format.unfinishedBytes() >= 0 && !unfinished.holds(format.unfinishedBytes())) {
+            refuse(Transfers.Reason.STALLED);
         }
     }
 
     /** The status is set at once, so that nothing more is decoded. */
-    private void refuse(UnfinishedMessage.Refusal why) {
+    private void refuse(Transfers.Reason why) {
+        unfinished.finished();
         format.discard();
         if (status == null) {
             ProblemException problem = switch (why) {
                 case LATE -> ErrorAnswers.bodyTimeout();
-                case NO_MEMORY -> ErrorAnswers.overloaded("too many bytes of messages are under way on this node");
+                case STALLED -> ErrorAnswers.overloaded("too many bytes of messages are under way on this node");
             };
             status = EtcdErrors.status(problem, true);
         }

@@ -15,7 +15,7 @@ public final class OrderedAnswers {
     public static final int MAX_PENDING = 10_000;
 
     private final MessageStream<?> stream;
-    private final Queue<CompletableFuture<? extends Message>> pending = new ArrayDeque<>();
+    private final Queue<CompletableFuture<? extends Message>> pending = new ArrayDeque<>(1);
 
     public OrderedAnswers(MessageStream<?> stream) {
         this.stream = stream;

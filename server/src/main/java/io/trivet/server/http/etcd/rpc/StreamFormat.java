@@ -30,6 +30,9 @@ interface StreamFormat<Q extends Message> {
      */
     byte[] encode(Message part, boolean isFirst, long rest);
 
+    /** How many bytes {@link #encode} makes of an element of a message's last field. Any thread. */
+    int elementBytes(Message element);
+
     /** The end of the call: bytes behind the last message, or none where the exchange carries the status otherwise. */
     byte[] end(HttpServerExchange exchange, GrpcStatus status);
 }

@@ -1,0 +1,82 @@
+package io.trivet.server.flow;
+
+import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Throttle;
+import io.trivet.server.config.MemoryBudget;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The pools and quotas of one node, sized by its {@link MemoryBudget}. What lasts comes first: the pools shrink as it grows. Thread-safe. */
+public final class NodeMemory {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeMemory.class);
+
+    private final MemoryBudget budget;
+    private final Throttle warnings;
+    private final Pool responses;
+    private final Pool sorts;
+    private final Quota lasting;
+
+    /** For requests with their bodies, until their work ends. */
+    final Pool requests;
+
+    /** For what has arrived of requests and messages that have no reservation yet. */
+    final Quota buffers;
+
+    /** Limits the large bodies within {@link #lasting}, so that lock waiters leave most of that to watches. */
+    final Quota lastingBodies;
+
+    public NodeMemory(Scheduler scheduler, MemoryBudget budget) {
+        this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
+        this.budget = budget;
+        this.lasting = new Quota(budget.mostLastingBytes());
+        this.requests = new Pool(yielding(budget::transferBytes), FlowLimits.requestBytes(FlowLimits.SMALL_BYTES));
+        this.responses =
+                new Pool(yielding(budget::transferBytes), FlowLimits.SMALL_BYTES + FlowLimits.FRAME_BUFFER_BYTES);
+        this.sorts = new Pool(yielding(budget::sortBytes), FlowLimits.SMALL_BYTES);
+        this.buffers = new Quota(yielding(budget::bufferBytes));
+
+        this.lastingBodies = new Quota(budget.transferBytes() / FlowLimits.BODY_COPIES);
+    }
+
+    private LongSupplier yielding(LongUnaryOperator limitBeside) {
+        long usual = limitBeside.applyAsLong(0);
+        long unnoticed = budget.lastingBytes();
+        return () -> lasting.used() <= unnoticed ? usual : limitBeside.applyAsLong(lasting.used());
+    }
+
+    public MemoryBudget budget() {
+        return budget;
+    }
+
+    /** For what clients have not read yet. */
+    public Pool responses() {
+        return responses;
+    }
+
+    /** For sorted ranges and usage scans. */
+    public Pool sorts() {
+        return sorts;
+    }
+
+    /** For connections, streams, watches and waiters. */
+    public Quota lasting() {
+        return lasting;
+    }
+
+    void warnOfStall() {
+        if (warnings.admits()) {
+            LOG.warn(
+                    "requests or responses wait for their {} MiB, so clients that have stopped sending or reading are disconnected;"
+                            + " for more, raise limits.max_inflight_bytes and the heap",
+                    responses.limit() >> 20);
+        }
+    }
+
+    /** Connections leave most of {@link #lasting} to the rest. */
+    public int maxConnections() {
+        return (int) Math.min(Integer.MAX_VALUE, budget.lastingBytes() / 2 / FlowLimits.CONNECTION_BYTES);
+    }
+}

@@ -1,0 +1,375 @@
+package io.trivet.server.flow;
+
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Memory that accounts reserve, with a queue for what does not fit. Thread-safe.
+ *
+ * <ul>
+ *   <li><b>Accounts take turns</b> by bytes, as in fair queuing. So a short reservation passes long ones, but only until their turn has come.
+ *   <li><b>An account leaves as much free as it holds</b>, or a slow client would end up with all memory. One that is alone may fill all but the
+ *       reserve with large reservations.
+ *   <li><b>Small reservations have the reserve</b>, so they need not wait for large ones.
+ *   <li>A reservation above the limit is granted when it is the only large one.
+ * </ul>
+ */
+public final class Pool {
+    private final LongSupplier limit;
+    private final long smallBytes;
+
+    private long inCommon;
+    private long inReserve;
+    private int largeReservations;
+
+    /** The only account that has asked for a large reservation since none was held. */
+    private @Nullable Account alone;
+
+    /** The lines in which somebody waits, in the order of their turns. */
+    private final NavigableSet<Line> queue =
+            new TreeSet<>(Comparator.<Line>comparingLong(line -> line.turn).thenComparingLong(line -> line.ticket));
+
+    private final Set<Line> smallLines = new LinkedHashSet<>();
+
+    /** The line whose turn it is, and whose reservation does not fit yet. */
+    private @Nullable Line blocked;
+
+    /** How many bytes a line would have got that had always waited. Turns are points on this clock. */
+    private long clock;
+
+    private long tickets;
+
+    /**
+     * @param limit may change; a higher one takes effect when memory is next freed
+     * @param smallBytes the largest reservation that may use the reserve
+     */
+    public Pool(LongSupplier limit, long smallBytes) {
+        this.limit = limit;
+        this.smallBytes = smallBytes;
+    }
+
+    public long limit() {
+        return limit.getAsLong();
+    }
+
+    private long reserveLimit() {
+        return limit() / FlowLimits.RESERVE_DIVISOR;
+    }
+
+    private long commonLimit() {
+        return limit() - reserveLimit();
+    }
+
+    public synchronized long used() {
+        return inCommon + inReserve;
+    }
+
+    public synchronized boolean hasWaiting() {
+        return !queue.isEmpty();
+    }
+
+    /** Grants all that can be granted. Must follow each change that frees memory or alters the queue. */
+    private void grantWaiting() {
+        blocked = null;
+        if (queue.isEmpty()) {
+            return;
+        }
+        for (Line line = nextTurn(); line != null; line = nextTurn()) {
+            if (!line.fits(line.first().bytes)) {
+                blocked = line;
+                break;
+            }
+            line.grantFirst(false);
+        }
+        for (Line line : List.copyOf(smallLines)) {
+            while (!line.waiting.isEmpty() && line.fitsReserve(line.first().bytes)) {
+                line.grantFirst(true);
+                if (line.equals(blocked)) {
+                    grantWaiting(); // the turn has passed to another line
+                    return;
+                }
+            }
+        }
+    }
+
+    private @Nullable Line nextTurn() {
+        for (Line line : queue) {
+            if (line.isFair(line.first().bytes)) {
+                return line;
+            }
+        }
+        return null;
+    }
+
+    /** The small or the large reservations of one account. They are granted in order. */
+    private final class Line {
+        final Account account;
+        final boolean isSmall;
+        final Set<Reservation> waiting = new LinkedHashSet<>();
+        long held;
+
+        /** The turn of the first waiting reservation, and that of the last granted one. */
+        long turn;
+
+        long lastTurn;
+        long ticket;
+
+        Line(Account account, boolean isSmall) {
+            this.account = account;
+            this.isSmall = isSmall;
+        }
+
+        Reservation first() {
+            return waiting.iterator().next();
+        }
+
+        long turnOf(long bytes) {
+            return Math.max(clock, lastTurn) + bytes;
+        }
+
+        boolean isFair(long bytes) {
+            return held == 0 || (!isSmall && account.equals(alone)) || inCommon + bytes + held <= commonLimit();
+        }
+
+        boolean fits(long bytes) {
+            return inCommon + bytes <= commonLimit()
+                    || (bytes > commonLimit() && (isSmall ? inCommon : largeReservations) == 0);
+        }
+
+        boolean fitsReserve(long bytes) {
+            return isSmall && inReserve + bytes + (held + bytes) <= reserveLimit();
+        }
+
+        /** Whether a new reservation would be granted from the common part at once. */
+        boolean isItsTurn(long bytes) {
+            return (blocked == null || turnOf(bytes) < blocked.turn) && isFair(bytes) && fits(bytes);
+        }
+
+        boolean hasRoom(long bytes) {
+            return waiting.isEmpty() && (isItsTurn(bytes) || fitsReserve(bytes));
+        }
+
+        void add(Reservation reservation) {
+            waiting.add(reservation);
+            if (waiting.size() == 1) {
+                enqueue();
+            }
+        }
+
+        void remove(Reservation reservation) {
+            boolean wasFirst = first().equals(reservation);
+            waiting.remove(reservation);
+            if (wasFirst) {
+                queue.remove(this);
+                smallLines.remove(this);
+                enqueue();
+            }
+        }
+
+        private void enqueue() {
+            if (!waiting.isEmpty()) {
+                turn = turnOf(first().bytes);
+                ticket = tickets++;
+                queue.add(this);
+                if (isSmall) {
+                    smallLines.add(this);
+                }
+            }
+        }
+
+        void grantFirst(boolean fromReserve) {
+            Reservation first = first();
+            if (!fromReserve) {
+                endTurn(turn, first.bytes);
+            }
+            remove(first);
+            first.hold(fromReserve);
+            first.granted.accept(first);
+        }
+
+        void endTurn(long ended, long bytes) {
+            lastTurn = ended;
+            clock = Math.max(clock + bytes / queue.size() + 1, ended - bytes);
+        }
+    }
+
+    /** The reservations of one client. */
+    public final class Account {
+        private final Line small = new Line(this, true);
+        private final Line large = new Line(this, false);
+
+        private Line line(long bytes) {
+            return bytes <= smallBytes ? small : large;
+        }
+
+        /** Whether a reservation would be granted at once. */
+        public boolean hasRoom(long bytes) {
+            synchronized (Pool.this) {
+                return line(bytes).hasRoom(bytes);
+            }
+        }
+
+        /** Returns null if the reservation would have to wait. */
+        public @Nullable Reservation tryReserve(long bytes) {
+            synchronized (Pool.this) {
+                return hasRoom(bytes) ? take(bytes) : null;
+            }
+        }
+
+        /** Counts memory that is in use already, also above the limit. */
+        public Reservation take(long bytes) {
+            Reservation reservation = new Reservation(this, bytes, held -> {});
+            synchronized (Pool.this) {
+                Line line = line(bytes);
+                boolean fromReserve = !line.isItsTurn(bytes) && line.fitsReserve(bytes);
+                if (blocked != null && !fromReserve) {
+                    line.endTurn(line.turnOf(bytes), bytes);
+                }
+                reservation.hold(fromReserve);
+            }
+            return reservation;
+        }
+
+        /**
+         * Queues a reservation.
+         *
+         * @param granted runs with the pool's lock held, perhaps at once; it may only hand a task to another thread
+         */
+        public Reservation reserve(long bytes, Consumer<Reservation> granted) {
+            Reservation reservation = new Reservation(this, bytes, granted);
+            synchronized (Pool.this) {
+                if (bytes > smallBytes && !equals(alone)) {
+                    alone = null;
+                }
+                line(bytes).add(reservation);
+                grantWaiting();
+            }
+            return reservation;
+        }
+
+        public boolean isEmpty() {
+            synchronized (Pool.this) {
+                return small.held + large.held == 0;
+            }
+        }
+
+        public boolean isWaiting() {
+            return waitingLines() > 0;
+        }
+
+        /** Whether it holds memory while another account waits. */
+        public boolean holdsUpOthers() {
+            synchronized (Pool.this) {
+                return !isEmpty() && queue.size() > waitingLines();
+            }
+        }
+
+        private int waitingLines() {
+            synchronized (Pool.this) {
+                return (small.waiting.isEmpty() ? 0 : 1) + (large.waiting.isEmpty() ? 0 : 1);
+            }
+        }
+    }
+
+    /** Memory that an account holds, or its place in the queue. */
+    public final class Reservation implements AutoCloseable {
+        private final Account account;
+        private final Consumer<Reservation> granted;
+        private volatile long bytes;
+        private volatile boolean isHeld;
+        private boolean isInReserve;
+
+        private Reservation(Account account, long bytes, Consumer<Reservation> granted) {
+            this.account = account;
+            this.bytes = bytes;
+            this.granted = granted;
+        }
+
+        public long bytes() {
+            return bytes;
+        }
+
+        /** Whether it was granted, and is not closed. */
+        public boolean isHeld() {
+            return isHeld;
+        }
+
+        /** Whether it is held, and its memory is still there: others may have turned out larger than they were granted. */
+        public boolean isCovered() {
+            synchronized (Pool.this) {
+                return isHeld && (isInReserve || inCommon <= commonLimit() || largeReservations <= 1);
+            }
+        }
+
+        /** Sets the real size of a reservation that is held, also above the limit. */
+        public void resize(long size) {
+            synchronized (Pool.this) {
+                if (isHeld && size != bytes) {
+                    count(-1);
+                    bytes = size;
+                    hold(isInReserve && size <= smallBytes);
+                    grantWaiting();
+                }
+            }
+        }
+
+        /** Grows to a size if a new reservation of that size would be granted at once. Returns whether it has that size. */
+        public boolean tryGrow(long size) {
+            synchronized (Pool.this) {
+                if (!isHeld || size <= bytes) {
+                    return isHeld;
+                }
+                count(-1);
+                Line line = account.line(size);
+                boolean grows = line.hasRoom(size);
+                bytes = grows ? size : bytes;
+                hold(grows ? !line.isItsTurn(size) : isInReserve);
+                grantWaiting();
+                return grows;
+            }
+        }
+
+        /** Frees the memory, or leaves the queue. May be called again. */
+        @Override
+        public void close() {
+            synchronized (Pool.this) {
+                Line line = account.line(bytes);
+                if (isHeld) {
+                    isHeld = false;
+                    count(-1);
+                } else if (line.waiting.contains(this)) {
+                    line.remove(this);
+                } else {
+                    return;
+                }
+                grantWaiting();
+            }
+        }
+
+        private void hold(boolean fromReserve) {
+            if (bytes > smallBytes && !account.equals(alone)) {
+                alone = largeReservations == 0 && queue.size() == account.waitingLines() ? account : null;
+            }
+            isHeld = true;
+            isInReserve = fromReserve;
+            count(1);
+        }
+
+        private void count(int sign) {
+            account.line(bytes).held += sign * bytes;
+            largeReservations += bytes > smallBytes ? sign : 0;
+            if (isInReserve) {
+                inReserve += sign * bytes;
+            } else {
+                inCommon += sign * bytes;
+            }
+        }
+    }
+}

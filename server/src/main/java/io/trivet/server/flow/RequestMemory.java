@@ -1,0 +1,245 @@
+package io.trivet.server.flow;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All memory of one request. The request is counted in one place at a time:
+ *
+ * <ol>
+ *   <li>What has arrived of it is in {@link NodeMemory#buffers}, until it has its reservation.
+ *   <li>That lasts until both its work and its exchange have ended. A write goes on after its client has left.
+ *   <li>A stream or waiter moves on to {@link NodeMemory#lasting}.
+ * </ol>
+ *
+ * <p>Its response has a reservation of its own, until that is handed to the writer. Thread-safe.
+ */
+public final class RequestMemory {
+    /** The client of a request. It is asked only if the request has to wait, and on the connection's thread. */
+    public interface Client {
+        /** How long it waits for memory; null if it has not said. */
+        @Nullable Duration deadline();
+
+        /** Completes when it has left. */
+        CompletableFuture<Void> departure();
+    }
+
+    private final Transfers connection;
+    private final NodeMemory memory;
+    private final Client client;
+
+    private long bodyBytes;
+    private long bufferedBytes;
+    private Pool.@Nullable Reservation request;
+    private Pool.@Nullable Reservation response;
+    private volatile @Nullable CompletableFuture<Pool.@Nullable Reservation> wait;
+
+    private boolean isLasting;
+    private boolean isWorking;
+    private boolean hasEnded;
+
+    public RequestMemory(Transfers connection, Client client) {
+        this.connection = connection;
+        this.memory = connection.memory;
+        this.client = client;
+    }
+
+    /**
+     * Counts a request that has no reservation yet. Returns false if too many do.
+     *
+     * @param arrived the memory of what has arrived of its body
+     * @param expected the length of its body, as far as that is known
+     */
+    public synchronized boolean buffer(long arrived, long expected) {
+        long more = FlowLimits.REQUEST_BYTES + arrived - bufferedBytes;
+        if (more <= 0 || request != null || hasEnded) {
+            return true;
+        }
+        boolean fits = isSmall(expected) ? memory.buffers.tryTake(more) : memory.buffers.tryTakeSpare(more);
+        bufferedBytes += fits ? more : 0;
+        return fits;
+    }
+
+    private static boolean isSmall(long bodyBytes) {
+        return bodyBytes <= FlowLimits.SMALL_BYTES;
+    }
+
+    /** Reserves memory for the request with a body of this length, unless it would have to wait. */
+    public synchronized boolean tryReserve(long length) {
+        return holdRequest(connection.requests.tryReserve(FlowLimits.requestBytes(length)), length);
+    }
+
+    /** Waits for that reservation. The result is false if the time is over or the client has left, and completes on the connection's thread. */
+    public CompletableFuture<Boolean> reserve(long length) {
+        return await(connection.requests, FlowLimits.requestBytes(length))
+                .thenApply(granted -> holdRequest(granted, length));
+    }
+
+    private synchronized boolean holdRequest(Pool.@Nullable Reservation granted, long length) {
+        if (granted != null) {
+            releaseRequest();
+            request = granted;
+            bodyBytes = length;
+            releaseIfOver();
+        }
+        return granted != null;
+    }
+
+    /** Sets the length of a body that has turned out shorter than its reservation. */
+    public synchronized void settle(long length) {
+        if (request != null && length < bodyBytes) {
+            bodyBytes = length;
+            request.resize(FlowLimits.requestBytes(length));
+        }
+    }
+
+    /** Lets the request last as a stream or waiter. Returns false if too many do. May be called again. */
+    public synchronized boolean tryStay() {
+        if (isLasting) {
+            return true;
+        } else if (!isSmall(bodyBytes) && !memory.lastingBodies.tryTake(lastingBodyBytes())) {
+            return false;
+        } else if (!memory.lasting().tryTake(FlowLimits.requestBytes(bodyBytes))) {
+            memory.lastingBodies.giveBack(lastingBodyBytes());
+            return false;
+        }
+        becomeLasting();
+        return true;
+    }
+
+    /** Lets the request last whatever the quota, as another limit has admitted it. */
+    public synchronized void stay() {
+        if (!isLasting) {
+            memory.lastingBodies.take(lastingBodyBytes());
+            memory.lasting().take(FlowLimits.requestBytes(bodyBytes));
+            becomeLasting();
+        }
+    }
+
+    private long lastingBodyBytes() {
+        return isSmall(bodyBytes) ? 0 : Math.min(bodyBytes, memory.lastingBodies.limit());
+    }
+
+    private void becomeLasting() {
+        releaseRequest();
+        releaseResponse();
+        isLasting = true;
+        releaseIfOver();
+    }
+
+    /** Reserves memory for the response, in place of an earlier reservation, unless it would have to wait. */
+    public synchronized boolean tryReserveResponse(long bytes) {
+        if (response != null && response.tryGrow(bytes)) {
+            return true;
+        }
+        releaseResponse();
+        return holdResponse(connection.responses().tryReserve(bytes));
+    }
+
+    /** Waits for that reservation. The result is as for {@link #reserve}. Must be called on the connection's thread. */
+    public CompletableFuture<Boolean> reserveResponse(long bytes) {
+        return tryReserveResponse(bytes)
+                ? CompletableFuture.completedFuture(true)
+                : await(connection.responses(), bytes).thenApply(this::holdResponse);
+    }
+
+    /** Counts a response that cannot be made again. Returns false only above twice the limit. */
+    public synchronized boolean takeResponse(long bytes) {
+        Pool responses = memory.responses();
+        if ((response == null || response.bytes() < bytes) && responses.used() > 2 * responses.limit()) {
+            return false;
+        } else if (response == null) {
+            return holdResponse(connection.responses().take(bytes));
+        }
+        response.resize(bytes);
+        return true;
+    }
+
+    private synchronized boolean holdResponse(Pool.@Nullable Reservation granted) {
+        if (granted != null) {
+            releaseResponse();
+            response = granted;
+            releaseIfOver();
+        }
+        return granted != null;
+    }
+
+    /** Hands the response's reservation to the caller, who must close it; null if there is none. */
+    public synchronized Pool.@Nullable Reservation handOverResponse() {
+        Pool.Reservation reserved = response;
+        response = null;
+        return reserved;
+    }
+
+    private CompletableFuture<Pool.@Nullable Reservation> await(Pool.Account account, long bytes) {
+        CompletableFuture<Pool.@Nullable Reservation> granted = connection.await(account, bytes, client.deadline());
+        wait = granted;
+        client.departure().thenRun(() -> granted.complete(null));
+        return granted;
+    }
+
+    /** Keeps the memory until {@link #workEnds}, also if the client leaves. */
+    public synchronized void workBegins() {
+        isWorking = true;
+    }
+
+    public synchronized void workEnds() {
+        isWorking = false;
+        releaseIfOver();
+    }
+
+    /** The request is refused before its work has begun. It leaves the queue, and frees its memory. */
+    public void drop() {
+        stopWaiting();
+        synchronized (this) {
+            releaseRequest();
+        }
+    }
+
+    /** The exchange has ended. */
+    public void end() {
+        synchronized (this) {
+            hasEnded = true;
+            releaseIfOver();
+        }
+        stopWaiting();
+    }
+
+    private void stopWaiting() {
+        CompletableFuture<Pool.@Nullable Reservation> pending = wait;
+        if (pending != null) {
+            pending.complete(null);
+        }
+    }
+
+    private void releaseIfOver() {
+        if (hasEnded && !isWorking) {
+            releaseRequest();
+            releaseResponse();
+        }
+    }
+
+    private void releaseRequest() {
+        if (request != null) {
+            request.close();
+            request = null;
+        }
+        if (bufferedBytes > 0) {
+            memory.buffers.giveBack(bufferedBytes);
+            bufferedBytes = 0;
+        }
+        if (isLasting) {
+            isLasting = false;
+            memory.lastingBodies.giveBack(lastingBodyBytes());
+            memory.lasting().giveBack(FlowLimits.requestBytes(bodyBytes));
+        }
+    }
+
+    private void releaseResponse() {
+        if (response != null) {
+            response.close();
+            response = null;
+        }
+    }
+}

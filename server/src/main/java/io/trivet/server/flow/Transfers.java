@@ -1,0 +1,236 @@
+package io.trivet.server.flow;
+
+import io.trivet.server.concurrent.Scheduler;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The accounts of one connection, and its transfers that wait for the client. Progress is that of the whole connection, as one of a thousand streams
+ * waits long for its turn. A connection that makes none has stalled, and its transfers are aborted if another client needs its memory.
+ *
+ * <p>Transfers belong to the connection's thread. Any thread may use the rest.
+ */
+public final class Transfers {
+    private static final long STALL_TICKS = ticks(FlowLimits.STALL_TIME);
+
+    /** A connection, with its thread. */
+    public interface Link extends Executor {
+        /** Runs a task on the thread after some time, and after the thread has served its sockets once more. */
+        void later(Duration time, Runnable task);
+
+        /** Writes what the socket takes now. It reports room only when a third of its buffer is free, which takes a slow client long. */
+        void flush();
+
+        /** Whether, since the last call, the node has left input unread that the client's progress may depend on. */
+        boolean isNodeBehind();
+    }
+
+    /** Why the node does not wait for a client any longer. */
+    public enum Reason {
+        /** The connection has stalled, and others need its memory. */
+        STALLED,
+        /** The connection has made no progress for {@link Timeouts#body}. */
+        LATE
+    }
+
+    /**
+     * How long a connection may make no progress.
+     *
+     * @param body while its client has to send
+     * @param queue while a reservation waits for which the client has given no deadline
+     */
+    public record Timeouts(Duration body, Duration queue) {}
+
+    final NodeMemory memory;
+    final Pool.Account requests;
+
+    private final Pool.Account responses;
+    private final Scheduler scheduler;
+    private final Timeouts timeouts;
+    private final Link link;
+    private final Set<Transfer> open = new LinkedHashSet<>();
+
+    private boolean isTicking;
+    private long ticks;
+    private long movedBytes;
+
+    /** When the connection last made progress, in ticks and by the scheduler's clock. */
+    private long progressTick;
+
+    private volatile long progressNanos;
+
+    public Transfers(Scheduler scheduler, NodeMemory memory, Timeouts timeouts, Link link) {
+        this.scheduler = scheduler;
+        this.memory = memory;
+        this.timeouts = timeouts;
+        this.link = link;
+        this.requests = memory.requests.new Account();
+        this.responses = memory.responses().new Account();
+        this.progressNanos = scheduler.nanoTime();
+    }
+
+    private static long ticks(Duration time) {
+        return time.dividedBy(FlowLimits.TICK);
+    }
+
+    public Pool.Account responses() {
+        return responses;
+    }
+
+    /**
+     * Queues for the memory of a response that has begun, and so has no deadline.
+     *
+     * @param granted runs later on the connection's thread, also if the reservation was closed meanwhile
+     */
+    public Pool.Reservation reserveResponse(long bytes, Consumer<Pool.Reservation> granted) {
+        return responses.reserve(bytes, held -> link.execute(() -> granted.accept(held)));
+    }
+
+    /** How many bytes the transfers have moved while they were open. */
+    public long movedBytes() {
+        return movedBytes;
+    }
+
+    /** Whether responses queue for a client that has stopped reading. */
+    public boolean isClogged() {
+        return !open.isEmpty() && open.iterator().next().quietTicks() > STALL_TICKS && responses.isWaiting();
+    }
+
+    /**
+     * Queues a reservation of one of this connection's accounts. The result completes on the connection's thread. Whoever completes it before
+     * gives the place up.
+     *
+     * @param deadline the time that the client has given; without one, the wait lasts while the connection makes progress
+     * @return null if the time is over
+     */
+    CompletableFuture<Pool.@Nullable Reservation> await(Pool.Account account, long bytes, @Nullable Duration deadline) {
+        CompletableFuture<Pool.@Nullable Reservation> result = new CompletableFuture<>();
+        Pool.Reservation reservation = account.reserve(bytes, held -> link.execute(() -> result.complete(held)));
+        result.whenComplete((held, failure) -> {
+            if (held == null) {
+                reservation.close();
+            }
+        });
+        expire(result, scheduler.nanoTime(), deadline);
+        return result;
+    }
+
+    private void expire(CompletableFuture<Pool.@Nullable Reservation> wait, long since, @Nullable Duration deadline) {
+        long end = since + (deadline == null ? timeouts.queue() : deadline).toNanos();
+        Scheduler.Timeout timeout = scheduler.at(end, () -> {
+            if (deadline == null && progressNanos - since > 0) {
+                expire(wait, progressNanos, null);
+            } else {
+                link.execute(() -> wait.complete(null));
+            }
+        });
+        wait.whenComplete((held, failure) -> timeout.cancel());
+    }
+
+    private void tickLater() {
+        if (!isTicking && !open.isEmpty()) {
+            isTicking = true;
+            link.later(FlowLimits.TICK, this::tick);
+        }
+    }
+
+    private void tick() {
+        isTicking = false;
+        ticks += link.isNodeBehind() ? 0 : 1;
+        link.flush();
+        List.copyOf(open).forEach(Transfer::tick);
+        boolean holdsUpOthers = requests.holdsUpOthers() || responses.holdsUpOthers();
+        boolean areBuffersScarce = memory.buffers.used() > memory.buffers.limit() / 2;
+        for (Transfer transfer : List.copyOf(open)) {
+            long quiet = transfer.quietTicks();
+            if (transfer.isUpload && quiet > ticks(timeouts.body())) {
+                transfer.giveUp(Reason.LATE);
+            } else if (quiet > STALL_TICKS && (holdsUpOthers || (transfer.isUpload && areBuffersScarce))) {
+                memory.warnOfStall();
+                transfer.giveUp(Reason.STALLED);
+            }
+        }
+        tickLater();
+    }
+
+    /** A body or response. It is open while it waits for the client, and not while the client waits for the node. */
+    public abstract class Transfer {
+        private final boolean isUpload;
+        private long openedTick;
+
+        protected Transfer(boolean isUpload) {
+            this.isUpload = isUpload;
+        }
+
+        /** Ends the transfer and frees its memory. */
+        protected abstract void abort(Reason reason);
+
+        /** Runs once a tick while the transfer is open. */
+        protected void tick() {}
+
+        /** Does nothing if it is open already. */
+        public final void open() {
+            if (open.add(this)) {
+                openedTick = ticks;
+                tickLater();
+            }
+        }
+
+        public final void close() {
+            open.remove(this);
+        }
+
+        public final void moved(long bytes) {
+            if (open.contains(this)) {
+                long before = movedBytes;
+                movedBytes += bytes;
+                if (movedBytes / FlowLimits.SMALL_BYTES > before / FlowLimits.SMALL_BYTES) {
+                    progressTick = ticks;
+                    progressNanos = scheduler.nanoTime();
+                }
+            }
+        }
+
+        private long quietTicks() {
+            return ticks - Math.max(openedTick, progressTick);
+        }
+
+        private void giveUp(Reason reason) {
+            if (open.remove(this)) {
+                abort(reason);
+            }
+        }
+    }
+
+    /** Counts the message that a stream's client is in the middle of. Such messages are short, so they need no reservation. */
+    public abstract class UnfinishedMessage extends Transfer {
+        private long bytes;
+
+        protected UnfinishedMessage() {
+            super(true);
+        }
+
+        /** Sets how much memory the message takes by now. Returns false if there is not as much. */
+        public final boolean holds(long size) {
+            if (size > bytes && !memory.buffers.tryTake(size - bytes)) {
+                return false;
+            }
+            bytes = Math.max(bytes, size);
+            open();
+            return true;
+        }
+
+        /** The message is whole, or its stream has ended. */
+        public final void finished() {
+            close();
+            memory.buffers.giveBack(bytes);
+            bytes = 0;
+        }
+    }
+}

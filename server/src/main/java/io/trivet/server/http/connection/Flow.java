@@ -1,0 +1,96 @@
+package io.trivet.server.http.connection;
+
+import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.RequestMemory;
+import io.trivet.server.flow.Transfers;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.protocol.http.HttpServerConnection;
+import io.undertow.util.AttachmentKey;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Ties a request to flow control, from its first moment to its end. */
+public final class Flow implements RequestMemory.Client {
+    private static final AttachmentKey<Flow> KEY = AttachmentKey.create(Flow.class);
+
+    private final HttpServerExchange exchange;
+    private final Supplier<@Nullable Duration> deadline;
+    private final RequestMemory memory;
+    private @Nullable CompletableFuture<Void> departure;
+
+    private Flow(HttpServerExchange exchange, Supplier<@Nullable Duration> deadline) {
+        this.exchange = exchange;
+        this.deadline = deadline;
+        this.memory = new RequestMemory(transfers(exchange), this);
+    }
+
+    /**
+     * Must be called before anything else of this class. The caller ends the {@link #memory}.
+     *
+     * @param deadline as {@link #deadline}
+     */
+    public static void begin(HttpServerExchange exchange, Supplier<@Nullable Duration> deadline) {
+        exchange.putAttachment(KEY, new Flow(exchange, deadline));
+    }
+
+    public static Flow of(HttpServerExchange exchange) {
+        return exchange.getAttachment(KEY);
+    }
+
+    public static RequestMemory memory(HttpServerExchange exchange) {
+        return of(exchange).memory;
+    }
+
+    public static Transfers transfers(HttpServerExchange exchange) {
+        return ClientConnection.of(exchange).transfers;
+    }
+
+    /** What a response takes with this much content, while it waits for its client. */
+    public static long responseBytes(HttpServerExchange exchange, long content) {
+        return content + (isHttp1(exchange) ? 0 : FlowLimits.FRAME_BUFFER_BYTES);
+    }
+
+    /** Whether this much content may be written now. A connection can always send one response that its request covers. */
+    public static boolean hasRoom(HttpServerExchange exchange, long content) {
+        var account = transfers(exchange).responses();
+        return (content <= FlowLimits.REQUEST_BYTES && account.isEmpty())
+                || account.hasRoom(responseBytes(exchange, content));
+    }
+
+    /** Whether the connection of a request has ended, or its stream was reset. */
+    public static boolean hasLeft(HttpServerExchange exchange) {
+        ClientConnection client = ClientConnection.of(exchange);
+        return !client.isOpen()
+                || !(isHttp1(exchange) || client.streams.isResponseOpen(Http2Requests.stream(exchange)));
+    }
+
+    private static boolean isHttp1(HttpServerExchange exchange) {
+        return exchange.getConnection() instanceof HttpServerConnection;
+    }
+
+    /** Notices soon if the client's machine vanishes. For responses that may be held back for long. */
+    public void probe() {
+        ClientConnection.of(exchange).probe();
+    }
+
+    @Override
+    public @Nullable Duration deadline() {
+        return deadline.get();
+    }
+
+    /** Over HTTP/1 a client that has not sent its whole request leaves unnoticed. Must be called on the I/O thread. */
+    @Override
+    public CompletableFuture<Void> departure() {
+        CompletableFuture<Void> left = departure == null ? new CompletableFuture<>() : departure;
+        departure = left;
+        if (exchange.isRequestComplete() || !isHttp1(exchange)) {
+            DepartureMonitor.watch(exchange, () -> left.complete(null));
+        }
+        if (hasLeft(exchange)) {
+            left.complete(null);
+        }
+        return left;
+    }
+}

@@ -1,0 +1,65 @@
+package io.trivet.server.service.watch;
+
+import io.trivet.server.service.KeyValueService;
+import io.trivet.statemachine.HeldView;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.changes.ChangesRequest;
+import io.trivet.statemachine.changes.ChangesResult;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+
+/** Keeps a view of the store for each revision that is sent in parts, so that no compaction ends an event in transit. Thread-safe. */
+final class RevisionViews {
+    private final KeyValueService keys;
+    private final Store store;
+    private final Executor threads;
+    private final Map<Long, View> views = new HashMap<>();
+
+    /** @param threads close views, which may wait for a page that is being read */
+    RevisionViews(KeyValueService keys, Store store, Executor threads) {
+        this.keys = keys;
+        this.store = store;
+        this.threads = threads;
+    }
+
+    /** The view that is kept for a revision, or else a new one. The caller closes it. */
+    synchronized View open(long revision) {
+        return views.computeIfAbsent(revision, same -> new View(revision, keys.fromStore(store::hold)))
+                .share();
+    }
+
+    /** Lasts until each of its users has closed it, once. */
+    final class View implements AutoCloseable {
+        final long revision;
+        private final HeldView held;
+        private int users;
+
+        private View(long revision, HeldView held) {
+            this.revision = revision;
+            this.held = held;
+        }
+
+        /** Adds a user. */
+        View share() {
+            synchronized (RevisionViews.this) {
+                users++;
+                return this;
+            }
+        }
+
+        ChangesResult changes(ChangesRequest request) {
+            return keys.fromStore(() -> held.changes(request));
+        }
+
+        @Override
+        public void close() {
+            synchronized (RevisionViews.this) {
+                if (--users == 0) {
+                    views.remove(revision);
+                    threads.execute(held::close);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.undertow.protocols.http2;
+
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.ServerConnection;
+import io.undertow.server.protocol.framed.AbstractFramedChannel;
+import io.undertow.server.protocol.framed.FrameHeaderData;
+import io.undertow.server.protocol.http2.Http2ReceiveListener;
+import io.undertow.server.protocol.http2.Http2ServerConnection;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+
+/**
+ * All that Trivet uses of the internals of Undertow's HTTP/2. This class is in Undertow's package to see what is visible only there. It fails to
+ * load if an upgrade has moved a member, and then no node starts.
+ */
+public final class Internals {
+    private static final VarHandle RESPONSE = field(Http2ServerConnection.class, "responseChannel");
+    private static final VarHandle HELD_FRAMES = field(AbstractFramedChannel.class, "heldFrames");
+    private static final VarHandle RESETS = field(Http2Channel.class, "resetStreamTracker");
+    private static final VarHandle RESET_STREAMS = field(RESETS.varType(), "streamHolders");
+    private static final VarHandle RESET_TIMES = field(RESETS.varType(), "entries");
+    private static final Method HANDLE_UPGRADED = handleUpgraded();
+
+    /** Makes something of a frame's header. */
+    public interface Header<T> {
+        T of(int length, int type, int flags, int stream);
+    }
+
+    private Internals() {}
+
+    /** Only loads this class. */
+    public static void check() {}
+
+    private static VarHandle field(Class<?> owner, String name) {
+        try {
+            return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+                    .unreflectVarHandle(owner.getDeclaredField(name));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of Undertow has no " + owner.getName() + "." + name, e);
+        }
+    }
+
+    private static Method handleUpgraded() {
+        try {
+            Method method = Http2ReceiveListener.class.getDeclaredMethod(
+                    "handleInitialRequest", HttpServerExchange.class, Http2Channel.class, byte[].class);
+            method.setAccessible(true);
+            return method;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of Undertow upgrades to HTTP/2 in another way", e);
+        }
+    }
+
+    /** Has the stream and the connection of a request over HTTP/2. */
+    public static Http2StreamSinkChannel response(ServerConnection request) {
+        return (Http2DataStreamSinkChannel) RESPONSE.get((Http2ServerConnection) request);
+    }
+
+    /** Whether a frame is a part of a block of headers, and not the last. */
+    public static boolean isFollowed(FrameHeaderData parsed) {
+        return ((Http2FrameHeaderParser) parsed).getContinuationParser() != null;
+    }
+
+    /** The header of a parsed frame. A block of headers counts as one HEADERS frame. */
+    public static <T> T header(FrameHeaderData parsed, Header<T> header) {
+        Http2FrameHeaderParser frame = (Http2FrameHeaderParser) parsed;
+        if (frame.parser instanceof Http2HeadersParser block) {
+            int flags = Http2Channel.HEADERS_FLAG_END_HEADERS
+                    | (block.isHeadersEndStream() ? Http2Channel.HEADERS_FLAG_END_STREAM : 0);
+            return header.of(frame.length, Http2Channel.FRAME_TYPE_HEADERS, flags, frame.streamId);
+        }
+        return header.of(frame.length, frame.type, frame.flags, frame.streamId);
+    }
+
+    /** The payload of a parsed PING. */
+    public static byte[] ping(FrameHeaderData parsed) {
+        return ((Http2PingParser) ((Http2FrameHeaderParser) parsed).parser).getData();
+    }
+
+    /** Removes the frames of a stream that wait for a flow-control window, and returns them. Undertow would keep them until one opens. */
+    public static List<Http2StreamSinkChannel> removeHeldFrames(Http2Channel connection, int stream) {
+        List<Http2StreamSinkChannel> removed = new ArrayList<>();
+        synchronized (connection) {
+            ((Deque<?>) HELD_FRAMES.get(connection))
+                    .removeIf(held -> held instanceof Http2StreamSinkChannel frame
+                            && frame.getStreamId() == stream
+                            && removed.add(frame));
+        }
+        return removed;
+    }
+
+    /** Undertow keeps each stream that was reset for a minute, with its request. */
+    public static void forgetResets(Http2Channel connection) {
+        Object resets = RESETS.get(connection);
+        ((Queue<?>) RESET_TIMES.get(resets)).clear();
+        ((Map<?, ?>) RESET_STREAMS.get(resets)).clear();
+    }
+
+    /** Handles a request without a body, which has asked for HTTP/2, as the first stream. */
+    public static void handleUpgraded(Http2ReceiveListener requests, HttpServerExchange first, Http2Channel upgraded) {
+        try {
+            HANDLE_UPGRADED.invoke(requests, first, upgraded, null);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("the request that asked for HTTP/2 was not handled", e);
+        }
+    }
+}
