@@ -21,7 +21,6 @@ import java.lang.reflect.Executable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.Test;
 
 /** The direction of the arrows in docs/architecture.md. */
 class ArchitectureTest {
-
 
     /** With {@code Internals}, which is not among these classes, that makes 45. */
     private static final int MAX_USERS_OF_JRAFT = 44;
@@ -57,7 +55,7 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-/** So its rules hold for every API, and can be tested without one. */
+    /** So its rules hold for every API, and can be tested without one. */
     @Test
     void when_flowControlDecides_then_itKnowsNoServiceAndNoProtocol() {
         noClasses()

@@ -264,10 +264,7 @@ final class BodyReader {
                     exchange.getConnection().getByteBufferPool().allocate()) {
                 ByteBuffer piece = pooled.getBuffer();
                 for (int count = 1; count > 0 && !hasEnded && (!isWaiting || http2 != null); ) {
-                    boolean keepsWindow = credit == 0 || expected < 0 || isWaiting;
-                    count = http2 != null && keepsWindow
-                            ? http2.readWithinWindow(from, piece.clear())
-                            : from.read(piece.clear());
+                    count = http2 == null ? from.read(piece.clear()) : http2.readWithinWindow(from, piece.clear());
                     isWhole = count < 0;
                     if (count > 0) {
                         transfer.moved(count);
@@ -324,10 +321,10 @@ final class BodyReader {
             }
         }
 
-        /** @param bytes in all, beside the first window */
+        /** Lets the client send so much in all, beside the first window. An eighth is added for padding. */
         private void openWindow(long bytes) {
             if (http2 != null && bytes > credit) {
-                http2.openWindow(exchange, (int) (bytes - credit));
+                http2.openWindow(exchange, (int) ((bytes - credit) * 9 / 8));
                 credit = bytes;
             }
         }

@@ -120,7 +120,7 @@ class PoolModelTest {
             }
 
             private void ask() {
-                bytes = 1 + random.nextInt(most);
+                bytes = 1L + random.nextInt(most);
                 since = step;
                 if (random.nextInt(4) == 0) {
                     boolean hasRoom = account.hasRoom(bytes);

@@ -189,7 +189,7 @@ public final class FilteredRecords {
     }
 
     private static long unreadBytes(Found found) {
-        return found.valueLength() - found.fields().valueLength();
+        return (long) found.valueLength() - found.fields().valueLength();
     }
 
     /** What is selected, in the order that is wanted. It must have been given {@link Item}s alone. */

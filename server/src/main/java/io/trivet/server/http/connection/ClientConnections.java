@@ -227,8 +227,9 @@ public final class ClientConnections {
     }
 
     private void forgetClosed() {
-        for (ClientConnection client : open) {
-            if (!client.isOpen() && open.remove(client)) {
+        for (ClientConnection closed :
+                open.stream().filter(client -> !client.isOpen()).toList()) {
+            if (open.remove(closed)) { // another thread may have been first
                 memory.lasting().giveBack(FlowLimits.CONNECTION_BYTES);
             }
         }

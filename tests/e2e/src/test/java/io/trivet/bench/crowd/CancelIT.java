@@ -19,10 +19,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** A cancel ends only its own stream, and frees all that the stream held. */
 @Isolated
-@Tag("release:limits")
 class CancelIT {
 
     @Test
+    @Tag("release:limits")
     void when_callersCancelLargePutsAndRetry_then_theNodeServesThem() {
         assertServes(Duration.ofMillis(100), crowd -> {
             Keys keys = new Keys(crowd, "retried");
@@ -41,6 +41,7 @@ class CancelIT {
 
     /** The client is busy for a moment before and after it cancels. Its windows are larger than the socket's buffers. */
     @Test
+    @Tag("gate:limits")
     void when_aClientCancelsResponsesWhileItsSocketIsFull_then_itKeepsItsConnection() {
         assertServes(crowd -> {
             Keys keys = new Keys(crowd, "large");
@@ -63,6 +64,7 @@ class CancelIT {
     }
 
     @Test
+    @Tag("gate:limits")
     void when_aClientCancelsResponsesThatFilledTheirWindows_then_nothingOfThemStays() {
         assumeTrue(Subject.selected() != Subject.ETCD, "it measures a Java heap");
         assertServes(crowd -> {
