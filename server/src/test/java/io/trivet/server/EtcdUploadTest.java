@@ -8,6 +8,8 @@ import com.google.protobuf.ByteString;
 import io.trivet.etcd.PutRequest;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
+import io.trivet.etcd.WatchResponse;
+import io.trivet.server.RawGrpc.Received;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -85,6 +87,43 @@ class EtcdUploadTest {
             }
 
             assertTrue(System.nanoTime() - begun >= Duration.ofSeconds(3).toNanos(), "one was refused before its turn");
+        }
+    }
+
+    /** Undertow stops reading a connection on which 16 buffers are unread. */
+    @Test
+    void when_streamsBeginWhileBodiesWait_then_theyAreServed(@TempDir Path folder) throws Exception {
+        try (TestNode node = TestNode.settled(folder, "limits.max_value=1MiB", "limits.max_inflight_bytes=8MiB");
+                RawGrpc client = new RawGrpc(node.port())) {
+            String small = RawGrpc.text(put(60_000));
+            for (int i = 0; i < 100; i++) {
+                client.http2.send(RawHttp2.DATA, 0, client.begin(RawGrpc.PUT), small.substring(0, FRAME_BYTES));
+            }
+            int watch = client.begin(RawGrpc.WATCH);
+            client.send(watch, RawGrpc.watchOf("k"));
+
+            Received first = client.next();
+            assertEquals(watch, first.stream(), "not only once the bodies have timed out");
+            assertTrue(first.as(WatchResponse.parser()).getCreated());
+        }
+    }
+
+    /** Its length on the wire says nothing of its memory. */
+    @Test
+    void when_compressedBodiesWait_then_theirWindowsStayClosed(@TempDir Path folder) throws Exception {
+        try (TestNode node = TestNode.settled(folder, "limits.max_value=1MiB", "limits.max_inflight_bytes=8MiB");
+                RawGrpc client = new RawGrpc(node.port())) {
+            for (int i = 0; i < 20; i++) {
+                int stream = client.begin(RawGrpc.PUT, "grpc-encoding", "gzip");
+                client.http2.send(RawHttp2.DATA, 0, stream, "\1" + PUT.substring(1, FRAME_BYTES));
+            }
+            int last = client.request(RawGrpc.PUT, put(1));
+
+            int opened = 0;
+            for (RawHttp2.Frame frame = client.http2.next(); frame.stream() != last; frame = client.http2.next()) {
+                opened += frame.type() == RawHttp2.WINDOW_UPDATE && frame.stream() > 0 ? 1 : 0;
+            }
+            assertEquals(3, opened, "each takes twice the largest put");
         }
     }
 

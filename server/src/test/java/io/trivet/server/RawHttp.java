@@ -79,7 +79,7 @@ final class RawHttp implements AutoCloseable {
         return read(false);
     }
 
-    /** Reads one answer, which ends with its length or the connection. */
+    /** Reads one answer, which ends with its length, its last chunk or the connection. */
     Answer read(boolean head) throws IOException {
         String statusLine = line();
         if (statusLine == null) {
@@ -95,8 +95,18 @@ final class RawHttp implements AutoCloseable {
         }
         boolean without = head || status == 100 || status == 204 || status == 304;
         String length = headers.get("content-length");
-        byte[] body =
-                without ? new byte[0] : length == null ? in.readAllBytes() : in.readNBytes(Integer.parseInt(length));
+        byte[] body;
+        if (without) {
+            body = new byte[0];
+        } else if (headers.containsKey("transfer-encoding")) {
+            StringBuilder chunks = new StringBuilder();
+            for (String chunk = chunk(); !chunk.isEmpty(); chunk = chunk()) {
+                chunks.append(chunk);
+            }
+            body = chunks.toString().getBytes(StandardCharsets.ISO_8859_1);
+        } else {
+            body = length == null ? in.readAllBytes() : in.readNBytes(Integer.parseInt(length));
+        }
         return new Answer(status, headers, body);
     }
 
@@ -123,7 +133,7 @@ final class RawHttp implements AutoCloseable {
     String chunk() throws IOException {
         byte[] data = in.readNBytes(Integer.parseInt(line(), 16));
         line();
-        return new String(data, StandardCharsets.UTF_8);
+        return new String(data, StandardCharsets.ISO_8859_1);
     }
 
     /** Whether the server closes the connection, without sending anything more. */

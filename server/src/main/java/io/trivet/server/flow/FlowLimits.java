@@ -66,7 +66,7 @@ public final class FlowLimits {
     /** How long a part of a list is kept of which the client reads nothing. It can be made again. */
     public static final Duration KEEP_PART = Duration.ofMillis(200);
 
-    /** How long a stream keeps a reservation for a message that it has to read again. */
+    /** How long memory is kept that only saves work: for a message that a stream has to read again, or the values of a sorted range. */
     public static final Duration KEEP_RESERVATION = Duration.ofSeconds(1);
 
     /** In bytes a second. A list or backup that is read more slowly is aborted, as it keeps old data on the disk. */

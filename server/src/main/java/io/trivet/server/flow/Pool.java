@@ -2,7 +2,6 @@ package io.trivet.server.flow;
 
 import java.util.Comparator;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -77,26 +76,28 @@ public final class Pool {
 
     /** Grants all that can be granted. Must follow each change that frees memory or alters the queue. */
     private void grantWaiting() {
+        while (!queue.isEmpty()) {
+            Line next = nextTurn();
+            boolean fits = next != null && next.fits(next.first().bytes);
+            Line served = fits ? next : nextInReserve();
+            if (served == null) {
+                blocked = next;
+                return;
+            }
+            served.grantFirst(!fits);
+        }
         blocked = null;
-        if (queue.isEmpty()) {
-            return;
-        }
-        for (Line line = nextTurn(); line != null; line = nextTurn()) {
-            if (!line.fits(line.first().bytes)) {
-                blocked = line;
-                break;
-            }
-            line.grantFirst(false);
-        }
-        for (Line line : List.copyOf(smallLines)) {
-            while (!line.waiting.isEmpty() && line.fitsReserve(line.first().bytes)) {
-                line.grantFirst(true);
-                if (line.equals(blocked)) {
-                    grantWaiting(); // the turn has passed to another line
-                    return;
-                }
+    }
+
+    private @Nullable Line nextInReserve() {
+        for (Line line : smallLines) {
+            if (line.fitsReserve(line.first().bytes)) {
+                return line;
+            } else if (line.held == 0) { // the reserve is full
+                return null;
             }
         }
+        return null;
     }
 
     private @Nullable Line nextTurn() {

@@ -86,6 +86,10 @@ public final class RequestMemory {
         return granted != null;
     }
 
+    synchronized boolean hasReservation() {
+        return request != null;
+    }
+
     /** Sets the length of a body that has turned out shorter than its reservation. */
     public synchronized void settle(long length) {
         if (request != null && length < bodyBytes) {
@@ -189,7 +193,7 @@ public final class RequestMemory {
         releaseIfOver();
     }
 
-    /** The request is refused before its work has begun. It leaves the queue, and frees its memory. */
+    /** Leaves the queue, and frees the memory of a request whose work has not begun. */
     public void drop() {
         stopWaiting();
         synchronized (this) {

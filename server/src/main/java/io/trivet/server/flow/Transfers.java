@@ -145,13 +145,11 @@ public final class Transfers {
         ticks += link.isNodeBehind() ? 0 : 1;
         link.flush();
         List.copyOf(open).forEach(Transfer::tick);
-        boolean holdsUpOthers = requests.holdsUpOthers() || responses.holdsUpOthers();
-        boolean areBuffersScarce = memory.buffers.used() > memory.buffers.limit() / 2;
         for (Transfer transfer : List.copyOf(open)) {
             long quiet = transfer.quietTicks();
             if (transfer.isUpload && quiet > ticks(timeouts.body())) {
                 transfer.giveUp(Reason.LATE);
-            } else if (quiet > STALL_TICKS && (holdsUpOthers || (transfer.isUpload && areBuffersScarce))) {
+            } else if (quiet > STALL_TICKS && transfer.isInTheWay()) {
                 memory.warnOfStall();
                 transfer.giveUp(Reason.STALLED);
             }
@@ -162,9 +160,12 @@ public final class Transfers {
     /** A body or response. It is open while it waits for the client, and not while the client waits for the node. */
     public abstract class Transfer {
         private final boolean isUpload;
+        private final @Nullable RequestMemory request;
         private long openedTick;
 
-        protected Transfer(boolean isUpload) {
+        /** @param request null for a message of a stream */
+        protected Transfer(boolean isUpload, @Nullable RequestMemory request) {
+            this.request = request;
             this.isUpload = isUpload;
         }
 
@@ -201,6 +202,12 @@ public final class Transfers {
             return ticks - Math.max(openedTick, progressTick);
         }
 
+        /** Nobody can wait for buffers, so they are needed once half of them are taken. */
+        private boolean isInTheWay() {
+            return (request != null && request.hasReservation() && requests.holdsUpOthers())
+                    || (isUpload ? memory.buffers.used() > memory.buffers.limit() / 2 : responses.holdsUpOthers());
+        }
+
         private void giveUp(Reason reason) {
             if (open.remove(this)) {
                 abort(reason);
@@ -213,7 +220,7 @@ public final class Transfers {
         private long bytes;
 
         protected UnfinishedMessage() {
-            super(true);
+            super(true, null);
         }
 
         /** Sets how much memory the message takes by now. Returns false if there is not as much. */

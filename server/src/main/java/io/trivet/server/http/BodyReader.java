@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
@@ -50,21 +51,30 @@ final class BodyReader {
     /**
      * Calls exactly one of the two callbacks, possibly later; neither if the client disconnects. Undertow's call of the handler must have returned.
      *
-     * @param limit of the call; 0 if it reads its body itself
+     * @param limit of the call; 0 for a stream, which reads its body itself
      */
     void receive(
             HttpServerExchange exchange,
             BodyLimit limit,
             Consumer<byte[]> received,
             Consumer<ProblemException> refused) {
-        boolean hasBody = !exchange.isRequestComplete() && limit.bytes() > 0;
-        if (hasBody && exchange.getRequestContentLength() > limit.bytes()) {
+        boolean hasBody = !exchange.isRequestComplete();
+        RequestMemory memory = Flow.memory(exchange);
+        if (hasBody
+                && limit.bytes() == 0) { // a stream must not wait: its unread messages would stop the whole connection
+            if (memory.buffer(0, 0)) {
+                received.accept(NOTHING);
+            } else {
+                discard(exchange);
+                refused.accept(noMemory());
+            }
+        } else if (hasBody && exchange.getRequestContentLength() > limit.bytes()) {
             discard(exchange);
             refused.accept(ErrorAnswers.tooLarge(limit.detail()));
-        } else if (!hasBody && Flow.memory(exchange).tryReserve(0)) {
+        } else if (!hasBody && memory.tryReserve(0)) {
             received.accept(NOTHING);
         } else {
-            new Reception(exchange, limit, hasBody, received, refused).start();
+            new Reception(exchange, limit, received, refused).start();
         }
     }
 
@@ -151,27 +161,27 @@ final class BodyReader {
         /** The length that is reserved, or awaited; negative until that is decided. */
         private long expected = -1;
 
-        /** How much the window was opened. */
-        private long credit;
+        private boolean isWindowOpen;
 
-        private boolean isWaiting;
+        /** The reservation that it waits for; null if it does not. */
+        private @Nullable CompletableFuture<Boolean> awaited;
+
         private boolean isWhole;
         private boolean hasEnded;
 
         Reception(
                 HttpServerExchange exchange,
                 BodyLimit limit,
-                boolean hasBody,
                 Consumer<byte[]> received,
                 Consumer<ProblemException> refused) {
             this.exchange = exchange;
             this.limit = limit;
             this.received = received;
             this.refused = refused;
-            this.isWhole = !hasBody;
+            this.isWhole = exchange.isRequestComplete();
             this.memory = Flow.memory(exchange);
             this.http2 = Http2Requests.of(exchange);
-            this.transfer = Flow.transfers(exchange).new Transfer(true) {
+            this.transfer = Flow.transfers(exchange).new Transfer(true, memory) {
                 @Override
                 protected void abort(Transfers.Reason reason) {
                     giveUp(
@@ -194,7 +204,7 @@ final class BodyReader {
 
         /** Does what can be done now. */
         private void proceed() {
-            if (!hasEnded && !isWhole && (!isWaiting || http2 != null)) {
+            if (!hasEnded && !isWhole && (!isWaiting() || http2 != null)) {
                 if (source != null) {
                     read(source);
                 } else if (HttpContinue.requiresContinueResponse(exchange)) {
@@ -204,12 +214,12 @@ final class BodyReader {
                     read(open());
                 }
             }
-            if (!hasEnded && isWhole && expected < 0) {
-                reserve(decodedLength());
+            if (!hasEnded) {
+                reserveIfDue();
             }
             if (hasEnded) {
                 return;
-            } else if (isWhole && !isWaiting) {
+            } else if (isWhole && !isWaiting()) {
                 end();
                 memory.settle(decodedLength());
                 received.accept(size == body.length ? body : Arrays.copyOf(body, size));
@@ -232,18 +242,32 @@ final class BodyReader {
             return Math.min(GrpcMessages.decodedLength(exchange, body, size), limit.bytes());
         }
 
-        private void reserve(long length) {
-            expected = length;
-            if (memory.tryReserve(length)) {
-                return;
+        /** A body of unknown length reserves all that it may have, once it needs more than a window. Bodies that each hold a part could wait for each other. */
+        private void reserveIfDue() {
+            if (isWhole && (expected < 0 || (isWaiting() && decodedLength() < expected))) {
+                setAwaited(null);
+                memory.drop();
+                reserve(decodedLength());
+            } else if (expected < 0
+                    && size >= (http2 == null ? FlowLimits.STREAM_WINDOW_BYTES : FlowLimits.NARROW_WINDOW_BYTES)) {
+                reserve(limit.bytes());
             }
-            setWaiting(true);
-            memory.reserve(length).thenAcceptAsync(this::granted, exchange.getIoThread());
         }
 
-        private void granted(boolean isGranted) {
-            if (isGranted) {
-                setWaiting(false);
+        private void reserve(long length) {
+            expected = length;
+            if (!memory.tryReserve(length)) {
+                CompletableFuture<Boolean> reserved = memory.reserve(length);
+                setAwaited(reserved);
+                reserved.thenRunAsync(() -> waitEnded(reserved), exchange.getIoThread());
+            }
+        }
+
+        private void waitEnded(CompletableFuture<Boolean> reserved) {
+            if (!reserved.equals(awaited)) {
+                return;
+            } else if (reserved.join()) {
+                setAwaited(null);
                 proceed();
             } else if (Flow.hasLeft(exchange)) {
                 left();
@@ -252,18 +276,22 @@ final class BodyReader {
             }
         }
 
-        private void setWaiting(boolean waits) {
-            if (http2 != null && waits != isWaiting && expected > FlowLimits.NARROW_WINDOW_BYTES) {
-                http2.countWaitingBodies(waits ? 1 : -1);
+        private boolean isWaiting() {
+            return awaited != null;
+        }
+
+        private void setAwaited(@Nullable CompletableFuture<Boolean> reserved) {
+            if (http2 != null && isWaiting() != (reserved != null) && expected > FlowLimits.NARROW_WINDOW_BYTES) {
+                http2.countWaitingBodies(reserved != null ? 1 : -1);
             }
-            isWaiting = waits;
+            awaited = reserved;
         }
 
         private void read(StreamSourceChannel from) {
             try (PooledByteBuffer pooled =
                     exchange.getConnection().getByteBufferPool().allocate()) {
                 ByteBuffer piece = pooled.getBuffer();
-                for (int count = 1; count > 0 && !hasEnded && (!isWaiting || http2 != null); ) {
+                for (int count = 1; count > 0 && !hasEnded && (!isWaiting() || http2 != null); ) {
                     count = http2 == null ? from.read(piece.clear()) : http2.readWithinWindow(from, piece.clear());
                     isWhole = count < 0;
                     if (count > 0) {
@@ -289,14 +317,14 @@ final class BodyReader {
             long announced = expected < 0 ? GrpcMessages.announcedLength(exchange, body, size) : -1;
             if (announced >= size && announced <= limit.bytes()) {
                 reserve(announced);
-            } else if (expected < 0 && size > FlowLimits.SMALL_BYTES) {
-                reserve(limit.bytes()); // all at once: bodies that each hold a part could wait for each other
+            } else if (expected < 0 && size > FlowLimits.STREAM_WINDOW_BYTES) {
+                reserveIfDue();
             }
         }
 
         /** How long the array becomes. Most bodies of unknown length are far shorter than they may be. */
         private int room(int needed) {
-            if (expected >= 0 && expected < limit.bytes() && !isWaiting) {
+            if (expected >= 0 && expected < limit.bytes() && !isWaiting()) {
                 return (int) expected;
             }
             long most = needed <= FlowLimits.STREAM_WINDOW_BYTES ? FlowLimits.STREAM_WINDOW_BYTES : limit.bytes();
@@ -305,13 +333,16 @@ final class BodyReader {
 
         /** Waits for the client, or for the reservation. A wait for that is not the client's time. */
         private void await() {
-            if (isWaiting) {
+            if (isWaiting()) {
                 transfer.close();
             } else {
                 transfer.open();
-                openWindow(expected < 0 ? size : size < expected ? expected : 0);
+                if (size < expected && !isWindowOpen) {
+                    isWindowOpen = true;
+                    openWindow(expected);
+                }
             }
-            if (source != null && isWaiting && http2 == null) {
+            if (source != null && isWaiting() && http2 == null) {
                 source.suspendReads();
             } else if (source != null && !isWhole && !source.isReadResumed()) {
                 source.resumeReads();
@@ -321,18 +352,17 @@ final class BodyReader {
             }
         }
 
-        /** Lets the client send so much in all, beside the first window. An eighth is added for padding. */
+        /** Lets the client send so much more. An eighth is added for padding. */
         private void openWindow(long bytes) {
-            if (http2 != null && bytes > credit) {
-                http2.openWindow(exchange, (int) ((bytes - credit) * 9 / 8));
-                credit = bytes;
+            if (http2 != null && bytes > 0) {
+                http2.openWindow(exchange, (int) (bytes + bytes / 8));
             }
         }
 
         /** Returns false if it has ended before. */
         private boolean end() {
             transfer.close();
-            setWaiting(false);
+            setAwaited(null);
             boolean isFirst = !hasEnded;
             hasEnded = true;
             return isFirst;

@@ -56,8 +56,9 @@ public final class ListService implements AutoCloseable {
         this.scheduler = scheduler;
         this.keys = keys;
         this.store = store;
-        this.sorts = new Sorts(keys.memory());
+
         this.pages = scheduler.pool("trivet-lists", PAGE_THREADS);
+        this.sorts = new Sorts(scheduler, keys.memory(), pages);
         this.parts = scheduler.pool("trivet-parts", partThreads);
         this.locks = scheduler.pool("trivet-lock-lists", 1);
         store.listen(pageCounts);
@@ -152,8 +153,7 @@ public final class ListService implements AutoCloseable {
                 options,
                 thread,
                 pages,
-                large -> sorts.withMemory(
-                        deadline, pages, sort -> large.run(RANGE_BYTES, deadline, () -> read.apply(sort))));
+                large -> sorts.withMemory(deadline, sort -> large.run(RANGE_BYTES, deadline, () -> read.apply(sort))));
     }
 
     /** The store as it is now, for the pages of one list. The caller closes it. */

@@ -152,7 +152,7 @@ public final class RangeReader implements AutoCloseable {
                     request -> page(filter.target() == Target.VALUE ? view::list : view::outline, request));
             known = sort.count();
         }
-        sort.giveWay();
+
         boolean isFirst = read == 0;
         FilteredRecords part =
                 new FilteredRecords(filter.keysOnly() ? RangeFilter.ALL.withKeysOnly() : RangeFilter.ALL);
@@ -179,11 +179,6 @@ public final class RangeReader implements AutoCloseable {
         return readValues(List.of(new HeldView.Gap(0, unread.value())), value)
                 ? new ListResult.Row(unread.key(), unread.fields().withValue(value))
                 : null;
-    }
-
-    /** Frees what can be read again, if others wait for its memory. */
-    public void giveWay() {
-        sort.giveWay();
     }
 
     /** Null if this node has answered no earlier page of the list. */

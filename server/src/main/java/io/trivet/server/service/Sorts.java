@@ -1,6 +1,7 @@
 package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
@@ -14,23 +15,34 @@ import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.ListResult.Found;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sorts ranges by something other than the key, within the node's pool for that. A sort does not know its size in advance. So it grows while there is
- * room. If there is none, it frees all that it has, waits for twice as much, and begins again. Thread-safe.
+ * room. If there is none, it frees all that it has, waits for half as much again, and begins anew. A result that its client is slow to read gives its
+ * values up to those that wait, and keeps only the keys. Thread-safe.
  */
 final class Sorts {
     /** What a key takes in a list beside its bytes. */
     private static final int KEY_BYTES = 24;
 
+    private final Scheduler scheduler;
+    private final Executor executor;
     private final Pool pool;
     private final long largestBytes;
 
-    Sorts(NodeMemory memory) {
+    /** Those that still have their values after {@link FlowLimits#KEEP_RESERVATION}. */
+    private final Set<Sort> slow = ConcurrentHashMap.newKeySet();
+
+    /** @param executor runs sorts that have waited */
+    Sorts(Scheduler scheduler, NodeMemory memory, Executor executor) {
+        this.scheduler = scheduler;
+        this.executor = executor;
         this.pool = memory.sorts();
         this.largestBytes = memory.budget().largestSortBytes();
     }
@@ -49,13 +61,11 @@ final class Sorts {
      *
      * @param read closes the sort at last, unless it fails
      */
-    <T> CompletableFuture<T> withMemory(
-            Deadline deadline, Executor executor, Function<Sort, CompletableFuture<T>> read) {
-        return attempt(new Sort(), deadline, executor, read);
+    <T> CompletableFuture<T> withMemory(Deadline deadline, Function<Sort, CompletableFuture<T>> read) {
+        return attempt(new Sort(), deadline, read);
     }
 
-    private <T> CompletableFuture<T> attempt(
-            Sort sort, Deadline deadline, Executor executor, Function<Sort, CompletableFuture<T>> read) {
+    private <T> CompletableFuture<T> attempt(Sort sort, Deadline deadline, Function<Sort, CompletableFuture<T>> read) {
         return CompletableFuture.completedFuture(sort).thenCompose(read).exceptionallyCompose(failure -> {
             sort.close();
             if (!(Threads.unwrap(failure) instanceof NoRoomException lack)) {
@@ -64,17 +74,24 @@ final class Sorts {
             CompletableFuture<Sort> granted = new CompletableFuture<>();
             Pool.Reservation place = pool.new Account()
                     .reserve(
-                            Math.min(2 * lack.bytes, largestBytes),
+                            Math.min(lack.bytes * 3 / 2, largestBytes),
                             held -> granted.completeAsync(() -> sort, executor));
             sort.holds(place);
+            giveWay();
             return deadline.bound(granted, Sorts::late)
                     .whenComplete((same, late) -> {
                         if (late != null) {
                             sort.close();
                         }
                     })
-                    .thenComposeAsync(same -> attempt(sort, deadline, executor, read), executor);
+                    .thenComposeAsync(same -> attempt(sort, deadline, read), executor);
         });
+    }
+
+    private void giveWay() {
+        if (pool.hasWaiting()) {
+            slow.forEach(Sort::keepKeys);
+        }
     }
 
     private static FailureException late() {
@@ -96,6 +113,8 @@ final class Sorts {
         /** Set once the values have turned out too large. */
         private boolean dropsValues;
 
+        private Scheduler.Timeout aging = () -> {};
+
         private synchronized void holds(Pool.Reservation reservation) {
             memory = reservation;
         }
@@ -108,6 +127,8 @@ final class Sorts {
          */
         synchronized void run(
                 KeyRange range, RangeFilter filter, long revision, Function<ListRequest, ListResult.Page> pages) {
+            stopAging();
+            records = null;
             FilteredRecords filtered = new FilteredRecords(dropsValues ? filter.withKeysOnly() : filter);
             long at = revision;
             for (KeyRange rest = range; rest != null; ) {
@@ -134,29 +155,39 @@ final class Sorts {
                 keepKeys();
             } else if (memory != null) {
                 memory.resize(bytes);
+                aging = Deadline.after(FlowLimits.KEEP_RESERVATION, scheduler).then(() -> executor.execute(this::age));
             }
         }
 
-        /** A sort that is no larger than a read takes its thread's memory. */
+        /** A request's own reservation covers a tiny result. */
         private void grow(long bytes) {
-            if (memory == null && bytes > FlowLimits.READ_BYTES) {
+            if (memory == null && bytes > FlowLimits.REQUEST_BYTES) {
                 memory = pool.new Account().tryReserve(bytes);
             }
-            if (bytes > FlowLimits.READ_BYTES && (memory == null || !memory.tryGrow(bytes))) {
+            if (bytes > FlowLimits.REQUEST_BYTES && (memory == null || !memory.tryGrow(bytes))) {
                 throw new NoRoomException(bytes);
             }
         }
 
-        /** Keeps only the keys, if it holds most of the pool and others wait. Its client may be slow. */
-        synchronized void giveWay() {
-            if (records != null && memory != null && memory.bytes() > pool.limit() / 2 && pool.hasWaiting()) {
-                keepKeys();
+        private void age() {
+            synchronized (this) {
+                if (records != null) {
+                    slow.add(this);
+                }
             }
+            giveWay();
         }
 
-        private void keepKeys() {
+        private void stopAging() {
+            aging.cancel();
+            slow.remove(this);
+        }
+
+        private synchronized void keepKeys() {
+            boolean hadValues = records != null;
+            stopAging();
             records = null;
-            if (memory != null) {
+            if (hadValues && memory != null) {
                 memory.resize(
                         keys.stream().mapToLong(key -> KEY_BYTES + key.length).sum());
             }
@@ -187,6 +218,7 @@ final class Sorts {
 
         @Override
         public synchronized void close() {
+            stopAging();
             keys = List.of();
             records = null;
             if (memory != null) {

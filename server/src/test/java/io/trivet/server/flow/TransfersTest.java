@@ -45,7 +45,7 @@ class TransfersTest {
     void when_anyTransferOfAConnectionMoves_then_noneHasStalled() {
         holdAllResponses();
         anotherWaits();
-        open(true);
+        open(false);
         Transfers.Transfer moving = open(false);
         for (int i = 0; i < 20; i++) {
             link.pass(STALL_TIME);
@@ -63,11 +63,22 @@ class TransfersTest {
     void when_theNodeIsBehind_then_thatIsNotTheClientsTime() {
         holdAllResponses();
         anotherWaits();
+        open(false);
         open(true);
         link.isNodeBehind = true;
         link.pass(BODY.multipliedBy(2));
         link.isNodeBehind = false;
         link.pass(STALL_TIME);
+
+        assertEquals(List.of(), aborted);
+    }
+
+    @Test
+    void when_othersWaitForMemoryThatATransferDoesNotHold_then_itStays() {
+        connection.requests.take(memory.requests.limit());
+        memory.requests.new Account().reserve(MIB, held -> {});
+        open(false);
+        link.pass(BODY);
 
         assertEquals(List.of(), aborted);
     }
@@ -126,7 +137,7 @@ class TransfersTest {
     }
 
     private Transfers.Transfer open(boolean isUpload) {
-        Transfers.Transfer transfer = connection.new Transfer(isUpload) {
+        Transfers.Transfer transfer = connection.new Transfer(isUpload, null) {
             @Override
             protected void abort(Reason reason) {
                 aborted.add(reason);

@@ -20,7 +20,7 @@ public final class Unread {
     public Unread(HttpServerExchange exchange, Runnable tick, @Nullable Runnable abort) {
         Transfers connection = Flow.transfers(exchange);
         this.account = connection.responses();
-        this.transfer = connection.new Transfer(false) {
+        this.transfer = connection.new Transfer(false, Flow.memory(exchange)) {
             @Override
             protected void tick() {
                 tick.run();

@@ -2,6 +2,7 @@ package io.trivet.server.http.answer;
 
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.flow.Pool;
+import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.Flow;
 import io.undertow.server.HttpServerExchange;
 import java.nio.ByteBuffer;
@@ -33,8 +34,14 @@ final class WholeAnswer implements AnswerWriter.Listener {
         if (reserved != null || Flow.hasRoom(exchange, body.length)) {
             write(body, reserved);
         } else {
-            Flow.transfers(exchange)
+            Pool.Reservation place = Flow.transfers(exchange)
                     .reserveResponse(Flow.responseBytes(exchange, body.length), granted -> write(body, granted));
+            Flow.of(exchange).departure().thenRun(() -> {
+                if (!place.isHeld() && exchange.isResponseChannelAvailable()) {
+                    place.close();
+                    ClientConnection.cutOff(exchange, null);
+                }
+            });
         }
     }
 

@@ -214,7 +214,7 @@ final class LongRange implements RangeAnswer {
         @Override
         public boolean back() {
             kept.forget();
-            reader.giveWay();
+
             position = before;
             return true;
         }

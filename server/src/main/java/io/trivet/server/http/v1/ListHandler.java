@@ -271,7 +271,7 @@ public final class ListHandler {
         return new Response(200, headers, LINES, new Body.InParts(lines, lists.parts(), Map.of()));
     }
 
-    /** The pages are read from the store one by one, so a list of any length takes only the memory of a page. No compaction ends it. */
+    /** The pages are read from the store one by one, so a list of any length takes only the memory of a page. Once it has begun, no compaction ends it. */
     private final class Lines implements Body.Parts {
         private final Consistency consistency;
         private final long limit;

@@ -30,7 +30,10 @@ public final class TestListener implements AutoCloseable {
     public TestListener(@Nullable TlsConnections tls, HttpHandler handler) throws Exception {
         HttpOpenListener undertow = new HttpOpenListener(
                 new DefaultByteBufferPool(true, BUFFER_BYTES), OptionMap.create(UndertowOptions.MAX_ENTITY_SIZE, -1L));
-        undertow.setRootHandler(handler);
+        undertow.setRootHandler(exchange -> {
+            Flow.begin(exchange, () -> null);
+            handler.handleRequest(exchange);
+        });
         ClientConnections connections = new ClientConnections(
                 SystemScheduler.INSTANCE, ConfigLoader.load(null, List.of()), tls, undertow, memory);
         connections.serveGrpc();
