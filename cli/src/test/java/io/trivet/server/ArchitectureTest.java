@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 
 /** The direction of the arrows in docs/architecture.md. */
 class ArchitectureTest {
-
     /** With {@code Internals}, which is not among these classes, that makes 45. */
     private static final int MAX_USERS_OF_JRAFT = 44;
 

@@ -13,7 +13,6 @@ import java.util.Map;
 
 /** HTTP/1.x byte by byte, for what no client library lets one send. One character is one byte. */
 final class RawHttp implements AutoCloseable {
-
     /** An answer; header names in lower case. */
     record Answer(int status, Map<String, String> headers, byte[] body) {
         String text() {

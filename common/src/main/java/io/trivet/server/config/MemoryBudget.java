@@ -8,7 +8,6 @@ import java.util.Optional;
  * log come first. The rest is split by the percentages below, which add up to 100. Thread-safe.
  */
 public final class MemoryBudget {
-
     private static final long MIB = 1 << 20;
 
     /** What an idle node needs, with space for the collector. */

@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
@@ -163,8 +162,10 @@ final class BodyReader {
 
         private boolean isWindowOpen;
 
-        /** The reservation that it waits for; null if it does not. */
-        private @Nullable CompletableFuture<Boolean> awaited;
+        private boolean isWaiting;
+
+        /** Counts the waits, so that the end of one that was given up is ignored. */
+        private int waits;
 
         private boolean isWhole;
         private boolean hasEnded;
@@ -204,7 +205,7 @@ final class BodyReader {
 
         /** Does what can be done now. */
         private void proceed() {
-            if (!hasEnded && !isWhole && (!isWaiting() || http2 != null)) {
+            if (!hasEnded && !isWhole && (!isWaiting || http2 != null)) {
                 if (source != null) {
                     read(source);
                 } else if (HttpContinue.requiresContinueResponse(exchange)) {
@@ -219,7 +220,7 @@ final class BodyReader {
             }
             if (hasEnded) {
                 return;
-            } else if (isWhole && !isWaiting()) {
+            } else if (isWhole && !isWaiting) {
                 end();
                 memory.settle(decodedLength());
                 received.accept(size == body.length ? body : Arrays.copyOf(body, size));
@@ -244,8 +245,8 @@ final class BodyReader {
 
         /** A body of unknown length reserves all that it may have, once it needs more than a window. Bodies that each hold a part could wait for each other. */
         private void reserveIfDue() {
-            if (isWhole && (expected < 0 || (isWaiting() && decodedLength() < expected))) {
-                setAwaited(null);
+            if (isWhole && (expected < 0 || (isWaiting && decodedLength() < expected))) {
+                setWaiting(false);
                 memory.drop();
                 reserve(decodedLength());
             } else if (expected < 0
@@ -257,17 +258,17 @@ final class BodyReader {
         private void reserve(long length) {
             expected = length;
             if (!memory.tryReserve(length)) {
-                CompletableFuture<Boolean> reserved = memory.reserve(length);
-                setAwaited(reserved);
-                reserved.thenRunAsync(() -> waitEnded(reserved), exchange.getIoThread());
+                int wait = ++waits;
+                setWaiting(true);
+                memory.reserve(length).thenAcceptAsync(isGranted -> waitEnded(wait, isGranted), exchange.getIoThread());
             }
         }
 
-        private void waitEnded(CompletableFuture<Boolean> reserved) {
-            if (!reserved.equals(awaited)) {
+        private void waitEnded(int wait, boolean isGranted) {
+            if (wait != waits || !isWaiting) {
                 return;
-            } else if (reserved.join()) {
-                setAwaited(null);
+            } else if (isGranted) {
+                setWaiting(false);
                 proceed();
             } else if (Flow.hasLeft(exchange)) {
                 left();
@@ -276,22 +277,18 @@ final class BodyReader {
             }
         }
 
-        private boolean isWaiting() {
-            return awaited != null;
-        }
-
-        private void setAwaited(@Nullable CompletableFuture<Boolean> reserved) {
-            if (http2 != null && isWaiting() != (reserved != null) && expected > FlowLimits.NARROW_WINDOW_BYTES) {
-                http2.countWaitingBodies(reserved != null ? 1 : -1);
+        private void setWaiting(boolean now) {
+            if (http2 != null && now != isWaiting && expected > FlowLimits.NARROW_WINDOW_BYTES) {
+                http2.countWaitingBodies(now ? 1 : -1);
             }
-            awaited = reserved;
+            isWaiting = now;
         }
 
         private void read(StreamSourceChannel from) {
             try (PooledByteBuffer pooled =
                     exchange.getConnection().getByteBufferPool().allocate()) {
                 ByteBuffer piece = pooled.getBuffer();
-                for (int count = 1; count > 0 && !hasEnded && (!isWaiting() || http2 != null); ) {
+                for (int count = 1; count > 0 && !hasEnded && (!isWaiting || http2 != null); ) {
                     count = http2 == null ? from.read(piece.clear()) : http2.readWithinWindow(from, piece.clear());
                     isWhole = count < 0;
                     if (count > 0) {
@@ -324,7 +321,7 @@ final class BodyReader {
 
         /** How long the array becomes. Most bodies of unknown length are far shorter than they may be. */
         private int room(int needed) {
-            if (expected >= 0 && expected < limit.bytes() && !isWaiting()) {
+            if (expected >= 0 && expected < limit.bytes() && !isWaiting) {
                 return (int) expected;
             }
             long most = needed <= FlowLimits.STREAM_WINDOW_BYTES ? FlowLimits.STREAM_WINDOW_BYTES : limit.bytes();
@@ -333,7 +330,7 @@ final class BodyReader {
 
         /** Waits for the client, or for the reservation. A wait for that is not the client's time. */
         private void await() {
-            if (isWaiting()) {
+            if (isWaiting) {
                 transfer.close();
             } else {
                 transfer.open();
@@ -342,7 +339,7 @@ final class BodyReader {
                     openWindow(expected);
                 }
             }
-            if (source != null && isWaiting() && http2 == null) {
+            if (source != null && isWaiting && http2 == null) {
                 source.suspendReads();
             } else if (source != null && !isWhole && !source.isReadResumed()) {
                 source.resumeReads();
@@ -362,7 +359,7 @@ final class BodyReader {
         /** Returns false if it has ended before. */
         private boolean end() {
             transfer.close();
-            setAwaited(null);
+            setWaiting(false);
             boolean isFirst = !hasEnded;
             hasEnded = true;
             return isFirst;

@@ -72,6 +72,7 @@ final class Dispatcher implements HttpHandler {
     private static final String NO_ROUTE = "none";
 
     private static final byte[] NO_BODY = {};
+
     /** Parsing a long body takes tens of milliseconds, and many may be ready at once. */
     private static final ThreadLocal<Turn> LONG_BODIES = ThreadLocal.withInitial(Turn::new);
 
@@ -84,7 +85,6 @@ final class Dispatcher implements HttpHandler {
     private final OriginPolicy origins;
     private final RateLimit rate;
     private final ClientConnections connections;
-
     private final BodyReader bodies;
     private final Responder responder;
     private final @Nullable RequestAudit audit;
@@ -114,7 +114,6 @@ final class Dispatcher implements HttpHandler {
         this.origins = new OriginPolicy(config.http().allowedOrigins());
         this.rate = new RateLimit(scheduler, limits.rate());
         this.connections = connections;
-
         this.bodies = bodies;
         this.responder = responder;
         this.audit = audit;
@@ -183,7 +182,6 @@ final class Dispatcher implements HttpHandler {
             etcdCalls.begins(exchange, path);
             countForRate(exchange, path, false);
             route = route(exchange, method, path);
-
             if (audit != null) {
                 audit.admit(exchange, path, route.write());
             }
@@ -316,8 +314,8 @@ final class Dispatcher implements HttpHandler {
             @Nullable Throwable refusal) {
         if (caller == null) {
             sendAtOnce(exchange, refusal(exchange, Objects.requireNonNull(refusal), route.write()));
-        } else if (exchange.isRequestComplete()
-                && Routes.isForMonitoring(path)) { // a probe that fails may get the node killed
+        } else if (exchange.isRequestComplete() && Routes.isForMonitoring(path)) {
+            // It waits for nothing, as a probe that fails may get the node killed.
             handle(exchange, route, path, caller, NO_BODY);
         } else {
             bodies.receive(
@@ -399,7 +397,6 @@ final class Dispatcher implements HttpHandler {
     private void ended(HttpServerExchange exchange, String route, String method, long nanos) {
         ClientConnection.requestEnds(exchange);
         inFlight.decrementAndGet();
-
         int status = status(exchange, exchange.getStatusCode());
         metrics.answered(route, method, status, nanos);
         if (status >= 400 && !Routes.isForMonitoring(rawPath(exchange))) {

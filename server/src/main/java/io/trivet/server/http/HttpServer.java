@@ -55,7 +55,6 @@ public final class HttpServer {
     private final Scheduler scheduler;
     private final AcceptingChannel<StreamConnection> listener;
     private final Dispatcher dispatcher;
-
     private final AnswerLimits answers;
     private final ClientConnections connections;
     private final LastingAnswers lasting;
@@ -90,11 +89,9 @@ public final class HttpServer {
         this.config = config;
         this.memory = memory;
         NodeConfig.Http http = config.http();
-
         scrape = new MetricsHandler(metrics, scrapes);
         authenticator = new Authenticator(scheduler, config.auth());
         HttpOpenListener opened = new HttpOpenListener(new DefaultByteBufferPool(true, BUFFER_BYTES), options(http));
-
         metrics.gauge(
                 "trivet.http.unread.bytes", "Responses that clients have not read yet", memory.responses(), Pool::used);
         answers = new AnswerLimits(scheduler, http.idleTimeout());

@@ -65,7 +65,6 @@ public final class KeyValueService {
      * Serves a store.
      *
      * @param maxReads how many reads may be in progress; more are refused as overloaded
-     *
      * @param fatal called when the store cannot be read
      */
     public KeyValueService(

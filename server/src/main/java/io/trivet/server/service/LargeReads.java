@@ -15,7 +15,6 @@ import java.util.function.Supplier;
  * responses. Thread-safe.
  */
 final class LargeReads {
-
     private final Executor threads;
 
     /** @param bytes the memory for results, which decides on the number of threads */

@@ -56,7 +56,6 @@ public final class ListService implements AutoCloseable {
         this.scheduler = scheduler;
         this.keys = keys;
         this.store = store;
-
         this.pages = scheduler.pool("trivet-lists", PAGE_THREADS);
         this.sorts = new Sorts(scheduler, keys.memory(), pages);
         this.parts = scheduler.pool("trivet-parts", partThreads);

@@ -152,7 +152,6 @@ public final class RangeReader implements AutoCloseable {
                     request -> page(filter.target() == Target.VALUE ? view::list : view::outline, request));
             known = sort.count();
         }
-
         boolean isFirst = read == 0;
         FilteredRecords part =
                 new FilteredRecords(filter.keysOnly() ? RangeFilter.ALL.withKeysOnly() : RangeFilter.ALL);

@@ -7,7 +7,6 @@ import java.time.Duration;
  * What responses share.
  *
  * @param scheduler has the clock
- *
  * @param patience how long a client may take nothing of an answer
  */
 public record AnswerLimits(Scheduler scheduler, Duration patience) {}

@@ -18,7 +18,6 @@ public final class KeptParts<P> {
     private record Kept<P>(PartMemory.Room room, P behind) {}
 
     private final PartMemory memory;
-
     private final Queue<Kept<P>> parts = new ArrayDeque<>();
 
     /** Set once a part is missing, because the parts that are kept must have no gap. */

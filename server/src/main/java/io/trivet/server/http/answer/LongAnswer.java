@@ -34,7 +34,7 @@ final class LongAnswer implements AnswerWriter.Listener {
     private final AnswerWriter writer;
 
     /** Set while the next part waits for memory. */
-    private Pool.@Nullable Reservation share;
+    private Pool.@Nullable Reservation reservation;
 
     private XnioExecutor.@Nullable Key timer;
 
@@ -89,18 +89,18 @@ final class LongAnswer implements AnswerWriter.Listener {
             isMaking = true;
             RequestLoad.endPhase(exchange, Wait.CLIENT);
             long bytes = Flow.responseBytes(exchange, expectedBytes);
-            share = connection.responses().tryReserve(bytes);
-            if (share != null) {
-                granted(share);
+            reservation = connection.responses().tryReserve(bytes);
+            if (reservation != null) {
+                granted(reservation);
             } else {
-                share = connection.reserveResponse(bytes, this::granted);
+                reservation = connection.reserveResponse(bytes, this::granted);
             }
         }
     }
 
     private void granted(Pool.Reservation taken) {
-        if (taken.equals(share)) {
-            share = null;
+        if (taken.equals(reservation)) {
+            reservation = null;
             body.executor().execute(() -> make(taken));
         }
     }
@@ -183,7 +183,7 @@ final class LongAnswer implements AnswerWriter.Listener {
     private void close() {
         isClosed = true;
         writer.close();
-        isMaking &= share == null;
+        isMaking &= reservation == null;
         giveBack();
         if (!isMaking) {
             closeParts();
@@ -195,9 +195,9 @@ final class LongAnswer implements AnswerWriter.Listener {
             timer.remove();
             timer = null;
         }
-        if (share != null) {
-            share.close();
-            share = null;
+        if (reservation != null) {
+            reservation.close();
+            reservation = null;
         }
     }
 

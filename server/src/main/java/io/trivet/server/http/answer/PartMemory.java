@@ -26,7 +26,6 @@ public final class PartMemory {
     /**
      * Takes room for a part.
      *
-     *
      * @return null if others have too much
      */
     synchronized @Nullable Room tryTake(int length) {
@@ -54,7 +53,6 @@ public final class PartMemory {
 
     /** The blocks of one part. One thread at a time, and not after it was given back. */
     final class Room {
-
         private final ByteBuffer[] blocks;
         private final int length;
 

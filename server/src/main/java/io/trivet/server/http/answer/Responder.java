@@ -25,7 +25,6 @@ import java.util.function.Supplier;
 
 /** Sends answers, on any thread, once for each exchange. */
 public final class Responder {
-
     private static final byte[] NOTHING = {};
 
     private final AnswerLimits limits;

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * call.
  */
 public abstract class Sender {
-
     /** The messages of one answer. Called on the connection's I/O thread, and must not block. */
     public interface Source {
         /**

@@ -45,7 +45,6 @@ public final class ClientConnection {
     private final HttpOpenListener undertow;
     private final Duration bodyTimeout;
     private final Activity activity;
-
     private volatile @Nullable Http2Start http2Start;
     private @Nullable Http2Source http2Source;
     private @Nullable Http2Sink http2Sink;
@@ -138,7 +137,6 @@ public final class ClientConnection {
      * Adds what Undertow lacks, between it and the socket or TLS. Must be called before anything is read or written.
      *
      * @param isServed whether clients of gRPC may use this node
-     *
      */
     void prepare(BooleanSupplier isServed) {
         ConduitStreamSinkChannel sink = channel.getSinkChannel();

@@ -92,7 +92,6 @@ public final class ClientConnections {
         this.timeouts = new Transfers.Timeouts(
                 http.requestBodyTimeout(), config.limits().maxTimeout());
         this.maxConnections = Math.min(http.maxConnections(), memory.maxConnections());
-
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
     }
 

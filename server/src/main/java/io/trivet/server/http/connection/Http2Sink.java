@@ -136,7 +136,6 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
             if (!writeAdded()) {
                 return 0;
             }
-
             ByteBuffer[] sent = new ByteBuffer[length];
             for (int i = 0; i < length; i++) {
                 sent[i] = from[offset + i].duplicate();

@@ -38,14 +38,12 @@ public final class Request {
     private final byte[] body;
     private final Limits limits;
     private final Authorization authorization;
-
     private final @Nullable Duration timeout;
 
     /**
      * @param key what follows the route's prefix in the path, decoded; empty for routes without a key
      * @param body the whole body; empty for routes without one
      * @param authorization what the sender may do
-     *
      * @param timeout null when the query or the limits give it
      */
     public Request(
@@ -62,7 +60,6 @@ public final class Request {
         this.body = body;
         this.limits = limits;
         this.authorization = authorization;
-
         this.timeout = timeout;
     }
 

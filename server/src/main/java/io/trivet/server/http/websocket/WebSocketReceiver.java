@@ -22,7 +22,6 @@ import org.xnio.IoUtils;
  * unfinished message for ever, and in buffers that no limit counts. Runs on the connection's I/O thread.
  */
 final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebSocketCallback<Void> {
-
     /** What an unfinished message counts at least, for what Undertow keeps of it. */
     private static final int FIRST_BYTES = 1 << 10;
 

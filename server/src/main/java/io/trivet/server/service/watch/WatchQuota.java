@@ -7,7 +7,6 @@ import io.trivet.server.flow.Quota;
 
 /** Limits the open watches of a node: their number, the connections that they keep, and their memory. Thread-safe. */
 public final class WatchQuota {
-
     /** A watch has its keys as the client has sent them, and as it looks for them. */
     private static final int COPIES_OF_KEYS = 2;
 

@@ -25,7 +25,6 @@ import org.xnio.channels.StreamSinkChannel;
 
 @Tag("gate")
 class Http2SourceTest {
-
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /** Of the upload since another socket was served, and the most that this has been. Used by the I/O thread. */

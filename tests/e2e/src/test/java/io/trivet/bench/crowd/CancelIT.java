@@ -20,7 +20,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** A cancel ends only its own stream, and frees all that the stream held. */
 @Isolated
 class CancelIT {
-
     @Test
     @Tag("release:limits")
     void when_callersCancelLargePutsAndRetry_then_theNodeServesThem() {

@@ -49,7 +49,6 @@ public final class EtcdMethods {
     public record Signature(String name, List<String> gateway, Rule rule, boolean isWrite, int maxBytes) {}
 
     private final AnswerLimits streams;
-
     private final long maxJsonBytes;
     private final CallMetrics metrics;
     private final List<EtcdMethod> all = new ArrayList<>();
