@@ -31,7 +31,7 @@ public final class Pool {
     /** The only account that has asked for a large reservation since none was held. */
     private @Nullable Account alone;
 
-    /** The lines in which somebody waits, in the order of their turns. */
+    /** The lines in which a reservation waits, in the order of their turns. */
     private final NavigableSet<Line> queue =
             new TreeSet<>(Comparator.<Line>comparingLong(line -> line.turn).thenComparingLong(line -> line.ticket));
 

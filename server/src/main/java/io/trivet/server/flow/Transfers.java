@@ -103,7 +103,7 @@ public final class Transfers {
     }
 
     /**
-     * Queues a reservation of one of this connection's accounts. The result completes on the connection's thread. Whoever completes it before
+     * Queues a reservation of one of this connection's accounts. The result completes on the connection's thread. A caller that completes it before
      * gives the place up.
      *
      * @param deadline the time that the client has given; without one, the wait lasts while the connection makes progress
@@ -202,7 +202,7 @@ public final class Transfers {
             return ticks - Math.max(openedTick, progressTick);
         }
 
-        /** Nobody can wait for buffers, so they are needed once half of them are taken. */
+        /** A request cannot wait for buffers, so they are needed once half of them are taken. */
         private boolean isInTheWay() {
             return (request != null && request.hasReservation() && requests.holdsUpOthers())
                     || (isUpload ? memory.buffers.used() > memory.buffers.limit() / 2 : responses.holdsUpOthers());

@@ -10,7 +10,7 @@
  *   <li>What has begun is finished. Only rule 4 and the timeouts take memory back.
  * </ol>
  *
- * <p>This must hold: nobody waits for a pool while it holds memory of that pool, and a response never waits for the memory of requests. Otherwise
+ * <p>This must hold: no request waits for a pool while it holds memory of that pool, and a response never waits for the memory of requests. Otherwise
  * clients could wait for each other.
  */
 @NullMarked
