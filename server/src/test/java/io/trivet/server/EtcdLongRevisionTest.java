@@ -113,14 +113,31 @@ class EtcdLongRevisionTest {
         try (RawGrpc client = new RawGrpc(node.port());
                 RawGrpc other = new RawGrpc(node.port())) {
             int stream = beginMessage(client);
-            node.send("PUT", "/v1/kv/b", "");
-            other.call(
-                    "/etcdserverpb.KV/Compact",
-                    CompactionRequest.newBuilder().setRevision(deleted + 1).build(),
-                    CompactionResponse.parser());
+            compact(other);
 
             assertEquals(RECORDS, client.next(stream).as(WatchResponse.parser()).getEventsCount());
         }
+    }
+
+    @Test
+    void when_aListOfItsRecordsIsCompactedInTransit_then_thatIsWholeToo() throws Exception {
+        try (RawHttp client = new RawHttp(node.port());
+                RawGrpc other = new RawGrpc(node.port())) {
+            client.send("GET /v1/kv?prefix=a&revision=" + (deleted - 1)
+                    + " HTTP/1.1\r\nHost: x\r\nAccept: application/x-ndjson\r\n\r\n");
+            assertEquals(200, client.status());
+            compact(other);
+
+            assertTrue(client.rest().contains("{\"end\":true,\"revision\":" + (deleted - 1) + ",\"count\":" + RECORDS));
+        }
+    }
+
+    private void compact(RawGrpc client) throws Exception {
+        node.send("PUT", "/v1/kv/b", "");
+        client.call(
+                "/etcdserverpb.KV/Compact",
+                CompactionRequest.newBuilder().setRevision(deleted + 1).build(),
+                CompactionResponse.parser());
     }
 
     private int beginMessage(RawGrpc client) throws Exception {
