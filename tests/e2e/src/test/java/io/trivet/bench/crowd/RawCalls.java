@@ -46,9 +46,11 @@ final class RawCalls implements AutoCloseable {
             Frame frame = http2.next();
             if (frame.type() == RawHttp2.GOAWAY) {
                 throw new IOException("the server sent GOAWAY");
-            } else if (frame.stream() < first) {
+            }
+            if (frame.stream() < first) {
                 continue;
-            } else if (frame.type() == RawHttp2.DATA) {
+            }
+            if (frame.type() == RawHttp2.DATA) {
                 return frame;
             } else if (frame.type() == RawHttp2.RST_STREAM || frame.endsStream()) {
                 throw new IOException(
