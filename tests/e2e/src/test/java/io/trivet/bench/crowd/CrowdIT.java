@@ -33,8 +33,6 @@ class CrowdIT {
     /** The second compiler would take CPU time from a run of this length. TLS needs it. */
     private static final ClusterSpec QUICK = DEFAULTS.withJavaOptions(Clusters.QUICK_JVM);
 
-    private static final BiConsumer<Deployment, Server> NO_FAULT = (cluster, bystander) -> {};
-
     private enum Heap {
         DEFAULT,
         /** Documented refusals are allowed. */
@@ -45,21 +43,21 @@ class CrowdIT {
     @Tag("gate:limits")
     void when_aCrowdMeetsASmallHeap_then_allAreServedOrRefused() throws IOException {
         Script script = Script.draw(Long.getLong("trivet.seed", 1), 0.1, 0.3).withSyncDelay(Duration.ZERO);
-        judge(script, QUICK, Heap.SMALL, NO_FAULT);
+        judge(script, QUICK, Heap.SMALL, CrowdIT::noFault);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
     @Tag("release:limits")
     void when_aLargeCrowdMeetsTheDefaultHeap_then_allAreServed(long seed) throws IOException {
-        judge(Script.draw(seed, 0.5, 2), QUICK, Heap.DEFAULT, NO_FAULT);
+        judge(Script.draw(seed, 0.5, 2), QUICK, Heap.DEFAULT, CrowdIT::noFault);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
     @Tag("release:limits")
     void when_aLargeCrowdMeetsASmallHeap_then_allAreServedOrRefused(long seed) throws IOException {
-        judge(Script.draw(seed, 0.5, 2), QUICK, Heap.SMALL, NO_FAULT);
+        judge(Script.draw(seed, 0.5, 2), QUICK, Heap.SMALL, CrowdIT::noFault);
     }
 
     /** The crowd is small, as its own cryptography takes most of the CPU. */
@@ -135,4 +133,6 @@ class CrowdIT {
         }
         before.awaitReturn(server.pid());
     }
+
+    private static void noFault(Deployment cluster, Server bystander) {}
 }
