@@ -112,7 +112,7 @@ public final class RequestMemory {
         return true;
     }
 
-    /** Lets the request last whatever the quota, as another limit has admitted it. */
+    /** Lets the request last also above the quota, as another limit has admitted it. */
     public synchronized void stay() {
         if (!isLasting) {
             memory.lastingBodies.take(lastingBodyBytes());
@@ -169,7 +169,7 @@ public final class RequestMemory {
         return granted != null;
     }
 
-    /** Hands the response's reservation to the caller, who must close it; null if there is none. */
+    /** Hands the response's reservation over. The caller must close it. Returns null if there is none. */
     public synchronized Pool.@Nullable Reservation handOverResponse() {
         Pool.Reservation reserved = response;
         response = null;

@@ -1,11 +1,11 @@
 /**
- * Flow control: who gets memory, who waits and who is disconnected. It knows nothing of HTTP. {@code docs/limits.md} has the rules for operators.
+ * Flow control: grants memory to requests, and aborts stalled transfers. It knows nothing of HTTP. {@code docs/limits.md} has the rules for operators.
  *
  * <ol>
  *   <li>A request has one reservation, until its work ends: {@link io.trivet.server.flow.RequestMemory}.
  *   <li>What does not fit waits, and connections take turns: {@link io.trivet.server.flow.Pool}.
  *   <li>One size is small, and has a reserve: {@link io.trivet.server.flow.FlowLimits#SMALL_BYTES}.
- *   <li>One rule says who has stalled: {@link io.trivet.server.flow.Transfers}.
+ *   <li>One rule says when a connection has stalled: {@link io.trivet.server.flow.Transfers}.
  *   <li>What stays has a quota of its own: {@link io.trivet.server.flow.NodeMemory#lasting}.
  *   <li>What has begun is finished. Only rule 4 and the timeouts take memory back.
  * </ol>
