@@ -3,7 +3,9 @@ package io.trivet.statemachine;
 import io.trivet.statemachine.command.Command.Transaction.Answer;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
 /** How many bytes the records of an answer take in the format that its client gets. */
@@ -57,11 +59,13 @@ final class AnswerSize {
     }
 
     private static boolean isText(byte[] bytes) {
-        try {
-            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
-            return true;
-        } catch (CharacterCodingException e) {
-            return false;
-        }
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        ByteBuffer rest = ByteBuffer.wrap(bytes);
+        CharBuffer discarded = CharBuffer.allocate(Math.min(bytes.length, 4096));
+        CoderResult result;
+        do {
+            result = decoder.decode(rest, discarded.clear(), true);
+        } while (result.isOverflow());
+        return !result.isError();
     }
 }

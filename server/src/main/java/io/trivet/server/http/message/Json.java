@@ -3,11 +3,11 @@ package io.trivet.server.http.message;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Utf8;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +46,7 @@ public final class Json {
     }
 
     private static byte[] bytes(ObjectMapper mapper, Content content) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(1 << 10);
+        ByteArrayBuilder bytes = new ByteArrayBuilder(1 << 10); // grows without copies
         try (JsonGenerator json = mapper.createGenerator(bytes)) {
             content.writeTo(json);
         } catch (IOException e) {

@@ -5,10 +5,10 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.google.common.base.Utf8;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -69,7 +69,9 @@ final class JsonReader {
         ByteBuffer bytes = ByteBuffer.wrap(body);
         String text;
         try {
-            text = charset.newDecoder().decode(bytes).toString();
+            text = charset.equals(StandardCharsets.UTF_8) && Utf8.isWellFormed(body)
+                    ? new String(body, charset) // a decoder makes two copies, of twice the size
+                    : charset.newDecoder().decode(bytes).toString();
         } catch (CharacterCodingException e) {
             throw malformed.apply("the body is not valid " + charset + " from byte " + (bytes.position() + 1)
                     + " on; text in another encoding, such as Latin-1, has to be sent as UTF-8");
@@ -84,11 +86,9 @@ final class JsonReader {
     /** @param wrong creates the exception from what is wrong with the field that has this text */
     static byte[] utf8(String text, Function<String, ProblemException> wrong) {
         try {
-            ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-            byte[] bytes = new byte[encoded.remaining()];
-            encoded.get(bytes);
-            return bytes;
-        } catch (CharacterCodingException e) {
+            Utf8.encodedLength(text);
+            return text.getBytes(StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
             throw wrong.apply("holds half of a surrogate pair, which is no character");
         }
     }
