@@ -13,14 +13,35 @@ public final class Deadline {
     private final Scheduler scheduler;
     private final long nanos;
 
-    private Deadline(Scheduler scheduler, long nanos) {
+    /** The latest time to which it can be postponed. */
+    private final long latestNanos;
+
+    private Deadline(Scheduler scheduler, long nanos, long latestNanos) {
         this.scheduler = scheduler;
         this.nanos = nanos;
+        this.latestNanos = latestNanos;
     }
 
     /** @param scheduler has the clock, and runs what {@link #bound} has to do */
     public static Deadline after(Duration timeout, Scheduler scheduler) {
-        return new Deadline(scheduler, scheduler.nanoTime() + timeout.toNanos());
+        return after(timeout, timeout, scheduler);
+    }
+
+    /** @param queueTimeout the total time if the work waits its turn in a queue; at least the timeout */
+    public static Deadline after(Duration timeout, Duration queueTimeout, Scheduler scheduler) {
+        long now = scheduler.nanoTime();
+        return new Deadline(scheduler, now + timeout.toNanos(), now + queueTimeout.toNanos());
+    }
+
+    /** The deadline for waits in a queue. */
+    public Deadline latest() {
+        return postponedBy(latestNanos - nanos);
+    }
+
+    /** This deadline without some time that was spent in a queue. It is never after {@link #latest}. */
+    public Deadline postponedBy(long queuedNanos) {
+        long by = Math.min(queuedNanos, latestNanos - nanos);
+        return by > 0 ? new Deadline(scheduler, nanos + by, latestNanos) : this;
     }
 
     /** The whole milliseconds that are left, 0 once it has passed. */

@@ -18,18 +18,19 @@ import org.jspecify.annotations.Nullable;
 /** The log as the running node provides it. */
 record ClusterLog(Scheduler scheduler, WriteQueue writes, Reads reads, ClusterClock clock, LogState log)
         implements ReplicatedLog {
+
     /**
      * Also tells a timed request what it has waited for. On the leader that is the disk while the log is writing, and otherwise
      * the other members.
      */
     @Override
-    public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
+    public CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
         if (!(thread instanceof TimedRequest) || !isLeader()) {
-            return TimedRequest.timed(thread, Wait.LEADER, () -> writes.propose(write, deadline, thread));
+            return TimedRequest.timed(thread, Wait.LEADER, () -> writes.propose(write, outcomeBytes, deadline, thread));
         }
         long begun = scheduler.nanoTime();
         long writing = log.writingNanos();
-        return writes.propose(write, deadline, thread).whenComplete((outcome, failure) -> {
+        return writes.propose(write, outcomeBytes, deadline, thread).whenComplete((outcome, failure) -> {
             long nanos = scheduler.nanoTime() - begun;
             long disk = Math.max(0, Math.min(nanos, log.writingNanos() - writing));
             TimedRequest.waited(thread, Wait.DISK, disk);

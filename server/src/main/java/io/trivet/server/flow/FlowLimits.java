@@ -10,6 +10,9 @@ public final class FlowLimits {
     /** One part in so many of a pool or quota is its reserve. */
     static final int RESERVE_DIVISOR = 8;
 
+    /** Responses that cannot be made again may fill their pool to this multiple of its limit. */
+    static final int OVERDRAFT_FACTOR = 2;
+
     /** What a request takes beside its body. It covers a response of up to this length too. */
     public static final int REQUEST_BYTES = 4 << 10;
 
@@ -23,6 +26,9 @@ public final class FlowLimits {
 
     /** What a watch takes beside its keys. */
     public static final int WATCH_BYTES = 1_500;
+
+    /** What a key of a sorted range takes beside its bytes. */
+    public static final int SORTED_KEY_BYTES = 24;
 
     /** How many requests a client may have open on one connection. Each watch of a gRPC client may be one. */
     public static final int MAX_STREAMS = 10_000;
@@ -54,6 +60,12 @@ public final class FlowLimits {
     /** A read that loads more is repeated on the threads for large reads. */
     public static final int READ_BYTES = 256 << 10;
 
+    /** A range or revision that is longer is not in memory as a whole, as hundreds of clients may leave it unread. */
+    public static final int WHOLE_BYTES = 512 << 10;
+
+    /** The longest page of a scan. A long range reads as much before its parts take turns, and is no large read for that. */
+    public static final int PAGE_BYTES = 1 << 20;
+
     /** What a large result takes until it is a response: a page of records, and its copies while it is encoded. */
     public static final int RESULT_BYTES = 8 << 20;
 
@@ -75,8 +87,8 @@ public final class FlowLimits {
     static {
         require(NARROW_WINDOW_BYTES < STREAM_WINDOW_BYTES && STREAM_WINDOW_BYTES <= SMALL_BYTES);
         require(REQUEST_BYTES < SMALL_BYTES && SMALL_BYTES < PART_BYTES && PART_BYTES <= READ_BYTES);
+        require(READ_BYTES < WHOLE_BYTES && WHOLE_BYTES + PART_BYTES <= PAGE_BYTES && PAGE_BYTES < RESULT_BYTES);
         require(READ_BYTES < TURN_BYTES && TURN_BYTES <= CONNECTION_WINDOW_BYTES / 2);
-
         require(TICK.multipliedBy(4).compareTo(STALL_TIME) <= 0);
         require(SMALL_BYTES / STALL_TIME.toSeconds() < MIN_RATE); // a list at that rate has not stalled
     }

@@ -37,7 +37,6 @@ public final class NodeMemory {
                 new Pool(yielding(budget::transferBytes), FlowLimits.SMALL_BYTES + FlowLimits.FRAME_BUFFER_BYTES);
         this.sorts = new Pool(yielding(budget::sortBytes), FlowLimits.SMALL_BYTES);
         this.buffers = new Quota(yielding(budget::bufferBytes));
-
         this.lastingBodies = new Quota(budget.transferBytes() / FlowLimits.BODY_COPIES);
     }
 

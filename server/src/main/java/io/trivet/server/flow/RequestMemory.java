@@ -148,10 +148,11 @@ public final class RequestMemory {
                 : await(connection.responses(), bytes).thenApply(this::holdResponse);
     }
 
-    /** Counts a response that cannot be made again. Returns false only above twice the limit. */
+    /** Counts a response that cannot be made again. Returns false only far above the limit. */
     public synchronized boolean takeResponse(long bytes) {
         Pool responses = memory.responses();
-        if ((response == null || response.bytes() < bytes) && responses.used() > 2 * responses.limit()) {
+        if ((response == null || response.bytes() < bytes)
+                && responses.used() > FlowLimits.OVERDRAFT_FACTOR * responses.limit()) {
             return false;
         } else if (response == null) {
             return holdResponse(connection.responses().take(bytes));

@@ -7,44 +7,33 @@ import io.trivet.server.http.connection.ChunkedBody;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.Http2Requests;
-import io.trivet.server.http.connection.RequestEnd;
 import io.trivet.server.http.etcd.rpc.GrpcMessages;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ProblemException;
-import io.trivet.server.transport.IoThreads;
 import io.undertow.connector.PooledByteBuffer;
 import io.undertow.io.IoCallback;
 import io.undertow.io.Sender;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpContinue;
-import io.undertow.server.protocol.http.HttpServerConnection;
-import io.undertow.util.Headers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.xnio.IoUtils;
-import org.xnio.XnioExecutor;
 import org.xnio.channels.StreamSourceChannel;
-import org.xnio.conduits.StreamSinkConduit;
 
 /**
  * Receives the whole body of a request, once the request has its reservation. Over HTTP/1 a body that waits for that is not read. Over HTTP/2 its
  * window stays closed. Used only on the exchange's I/O thread.
  */
 final class BodyReader {
-    /** How long a client that did not send its body in time may take to read the answer. */
-    private static final Duration FAREWELL = Duration.ofSeconds(1);
 
     private static final byte[] NOTHING = {};
 
-    private final Duration timeout;
+    private final UnreadBodies unread;
 
-    /** @param timeout how long a client may go on with a body that is dropped */
-    BodyReader(Duration timeout) {
-        this.timeout = timeout;
+    BodyReader(UnreadBodies unread) {
+        this.unread = unread;
     }
 
     /**
@@ -64,11 +53,11 @@ final class BodyReader {
             if (memory.buffer(0, 0)) {
                 received.accept(NOTHING);
             } else {
-                discard(exchange);
+                unread.discard(exchange);
                 refused.accept(noMemory());
             }
         } else if (hasBody && exchange.getRequestContentLength() > limit.bytes()) {
-            discard(exchange);
+            unread.discard(exchange);
             refused.accept(ErrorAnswers.tooLarge(limit.detail()));
         } else if (!hasBody && memory.tryReserve(0)) {
             received.accept(NOTHING);
@@ -79,65 +68,6 @@ final class BodyReader {
 
     static ProblemException noMemory() {
         return ErrorAnswers.overloaded("too many bytes of request bodies are under way on this node");
-    }
-
-    /**
-     * Must be called before an answer is sent that does not wait for the body, of which nothing was read. If its chunks are not valid, no
-     * further request is looked for behind them.
-     */
-    void discard(HttpServerExchange exchange) {
-        ChunkedBody.decode(exchange, () -> close(exchange, FAREWELL));
-        discardRest(exchange);
-    }
-
-    /**
-     * Must be called before an answer is sent that does not wait for the rest of the body. Undertow continues to read after the
-     * answer, and discards the rest of the body. So a client that is still sending gets the answer and not a reset
-     * connection (RFC 9112, 9.6). If the client is not done in time, its connection is closed. A client that waits for
-     * "100 Continue" will not send the body at all. Over HTTP/2 the connection sees to that.
-     */
-    private void discardRest(HttpServerExchange exchange) {
-        if (exchange.isRequestComplete() || !(exchange.getConnection() instanceof HttpServerConnection)) {
-            return;
-        }
-        if (HttpContinue.requiresContinueResponse(exchange)) {
-            exchange.setPersistent(false);
-            return;
-        }
-        if (!exchange.isPersistent()) {
-            closeAfterBody(exchange);
-        }
-        closeAfter(exchange, timeout);
-    }
-
-    /** Closes the connection after some time, unless that is cancelled. */
-    private static XnioExecutor.Key close(HttpServerExchange exchange, Duration after) {
-        return IoThreads.after(exchange.getIoThread(), after, () -> IoUtils.safeClose(exchange.getConnection()));
-    }
-
-    /** Closes the connection unless the exchange is complete before. */
-    private static void closeAfter(HttpServerExchange exchange, Duration time) {
-        RequestEnd.then(exchange, close(exchange, time)::remove);
-    }
-
-    /**
-     * Has a connection that is to be closed after this answer closed only once the body has been read. Undertow would close it
-     * at once, and the client, whose bytes then meet a closed socket, may lose the answer. So it has to take the connection
-     * for one that stays open, except while it writes the headers.
-     */
-    private static void closeAfterBody(HttpServerExchange exchange) {
-        exchange.setPersistent(true);
-        exchange.addResponseWrapper((factory, answered) -> {
-            answered.getResponseHeaders().put(Headers.CONNECTION, "close");
-            answered.setPersistent(false);
-            StreamSinkConduit sink = factory.create();
-            answered.setPersistent(true);
-            return sink;
-        });
-        exchange.addExchangeCompleteListener((done, next) -> {
-            done.setPersistent(false);
-            next.proceed();
-        });
     }
 
     private final class Reception implements IoCallback {
@@ -387,9 +317,9 @@ final class BodyReader {
         private void refuseRest(ProblemException problem) {
             if (drop()) {
                 if (source == null) {
-                    discard(exchange);
+                    unread.discard(exchange);
                 } else {
-                    discardRest(exchange);
+                    unread.discardRest(exchange);
                 }
                 openWindow(isWhole ? 0 : size);
                 refused.accept(problem);
@@ -405,7 +335,7 @@ final class BodyReader {
             if (drop()) {
                 exchange.setPersistent(false);
                 if (http2 == null) {
-                    closeAfter(exchange, FAREWELL);
+                    unread.closeSoon(exchange);
                 }
                 refused.accept(problem);
             }

@@ -86,6 +86,7 @@ final class Dispatcher implements HttpHandler {
     private final RateLimit rate;
     private final ClientConnections connections;
     private final BodyReader bodies;
+    private final UnreadBodies unread;
     private final Responder responder;
     private final @Nullable RequestAudit audit;
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -102,7 +103,6 @@ final class Dispatcher implements HttpHandler {
             NodeConfig config,
             Authenticator authenticator,
             ClientConnections connections,
-            BodyReader bodies,
             Responder responder,
             @Nullable RequestAudit audit,
             Metrics metrics,
@@ -114,7 +114,8 @@ final class Dispatcher implements HttpHandler {
         this.origins = new OriginPolicy(config.http().allowedOrigins());
         this.rate = new RateLimit(scheduler, limits.rate());
         this.connections = connections;
-        this.bodies = bodies;
+        this.unread = new UnreadBodies(config.http().requestBodyTimeout());
+        this.bodies = new BodyReader(unread);
         this.responder = responder;
         this.audit = audit;
         this.metrics = new HttpMetrics(metrics, inFlight);
@@ -336,7 +337,7 @@ final class Dispatcher implements HttpHandler {
 
     /** Sends an answer without waiting for the request's body. */
     private void sendAtOnce(HttpServerExchange exchange, Response response) {
-        bodies.discard(exchange);
+        unread.discard(exchange);
         send(exchange, response, false);
     }
 

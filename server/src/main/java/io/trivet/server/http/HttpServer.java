@@ -103,7 +103,6 @@ public final class HttpServer {
                 config,
                 authenticator,
                 connections,
-                new BodyReader(http.requestBodyTimeout()),
                 new Responder(answers, lasting),
                 audit == null ? null : new RequestAudit(scheduler, audit, Routes::isOfData),
                 metrics,

@@ -31,6 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -98,36 +99,39 @@ public final class KeyValueService {
 
     /** Has a write committed and applied whose records are sent to no client. */
     public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread) {
-        return write(write, timeout, thread, bytes -> CompletableFuture.completedFuture(true));
+        return write(write, timeout, timeout, thread, bytes -> CompletableFuture.completedFuture(true));
     }
 
     /**
      * Has a write committed and applied.
      *
-     * @param timeout begins anew after a wait for memory
+     * @param timeout for the cluster; begins anew after a wait for memory
+     * @param queueTimeout as in {@link Deadline#after(Duration, Duration, Scheduler)}
      * @param thread as in {@link ReplicatedLog#propose}; the future completes there, unless the outcome has large records
      * @return its outcome, also when it was refused
      */
-    public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread, ResponseMemory response) {
+    public CompletableFuture<Outcome> write(
+            Write write, Duration timeout, Duration queueTimeout, Executor thread, ResponseMemory response) {
+        LongFunction<CompletableFuture<Outcome>> propose =
+                outcomeBytes -> propose(write, outcomeBytes, Deadline.after(timeout, queueTimeout, scheduler), thread);
         if (!ReturningWrites.returnsRecords(write.command())) {
-            return counted(propose(write, timeout, thread));
+            return counted(propose.apply(0));
         } else if (!reads.tryAcquire()) {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
         return counted(returning
-                .admit(write.command(), timeout, thread, response, () -> propose(write, timeout, thread))
+                .admit(write.command(), queueTimeout, thread, response, propose)
                 .whenComplete((outcome, failure) -> reads.release()));
     }
 
-    private CompletableFuture<Outcome> propose(Write write, Duration timeout, Executor thread) {
-        return log.propose(write, Deadline.after(timeout, scheduler), thread)
+    private CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
+        return log.propose(write, outcomeBytes, deadline, thread)
                 .handle((outcome, failure) -> new WriteResult(outcome, failure, scheduler.nanoTime()))
                 .thenApplyAsync(this::outcome, thread);
     }
 
-    /** Does a transaction that cannot change anything, as a linearizable read. */
-    public CompletableFuture<Outcome> read(Command.Transaction transaction, Duration timeout, Executor thread) {
-        ReadOptions options = ReadOptions.linearizable(timeout);
+    /** Does a transaction that cannot change anything, as a read. */
+    public CompletableFuture<Outcome> read(Command.Transaction transaction, ReadOptions options, Executor thread) {
         return whenFresh(options, thread, workers, FlowLimits.READ_BYTES, () -> readNow(transaction));
     }
 
@@ -173,7 +177,7 @@ public final class KeyValueService {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
         long begun = scheduler.nanoTime();
-        Deadline deadline = Deadline.after(options.timeout(), scheduler);
+        Deadline deadline = Deadline.after(options.timeout(), options.queueTimeout(), scheduler);
         CompletableFuture<?> fresh =
                 barrier(options, deadline, thread).thenCompose(confirmed -> minRevision(options, deadline));
         CompletableFuture<?> fetched =
@@ -232,13 +236,13 @@ public final class KeyValueService {
         if (!reads.tryAcquire()) {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
-        Deadline deadline = Deadline.after(options.timeout(), scheduler);
+        Deadline deadline = Deadline.after(options.timeout(), options.queueTimeout(), scheduler);
         return counted(TimedRequest.timed(
                         thread,
                         Wait.BARRIER,
                         () -> barrier(options, deadline, thread)
                                 .thenCompose(confirmed -> minRevision(options, deadline)))
-                .thenComposeAsync(reached -> read.apply(deadline), reader)
+                .thenComposeAsync(reached -> read.apply(deadline.latest()), reader)
                 .whenComplete((done, failure) -> reads.release()));
     }
 
@@ -335,7 +339,8 @@ public final class KeyValueService {
         CompletableFuture<Read> read = found != null
                 ? CompletableFuture.completedFuture(found)
                 : DONE.thenComposeAsync(
-                        now -> large.run(FlowLimits.READ_BYTES, deadline, () -> onDisk(key, options.revision())),
+                        now -> large.run(
+                                FlowLimits.READ_BYTES, deadline.latest(), () -> onDisk(key, options.revision())),
                         workers);
         return read.thenApply(answer ->
                 new KvRead(answer.revision(), answer.record(), options.consistency(), staleness, clusterMillis()));

@@ -32,9 +32,6 @@ public final class ListService implements AutoCloseable {
     private static final int PAGE_THREADS = 2;
     private static final int MAX_LOCK_LISTS = 16;
 
-    /** The beginning of a long range, whose parts then take turns, is no large read. */
-    private static final long RANGE_BYTES = 1 << 20;
-
     private final Scheduler scheduler;
     private final KeyValueService keys;
     private final Store store;
@@ -65,7 +62,7 @@ public final class ListService implements AutoCloseable {
 
     /** Reads a page. */
     public CompletableFuture<KvList> list(ListRequest request, ReadOptions options, Executor thread) {
-        Deadline deadline = deadline(options.timeout());
+        Deadline deadline = deadline(options.queueTimeout());
         return keys.whenFresh(options, thread, pages, FlowLimits.READ_BYTES, () -> {
             Duration staleness = staleness(options);
             ListResult.Page page = request.detail() == Detail.COUNT
@@ -88,7 +85,7 @@ public final class ListService implements AutoCloseable {
             return keys.counted(CompletableFuture.failedFuture(FailureException.unavailable(
                     Cause.OVERLOADED, "too many lists of locks are under way on this node")));
         }
-        Deadline deadline = deadline(options.timeout());
+        Deadline deadline = deadline(options.queueTimeout());
         return keys.whenFresh(options, thread, locks, () -> {
                     requireTime(deadline);
                     Duration staleness = staleness(options);
@@ -113,7 +110,7 @@ public final class ListService implements AutoCloseable {
     public CompletableFuture<Selected> select(
             KeyRange range, RangeFilter filter, ReadOptions options, Executor thread) {
         long largest = keys.memory().budget().largestResultBytes();
-        return read(range, filter, options, options.timeout(), thread, reader -> {
+        return read(range, filter, options, thread, reader -> {
             RangeReader.Part all = reader.next(largest);
             if (!all.isLast()) {
                 throw Sorts.tooLarge(largest);
@@ -126,18 +123,12 @@ public final class ListService implements AutoCloseable {
     /**
      * Reads what a filter wants of a range, however much that is.
      *
-     * @param timeout for all of it, with its waits for threads and memory; that of the options is for the store to be fresh enough
      * @param first begins with it, on a thread that may wait for the disk; is called again after {@link LargeReads} or {@link Sorts} have ended
      *     it; unless it fails, it sees to it that the reader is closed
      */
     public <T> CompletableFuture<T> read(
-            KeyRange range,
-            RangeFilter filter,
-            ReadOptions options,
-            Duration timeout,
-            Executor thread,
-            Function<RangeReader, T> first) {
-        Deadline deadline = deadline(timeout);
+            KeyRange range, RangeFilter filter, ReadOptions options, Executor thread, Function<RangeReader, T> first) {
+        Deadline deadline = deadline(options.queueTimeout());
         Function<Sorts.Sort, T> read = sort -> {
             HeldView view = hold();
             try {
@@ -152,7 +143,8 @@ public final class ListService implements AutoCloseable {
                 options,
                 thread,
                 pages,
-                large -> sorts.withMemory(deadline, sort -> large.run(RANGE_BYTES, deadline, () -> read.apply(sort))));
+                large -> sorts.withMemory(
+                        deadline, sort -> large.run(FlowLimits.PAGE_BYTES, deadline, () -> read.apply(sort))));
     }
 
     /** The store as it is now, for the pages of one list. The caller closes it. */

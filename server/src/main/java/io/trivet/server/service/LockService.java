@@ -102,24 +102,25 @@ public final class LockService implements AutoCloseable {
      * Asks for a lock.
      *
      * @param patience how long to wait for it
-     * @param timeout how long the release of a lock may last whose client has left
+     * @param options for a look at the lock; their timeout is also for the release of a lock whose client has left
      * @return the outcome; {@link Outcome.LockHeld} when another client still has the lock
      */
     public CompletableFuture<Outcome> lock(
-            Request request, Duration patience, Duration timeout, WaitingClient client, Executor thread) {
+            Request request, Duration patience, ReadOptions options, WaitingClient client, Executor thread) {
+        Duration timeout = options.timeout();
         if (patience.isZero()) {
             return request.asking()
                     .ask(false)
                     .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, client, thread));
         }
         WaitingLock wait = new WaitingLock(request, Deadline.after(patience, scheduler), client, thread);
-        return (client.tryStay() ? waiting.begin(wait) : beginIfFree(wait, timeout))
+        return (client.tryStay() ? waiting.begin(wait) : beginIfFree(wait, options))
                 .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, client, thread));
     }
 
     /** A request for a free lock does not stay, so it needs no memory for that. */
-    private CompletableFuture<Outcome> beginIfFree(WaitingLock wait, Duration timeout) {
-        return keys.read(wait.request.key(), ReadOptions.linearizable(timeout), wait.thread)
+    private CompletableFuture<Outcome> beginIfFree(WaitingLock wait, ReadOptions options) {
+        return keys.read(wait.request.key(), options, wait.thread)
                 .thenComposeAsync(
                         lock -> lock.record() == null ? waiting.begin(wait) : waiting.noMemory(), wait.thread);
     }

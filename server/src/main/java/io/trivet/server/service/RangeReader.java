@@ -2,6 +2,7 @@ package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.RangeFilter;
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * part. Its methods wait for the disk, and are for one thread at a time.
  */
 public final class RangeReader implements AutoCloseable {
-    private static final long PAGE_BYTES = 1 << 20;
 
     private final ListService lists;
     private final PageCounts counts;
@@ -131,7 +131,7 @@ public final class RangeReader implements AutoCloseable {
         }
         boolean isFirst = read == 0;
         while (!hasEnded() && (filtered.isFull() || filtered.bytes() < bytes)) {
-            readPage(Math.min(bytes, PAGE_BYTES));
+            readPage(Math.min(bytes, FlowLimits.PAGE_BYTES));
         }
         long size = filtered.bytes();
         List<Found> items = filtered.take();
@@ -187,7 +187,8 @@ public final class RangeReader implements AutoCloseable {
             return null;
         }
         KeyRange between = new KeyRange(earlier.range().start(), range.start());
-        ListRequest request = new ListRequest(between, revision, false, Detail.COUNT, Folding.NONE, 1, PAGE_BYTES);
+        ListRequest request =
+                new ListRequest(between, revision, false, Detail.COUNT, Folding.NONE, 1, FlowLimits.PAGE_BYTES);
         return earlier.count() - lists.page(view::list, request, deadline).count();
     }
 

@@ -10,10 +10,22 @@ import org.jspecify.annotations.Nullable;
  * @param maxStale for stale reads, how stale the answer may be; null for any age
  * @param minRevision wait until this node has this revision; 0 for none
  * @param revision read the past state at this revision; 0 for the present
- * @param timeout how long the caller waits
+ * @param timeout how long the caller waits until the store is fresh enough
+ * @param queueTimeout how long it waits in all, with the read's turn on this node
  */
 public record ReadOptions(
-        Consistency consistency, @Nullable Duration maxStale, long minRevision, long revision, Duration timeout) {
+        Consistency consistency,
+        @Nullable Duration maxStale,
+        long minRevision,
+        long revision,
+        Duration timeout,
+        Duration queueTimeout) {
+
+    /** For a caller that has one timeout for both. */
+    public ReadOptions(
+            Consistency consistency, @Nullable Duration maxStale, long minRevision, long revision, Duration timeout) {
+        this(consistency, maxStale, minRevision, revision, timeout, timeout);
+    }
 
     public enum Consistency {
         /** The answer reflects every write that was acknowledged before the read was sent. */

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -60,16 +60,16 @@ final class ReturningWrites {
                         && transaction.operations().anyMatch(Operation::returnsRecords));
     }
 
-    /** @param propose is called at most once */
+    /** @param propose is called at most once, with the length of the records as far as that is known */
     CompletableFuture<Outcome> admit(
             Command write,
             Duration timeout,
             Executor thread,
             KeyValueService.ResponseMemory memory,
-            Supplier<CompletableFuture<Outcome>> propose) {
+            LongFunction<CompletableFuture<Outcome>> propose) {
         if (!responses.hasWaiting() && responses.used() <= responses.limit() / 2 && unmeasured.tryAcquire()) {
-            return CompletableFuture.completedFuture(propose)
-                    .thenCompose(Supplier::get)
+            return CompletableFuture.completedFuture(0L)
+                    .thenCompose(propose::apply)
                     .whenComplete((outcome, failure) -> unmeasured.release());
         }
         Deadline deadline = Deadline.after(timeout, scheduler);
@@ -84,17 +84,17 @@ final class ReturningWrites {
     }
 
     private CompletableFuture<Outcome> whenReserved(
-            long bytes, KeyValueService.ResponseMemory memory, Supplier<CompletableFuture<Outcome>> propose) {
+            long bytes, KeyValueService.ResponseMemory memory, LongFunction<CompletableFuture<Outcome>> propose) {
         if (bytes <= FlowLimits.REQUEST_BYTES) {
-            return propose.get();
+            return propose.apply(bytes);
         }
         return memory.reserve(bytes).thenCompose(isReserved -> {
             if (!isReserved) {
                 throw FailureException.unavailable(Cause.OVERLOADED, FailureException.UNREAD_RESPONSES);
             }
             return bytes > FlowLimits.READ_BYTES
-                    ? propose.get().thenApplyAsync(Function.identity(), largeResults)
-                    : propose.get();
+                    ? propose.apply(bytes).thenApplyAsync(Function.identity(), largeResults)
+                    : propose.apply(bytes);
         });
     }
 

@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * values up to those that wait, and keeps only the keys. Thread-safe.
  */
 final class Sorts {
-    /** What a key takes in a list beside its bytes. */
-    private static final int KEY_BYTES = 24;
 
     private final Scheduler scheduler;
     private final Executor executor;
@@ -188,8 +186,9 @@ final class Sorts {
             stopAging();
             records = null;
             if (hadValues && memory != null) {
-                memory.resize(
-                        keys.stream().mapToLong(key -> KEY_BYTES + key.length).sum());
+                memory.resize(keys.stream()
+                        .mapToLong(key -> FlowLimits.SORTED_KEY_BYTES + key.length)
+                        .sum());
             }
         }
 

@@ -68,7 +68,7 @@ public class AppliedLog implements ReplicatedLog {
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
+    public CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
         proposed.add(write.command());
         return losesWrites ? new CompletableFuture<>() : CompletableFuture.completedFuture(applyWrites(List.of(write)));
     }

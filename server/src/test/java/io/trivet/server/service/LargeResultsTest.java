@@ -111,6 +111,15 @@ class LargeResultsTest {
         reads(LARGE).forEach(read -> assertNotNull(read.join()));
     }
 
+    @Test
+    void when_aLargeReadWaitsItsTurn_then_onlyItsQueueTimeoutEndsIt() {
+        ReadOptions patient = new ReadOptions(FRESH.consistency(), null, 0, 0, Duration.ZERO, TIMEOUT);
+        assertNotNull(keys.read(LARGE, patient, Runnable::run).join().record());
+
+        CompletableFuture<KvRead> hurried = keys.read(LARGE, ReadOptions.linearizable(Duration.ZERO), Runnable::run);
+        assertInstanceOf(FailureException.class, Threads.unwrap(assertThrows(RuntimeException.class, hurried::join)));
+    }
+
     /** As when the record has grown after their nodes looked at it. */
     @Test
     void when_manyWritesOfOneEntryReturnARecord_then_theyShareItsValue_andAreNotEncodedWithoutLimit() {
@@ -137,8 +146,8 @@ class LargeResultsTest {
     void when_thereIsRoomAgain_then_aRequestForALargeLockIsProposed() {
         fillResponses();
         LockRequest request = new LockRequest(OTHER, OTHER, "", new Lifetime.Ttl(1_000), "1s");
-        CompletableFuture<Outcome> lock =
-                keys.write(new Write(new Command.Lock(LARGE, request, false)), TIMEOUT, Runnable::run, this::reserve);
+        CompletableFuture<Outcome> lock = keys.write(
+                new Write(new Command.Lock(LARGE, request, false)), TIMEOUT, TIMEOUT, Runnable::run, this::reserve);
         CompletableFuture<Boolean> room = awaitReservation(1_400_000);
         assertEquals(List.of(), log.proposed);
 
@@ -200,7 +209,7 @@ class LargeResultsTest {
         return List.of(
                 keys.read(key, FRESH, Runnable::run),
                 keys.read(key, past, Runnable::run),
-                keys.read(get, TIMEOUT, Runnable::run));
+                keys.read(get, FRESH, Runnable::run));
     }
 
     private CompletableFuture<Outcome> write(Operation... returning) {
@@ -208,6 +217,7 @@ class LargeResultsTest {
                 .toList();
         return keys.write(
                 new Write(new Command.Transaction(List.of(), operations, List.of())),
+                TIMEOUT,
                 TIMEOUT,
                 Runnable::run,
                 this::reserve);

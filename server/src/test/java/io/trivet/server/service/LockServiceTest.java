@@ -45,7 +45,7 @@ class LockServiceTest {
                 CompletableFuture<Outcome> answer = locks.lock(
                         request,
                         Duration.ofSeconds(waitSeconds),
-                        Duration.ofSeconds(5),
+                        ReadOptions.linearizable(Duration.ofSeconds(5)),
                         new WaitingClient(departure, () -> true, () -> true),
                         Runnable::run);
                 if (hasLeft) {

@@ -40,7 +40,7 @@ class OwnWritesTest {
         }
 
         @Override
-        public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
+        public CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
             return CompletableFuture.completedFuture(new Outcome.RecordsDeleted(7, 0));
         }
 

@@ -20,7 +20,8 @@ final class Batch implements Iterable<PendingWrite> {
     private final Deque<PendingWrite> pending = new ArrayDeque<>();
     private int writes;
     private long bytes;
-    private long longBytes;
+    private long weight;
+    private long longWeight;
 
     void addFirst(PendingWrite write) {
         pending.addFirst(write);
@@ -50,7 +51,8 @@ final class Batch implements Iterable<PendingWrite> {
     private void count(PendingWrite write, int sign) {
         writes += sign * write.writes.size();
         bytes += (long) sign * write.bytes;
-        longBytes += write.givesWay() ? (long) sign * write.bytes : 0;
+        weight += sign * write.weight;
+        longWeight += write.givesWay() ? sign * write.weight : 0;
     }
 
     PendingWrite first() {
@@ -65,9 +67,14 @@ final class Batch implements Iterable<PendingWrite> {
         return bytes;
     }
 
-    /** Of the writes that {@linkplain PendingWrite#givesWay give way}. */
-    long longBytes() {
-        return longBytes;
+    /** The sum of {@link PendingWrite#weight}. */
+    long weight() {
+        return weight;
+    }
+
+    /** The weight of the writes that {@linkplain PendingWrite#givesWay give way}. */
+    long longWeight() {
+        return longWeight;
     }
 
     boolean isEmpty() {
@@ -75,7 +82,7 @@ final class Batch implements Iterable<PendingWrite> {
     }
 
     boolean isFull() {
-        return writes >= FULL_WRITES || bytes >= FULL_BYTES;
+        return writes >= FULL_WRITES || weight >= FULL_BYTES;
     }
 
     /** Whether a write can go into one entry with these. */

@@ -19,7 +19,7 @@ final class PendingWrite {
     private static final int LONG_BYTES = 16 << 10;
 
     final List<Write> writes;
-    final Deadline deadline;
+
     final CompletableFuture<List<Outcome>> outcomes = new CompletableFuture<>();
 
     /** Whether another member has sent it. It then goes into this node's log, or back to that member. */
@@ -29,6 +29,12 @@ final class PendingWrite {
     final long since;
 
     final int bytes;
+
+    /** Its bytes and those of its outcome, as both pass the connection to the leader. */
+    final long weight;
+
+    private final Deadline firstDeadline;
+    Deadline deadline;
 
     /** The level that the cluster needs for it. */
     final int level;
@@ -48,8 +54,9 @@ final class PendingWrite {
     /** Until when it waits for the next leader; null until it has missed one. */
     @Nullable Deadline patience;
 
-    PendingWrite(List<Write> writes, Deadline deadline, boolean isForwarded, long since) {
+    PendingWrite(List<Write> writes, long outcomeBytes, Deadline deadline, boolean isForwarded, long since) {
         this.writes = writes;
+        this.firstDeadline = deadline;
         this.deadline = deadline;
         this.isForwarded = isForwarded;
         this.since = since;
@@ -60,7 +67,13 @@ final class PendingWrite {
             highest = Math.max(highest, write.level());
         }
         this.bytes = allBytes;
+        this.weight = allBytes + outcomeBytes;
         this.level = highest;
+    }
+
+    /** Does not count the time until the queue last moved, by {@link Scheduler#nanoTime}. */
+    void postpone(long movedAt) {
+        deadline = firstDeadline.postponedBy(movedAt - since);
     }
 
     boolean hasLostPatience() {
@@ -72,7 +85,7 @@ final class PendingWrite {
      * on which locks and expiry depend.
      */
     boolean givesWay() {
-        return bytes > LONG_BYTES && hasLocalValues();
+        return weight > LONG_BYTES && hasLocalValues();
     }
 
     /** Whether it carries values from a client of this node. */

@@ -24,7 +24,7 @@ final class Window {
     /** With one, the leader would usually start an entry while its answer to the previous message is still on the way. */
     static final int MESSAGES_IN_FLIGHT = 3;
 
-    /** Limits the copies of large writes: in messages, on the leader and in its log, which refuses all writes when its memory is full. */
+    /** Limits the copies of large writes and outcomes: in messages, on the leader and in its log, which refuses all writes when its memory is full. */
     static final long BYTES_IN_FLIGHT = 4 << 20;
 
     /** If it is shorter, many writers miss the next batch. */
@@ -65,14 +65,14 @@ final class Window {
 
     void sent(Batch batch) {
         inFlight++;
-        bytesInFlight += batch.bytes();
+        bytesInFlight += batch.weight();
         lingersAfter = null;
     }
 
     /** A batch has its outcomes. Returns whether the leader lingers now; {@link #endLinger} must then follow. */
     boolean answered(Batch batch, Batch waiting) {
         inFlight--;
-        bytesInFlight -= batch.bytes();
+        bytesInFlight -= batch.weight();
         expectedWrites = batch.size() + waiting.size();
         // No client writes again because of an entry such as a compaction.
         lingersAfter = isHere
@@ -86,7 +86,7 @@ final class Window {
 
     void failed(Batch batch) {
         inFlight--;
-        bytesInFlight -= batch.bytes();
+        bytesInFlight -= batch.weight();
         lingersAfter = null;
     }
 

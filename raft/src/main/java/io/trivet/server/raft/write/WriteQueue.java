@@ -67,6 +67,9 @@ public final class WriteQueue {
     /** The writes that wait or are in flight. One in flight counts until it has really ended, also after its deadline. */
     private int held;
 
+    /** When a batch last got its outcomes, by {@link Scheduler#nanoTime}. */
+    private long movedAt;
+
     private boolean isSendScheduled;
     private boolean isRetryScheduled;
     private volatile boolean isStopping;
@@ -93,12 +96,13 @@ public final class WriteQueue {
         this.metrics = metrics;
         this.maxWrites = maxWrites;
         this.maxBytes = maxBytes;
+        this.movedAt = scheduler.nanoTime();
         this.patience = electionTimeout.multipliedBy(ELECTIONS);
     }
 
     /** Adds a client's write; see {@code ReplicatedLog.propose}. */
-    public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
-        return add(new PendingWrite(List.of(write), deadline, false, scheduler.nanoTime()), thread)
+    public CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
+        return add(new PendingWrite(List.of(write), outcomeBytes, deadline, false, scheduler.nanoTime()), thread)
                 .thenApply(outcomes -> outcomes.get(0));
     }
 
@@ -108,11 +112,12 @@ public final class WriteQueue {
      */
     public CompletableFuture<List<Outcome>> proposeForwarded(List<Write> writes, Deadline deadline) {
         metrics.received(writes.size());
-        return add(new PendingWrite(writes, deadline, true, scheduler.nanoTime()), Runnable::run);
+        return add(new PendingWrite(writes, 0, deadline, true, scheduler.nanoTime()), Runnable::run);
     }
 
     /** @param thread sends the write if it need not wait, together with what is added until then */
     private CompletableFuture<List<Outcome>> add(PendingWrite write, Executor thread) {
+        Deadline deadline = write.deadline;
         boolean sends;
         synchronized (this) {
             followLeader();
@@ -128,8 +133,7 @@ public final class WriteQueue {
             sends = maySend() && (!isSendScheduled || waiting.isFull());
             isSendScheduled |= sends;
         }
-        Scheduler.Timeout timeout = write.deadline.then(() -> expire(write));
-        write.outcomes.whenComplete((outcomes, failure) -> timeout.cancel());
+        expireAt(deadline, write);
         if (sends) {
             Threads.execute(thread, this::sendReady);
         }
@@ -153,7 +157,7 @@ public final class WriteQueue {
     }
 
     private void admitDeferred() {
-        while (!deferred.isEmpty() && waiting.longBytes() < LONG_BYTES_AHEAD) {
+        while (!deferred.isEmpty() && waiting.longWeight() < LONG_BYTES_AHEAD) {
             PendingWrite next = deferred.first();
             deferred.remove(next);
             waiting.addLast(next);
@@ -239,6 +243,7 @@ public final class WriteQueue {
             waiting.remove(next);
             admitDeferred();
             if (window.equals(next.levelConfirmedFor) || !level.holdsBack(next.level)) {
+                next.postpone(movedAt);
                 next.isSent = true;
                 batch.addLast(next);
             } else {
@@ -268,6 +273,7 @@ public final class WriteQueue {
     private void answered(Batch batch, Window to, long nanos, Runnable next) {
         boolean lingers;
         synchronized (this) {
+            movedAt = scheduler.nanoTime();
             batch.forEach(this::release);
             lingers = to.answered(batch, waiting);
         }
@@ -393,6 +399,25 @@ public final class WriteQueue {
         }
         write.levelConfirmedFor = to;
         write.refusal = null;
+    }
+
+    private void expireAt(Deadline deadline, PendingWrite write) {
+        Scheduler.Timeout timeout = deadline.then(() -> {
+            Deadline postponed = postpone(write);
+            if (postponed.hasPassed()) {
+                expire(write);
+            } else {
+                expireAt(postponed, write);
+            }
+        });
+        write.outcomes.whenComplete((outcomes, failure) -> timeout.cancel());
+    }
+
+    private synchronized Deadline postpone(PendingWrite write) {
+        if (!write.isSent) {
+            write.postpone(movedAt);
+        }
+        return write.deadline;
     }
 
     /**

@@ -74,7 +74,7 @@ class WriteQueueTest {
     }
 
     private CompletableFuture<Outcome> propose(Write write, Executor thread) {
-        return node.queue.propose(write, node.in(TIMEOUT), thread);
+        return node.queue.propose(write, 0, node.in(TIMEOUT), thread);
     }
 
     private CompletableFuture<List<Outcome>> receive(List<Write> writes) {
@@ -231,7 +231,7 @@ class WriteQueueTest {
             propose(put(1)).thenRun(() -> sentWhenAnswered.add(sent.size()));
             IntStream.rangeClosed(2, 4).forEach(number -> propose(put(number)));
             Deadline latest = node.in(TIMEOUT.plusSeconds(1));
-            node.queue.propose(put(5), latest, Runnable::run);
+            node.queue.propose(put(5), 0, latest, Runnable::run);
             propose(put(6));
             sent.get(0).end();
 
@@ -322,7 +322,7 @@ class WriteQueueTest {
         void when_noLeaderIsElected_then_aWriteIsRefusedAfterAWhileOrAtItsDeadline() {
             CompletableFuture<Outcome> patient = propose(put(1));
             CompletableFuture<Outcome> hurried =
-                    node.queue.propose(put(2), node.in(Duration.ofMillis(20)), Runnable::run);
+                    node.queue.propose(put(2), 0, node.in(Duration.ofMillis(20)), Runnable::run);
             pass(Duration.ofMillis(20));
             assertEquals(NO_LEADER, failure(hurried));
             pass(PATIENCE.minusMillis(21));
@@ -453,6 +453,61 @@ class WriteQueueTest {
             assertEquals("[1] [2]", batches());
         }
 
+        @Test
+        void when_theWritesAheadComplete_then_theTimeInTheQueueDoesNotCount() {
+            node.elect(SELF);
+            List<CompletableFuture<Outcome>> writes = compactions(4, TIMEOUT.multipliedBy(10));
+            for (int i = 0; i < 3; i++) {
+                pass(TIMEOUT.minusMillis(100));
+                sent.get(i).outcomes().complete(List.of(TestQueue.written(i)));
+                assertEquals(TestQueue.written(i), writes.get(i).getNow(null));
+            }
+            pass(TIMEOUT.minusMillis(1));
+            assertFalse(writes.get(3).isDone());
+            pass(Duration.ofMillis(1));
+            assertEquals(UNKNOWN, failure(writes.get(3)));
+        }
+
+        @Test
+        void when_theQueueStandsStill_then_theTimeInItCounts() {
+            node.elect(SELF);
+            List<CompletableFuture<Outcome>> writes = compactions(2, TIMEOUT.multipliedBy(10));
+            pass(TIMEOUT);
+            assertEquals(UNKNOWN, failure(writes.get(1)));
+        }
+
+        @Test
+        void when_theQueueTimeoutPasses_then_aWriteEndsAlthoughTheQueueMoves() {
+            node.elect(SELF);
+            List<CompletableFuture<Outcome>> writes = compactions(3, TIMEOUT.plusMillis(100));
+            pass(TIMEOUT.minusMillis(100));
+            sent.get(0).end();
+            pass(Duration.ofMillis(199));
+            assertFalse(writes.get(2).isDone());
+            pass(Duration.ofMillis(1));
+            assertEquals(UNKNOWN, failure(writes.get(2)));
+        }
+
+        /** Each needs an entry of its own. */
+        private List<CompletableFuture<Outcome>> compactions(int count, Duration queueTimeout) {
+            Deadline deadline = Deadline.after(TIMEOUT, queueTimeout, node.clock);
+            return IntStream.range(0, count)
+                    .mapToObj(i -> node.queue.propose(new Write(new Command.Compact(1)), 0, deadline, Runnable::run))
+                    .toList();
+        }
+
+        @Test
+        void when_writesHaveLongOutcomes_then_fewAreInFlightAndAShortWritePassesTheRest() {
+            node.elect(OTHER);
+            IntStream.rangeClosed(1, 9)
+                    .forEach(i -> node.queue.propose(put(i), 1 << 20, node.in(TIMEOUT), Runnable::run));
+            propose(put(10));
+            assertEquals("[1] [2] [3] [4]", batches());
+            sent.get(0).end();
+            sent.get(1).end();
+            assertEquals("[1] [2] [3] [4] [5] [10, 6]", batches());
+        }
+
         /** As when the disk is full, and each write needs an entry of its own. */
         @Test
         void when_manyBatchesEndAtOnce_then_theStackDoesNotGrow() {
@@ -474,7 +529,7 @@ class WriteQueueTest {
             node.leader = SELF;
             propose(put(1));
             receive(List.of(put(2)));
-            CompletableFuture<Outcome> hurried = node.queue.propose(put(3), node.in(PATIENCE), Runnable::run);
+            CompletableFuture<Outcome> hurried = node.queue.propose(put(3), 0, node.in(PATIENCE), Runnable::run);
             pass(PATIENCE.plusSeconds(1));
             assertEquals("NO_LEADER: this node does not lead yet", failure(hurried));
             assertEquals("", batches());

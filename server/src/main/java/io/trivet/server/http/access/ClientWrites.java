@@ -7,6 +7,7 @@ import io.trivet.server.http.message.LockGuard;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
+import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;
@@ -48,7 +49,12 @@ public final class ClientWrites {
         return whenAllowed(
                 request,
                 write,
-                () -> keys.write(write, request.timeout(), request.executor(), request::reserveResponse));
+                () -> keys.write(
+                        write,
+                        request.timeout(),
+                        request.queueTimeout(),
+                        request.executor(),
+                        request::reserveResponse));
     }
 
     /** Does a transaction through the log, or where it cannot change anything as a linearizable read. */
@@ -61,7 +67,8 @@ public final class ClientWrites {
         return whenAllowed(
                         request,
                         new Write(transaction),
-                        () -> keys.read(transaction, request.timeout(), request.executor()))
+                        () -> keys.read(
+                                transaction, request.readOptions(Consistency.LINEARIZABLE, 0), request.executor()))
                 .thenApply(outcome -> {
                     authorization.requireCurrent();
                     return outcome;

@@ -95,7 +95,7 @@ public final class StepwiseDeletion {
         }
         ListRequest keys = new ListRequest(
                 rest, 0, false, ListRequest.Detail.WITHOUT_VALUE, ListRequest.Folding.NONE, records, MAX_KEY_BYTES);
-        ReadOptions newest = ReadOptions.linearizable(request.timeout());
+        ReadOptions newest = request.readOptions(ReadOptions.Consistency.LINEARIZABLE, 0);
         persistently(() -> services.lists().list(keys, newest, request.executor()))
                 .thenCompose(list -> delete(rest, list.page(), Math.min(MAX_RECORDS, 2 * records)))
                 .exceptionally(this::fail);
@@ -150,7 +150,12 @@ public final class StepwiseDeletion {
             Authorization authorization = now.authorization();
             authorization.require(Access.WRITE_ONLY, range); // the client learns nothing of the comparisons
             return services.keys()
-                    .write(new Write(step, authorization.token(), once, null), now.timeout(), now.executor())
+                    .write(
+                            new Write(step, authorization.token(), once, null),
+                            now.timeout(),
+                            now.queueTimeout(),
+                            now.executor(),
+                            now::reserveResponse)
                     .thenApply(outcome -> outcome instanceof Outcome.Replayed replayed ? replayed.before() : outcome)
                     .thenApply(outcome -> isTooLarge(outcome) ? outcome : ErrorAnswers.requirePossible(outcome));
         }));

@@ -15,8 +15,6 @@ import org.slf4j.LoggerFactory;
 public final class MessageSender extends Sender implements AnswerWriter.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(MessageSender.class);
 
-    private static final int SHORT_BYTES = FlowLimits.REQUEST_BYTES;
-
     /** Null until the first message, as until then a failure can still have a status of HTTP. */
     private @Nullable AnswerWriter writer;
 
@@ -96,7 +94,7 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
     }
 
     private boolean isShort(int bytes) {
-        return bytes < SHORT_BYTES && !source.hasEnded();
+        return bytes < FlowLimits.REQUEST_BYTES && !source.hasEnded();
     }
 
     /** Adds the messages that come next, until they are no longer short.  */
@@ -105,7 +103,7 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
         if (another == null) {
             return first;
         }
-        ByteArrayOutputStream all = new ByteArrayOutputStream(2 * SHORT_BYTES);
+        ByteArrayOutputStream all = new ByteArrayOutputStream(2 * FlowLimits.REQUEST_BYTES);
         all.writeBytes(first);
         while (another != null) {
             all.writeBytes(another);

@@ -19,7 +19,6 @@ public final class PartMemory {
 
     /** @param limit in bytes */
     public PartMemory(long limit) {
-
         this.unallocated = limit / BLOCK_BYTES;
     }
 
@@ -57,7 +56,6 @@ public final class PartMemory {
         private final int length;
 
         private Room(ByteBuffer[] blocks, int length) {
-
             this.blocks = blocks;
             this.length = length;
         }

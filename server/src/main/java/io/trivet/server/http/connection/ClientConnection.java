@@ -278,7 +278,6 @@ public final class ClientConnection {
     }
 
     private void cutOff() {
-
         Threads.execute(channel.getIoThread(), () -> IoUtils.safeClose(channel));
     }
 

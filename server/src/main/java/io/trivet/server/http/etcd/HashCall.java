@@ -2,6 +2,7 @@ package io.trivet.server.http.etcd;
 
 import io.trivet.etcd.HashKVRequest;
 import io.trivet.etcd.HashKVResponse;
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
@@ -23,7 +24,6 @@ import java.util.function.Function;
 
 /** {@code Maintenance/HashKV}: a checksum of all records at a revision, which equal replicas agree on. It is not etcd's number. */
 final class HashCall {
-    private static final long PART_BYTES = 1 << 20;
 
     private final ListService lists;
     private final ClusterService cluster;
@@ -42,15 +42,8 @@ final class HashCall {
     /** A node that can catches up first, so that all have the same revision when no client writes. */
     private CompletableFuture<HashKVResponse> hash(Request request, HashKVRequest asked) {
         Consistency consistency = cluster.readiness().ok() ? Consistency.LINEARIZABLE : Consistency.STALE;
-        ReadOptions options =
-                new ReadOptions(consistency, null, 0, Math.max(0, asked.getRevision()), request.timeout());
-        return lists.read(
-                        KeyRange.ALL,
-                        RangeFilter.ALL,
-                        options,
-                        options.timeout(),
-                        request.executor(),
-                        reader -> hash(reader, options))
+        ReadOptions options = request.readOptions(consistency, Math.max(0, asked.getRevision()));
+        return lists.read(KeyRange.ALL, RangeFilter.ALL, options, request.executor(), reader -> hash(reader, options))
                 .thenCompose(Function.identity());
     }
 
@@ -59,8 +52,8 @@ final class HashCall {
         long compacted = CompactedRevision.of(lists);
         return reader.sum(
                         lists.parts(),
-                        PART_BYTES,
-                        options.timeout(),
+                        FlowLimits.PAGE_BYTES,
+                        options.queueTimeout(),
                         part -> part.records().stream()
                                 .mapToLong(HashCall::checksum)
                                 .sum())

@@ -36,7 +36,6 @@ import io.trivet.statemachine.list.ListResult.Found;
 import io.trivet.statemachine.list.ListResult.Item;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.storage.KeyRecord;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -93,21 +92,15 @@ final class KvCalls {
         RangeFilter filter = RangeFilters.of(asked);
         request.setSubjects(() -> List.of(Subject.ofRange(range)));
         request.authorization().require(Access.READ, range);
-        ReadOptions options = new ReadOptions(
+        ReadOptions options = request.readOptions(
                 asked.getSerializable() ? Consistency.STALE : Consistency.LINEARIZABLE,
-                null,
-                0,
-                Math.max(0, asked.getRevision()),
-                request.timeout());
+                Math.max(0, asked.getRevision()));
         if (asked.getRangeEnd().isEmpty() && options.revision() == 0 && RangeFilters.isWholeRecord(filter)) {
             byte[] key = range.start();
             return keys.read(key, options, request.executor())
                     .thenApply(read -> new RangeAnswer.InMemory(found(key, read)));
         }
-        // etcd reads a range for as long as its client waits.
-        Duration timeout =
-                request.header("grpc-timeout") == null ? request.limits().maxTimeout() : request.timeout();
-        return lists.read(range, filter, options, timeout, request.executor(), reader -> {
+        return lists.read(range, filter, options, request.executor(), reader -> {
             CompactedRevision.requireReadable(options.revision(), lists);
             return LongRange.read(reader, longRanges);
         });

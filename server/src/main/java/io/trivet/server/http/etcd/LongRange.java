@@ -36,8 +36,6 @@ import org.jspecify.annotations.Nullable;
  * parts are messages of their own, and merged they are the answer. In protobuf that is to write one behind the other.
  */
 final class LongRange implements RangeAnswer {
-    /** Longer answers are not sent as a whole, because hundreds of clients that read nothing would use up the memory. */
-    private static final long SHORT_BYTES = 512 << 10;
 
     private final Context context;
     private final RangeReader reader;
@@ -69,7 +67,7 @@ final class LongRange implements RangeAnswer {
     static RangeAnswer read(RangeReader reader, Context context) {
         LongRange range = new LongRange(context, reader);
         List<Found> records = new ArrayList<>();
-        for (long bytes = 0; bytes < SHORT_BYTES; ) {
+        for (long bytes = 0; bytes < FlowLimits.WHOLE_BYTES; ) {
             Part part = reader.next(FlowLimits.PART_BYTES);
             records.addAll(part.records());
             if (part.isLast()) {
@@ -214,7 +212,6 @@ final class LongRange implements RangeAnswer {
         @Override
         public boolean back() {
             kept.forget();
-
             position = before;
             return true;
         }

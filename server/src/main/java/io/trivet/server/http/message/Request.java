@@ -64,7 +64,7 @@ public final class Request {
     }
 
     /** The same request with a timeout that does not stand in its parameters. */
-    public Request withTimeout(Duration other) {
+    public Request withTimeout(@Nullable Duration other) {
         return new Request(exchange, parameters, key, body, limits, authorization, other);
     }
 
@@ -200,12 +200,26 @@ public final class Request {
         return values == null ? null : values.getFirst();
     }
 
+    /** How long the request may wait for the cluster. */
     public Duration timeout() {
-        if (timeout != null) {
-            return timeout;
-        }
-        String text = parameters.text("timeout");
-        return text == null ? limits.defaultTimeout() : timeout(text, limits);
+        Duration given = givenTimeout();
+        return given == null ? limits.defaultTimeout() : given;
+    }
+
+    /** How long it may take if it waits its turn on this node. The default timeout is to notice a fault, and overload is none. */
+    public Duration queueTimeout() {
+        Duration given = givenTimeout();
+        return given == null ? limits.maxTimeout() : given;
+    }
+
+    private @Nullable Duration givenTimeout() {
+        String text = timeout == null ? parameters.text("timeout") : null;
+        return text == null ? timeout : timeout(text, limits);
+    }
+
+    /** For a read with the request's timeouts. A revision of 0 is the newest. */
+    public ReadOptions readOptions(Consistency consistency, long revision) {
+        return new ReadOptions(consistency, null, 0, revision, timeout(), queueTimeout());
     }
 
     /** Parses the parameter {@code timeout}. */
@@ -288,7 +302,8 @@ public final class Request {
                 maxStale == null ? null : Durations.parse("max_stale", maxStale, Duration.ZERO, MAX_STALE),
                 minRevision(),
                 revision("revision", parameters.text("revision")),
-                timeout());
+                timeout(),
+                queueTimeout());
     }
 
     private Consistency consistency() {

@@ -93,7 +93,8 @@ public final class ListHandler {
                     null,
                     Math.max(options.minRevision(), list.revision()),
                     list.revision(),
-                    options.timeout());
+                    options.timeout(),
+                    options.queueTimeout());
             // The range begins with a key that the list has.
             request.authorization().require(Access.READ, range, "the keys of the cursor");
         } else {

@@ -52,7 +52,8 @@ public final class LockHandler {
         WaitingClient client = request.waitingClient();
         LockService.Request wanted = wanted(request, key, asked);
         request.authorization().require(Access.WRITE, KeyRange.ofKey(key));
-        return locks.lock(wanted, asked.patience(), request.timeout(), client, request.executor())
+        ReadOptions options = request.readOptions(ReadOptions.Consistency.LINEARIZABLE, 0);
+        return locks.lock(wanted, asked.patience(), options, client, request.executor())
                 .thenApply(ended -> {
                     Map<String, String> headers = new LinkedHashMap<>();
                     Outcome outcome = requireDone(ended, headers);
@@ -116,7 +117,7 @@ public final class LockHandler {
 
     /** Renews the lease with which a lock ends, if the caller may do that. */
     private CompletableFuture<Outcome> renewLease(Request request, Command renew, byte[] key) {
-        ReadOptions newest = ReadOptions.linearizable(request.timeout());
+        ReadOptions newest = request.readOptions(ReadOptions.Consistency.LINEARIZABLE, 0);
         return keys.read(key, newest, request.executor()).thenCompose(read -> {
             KeyRecord lock = read.record();
             if (lock == null || lock.lease() == 0) { // it has changed since

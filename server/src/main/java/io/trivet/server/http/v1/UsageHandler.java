@@ -12,7 +12,6 @@ import io.trivet.server.service.usage.UsageService;
 import io.trivet.statemachine.usage.Usage;
 import io.trivet.statemachine.usage.UsageQuery;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -36,9 +35,7 @@ public final class UsageHandler {
                 depth(parameters),
                 (int) ListHandler.limit(parameters, UsageQuery.MAX_LIMIT, UsageQuery.DEFAULT_LIMIT));
         ReadOptions options = request.readOptions();
-        // A large store takes longer than the default timeout.
-        Duration timeout = parameters.text("timeout") == null ? request.limits().maxTimeout() : options.timeout();
-        return usage.scan(query, options, timeout, request.waitingClient(), request.executor())
+        return usage.scan(query, options, request.waitingClient(), request.executor())
                 .thenApply(scanned -> {
                     Map<String, String> headers = new LinkedHashMap<>();
                     headers.put(

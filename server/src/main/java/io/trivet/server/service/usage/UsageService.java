@@ -67,13 +67,10 @@ public final class UsageService implements AutoCloseable {
 
     /**
      * A scan ends early when its time is up, or its client has left or lost its token.
-     *
-     * @param options their timeout is for the wait until the store is fresh enough
-     * @param timeout for that wait, the wait for other scans, and the scan
      */
     public CompletableFuture<Scanned> scan(
-            UsageQuery query, ReadOptions options, Duration timeout, WaitingClient client, Executor thread) {
-        Deadline deadline = Deadline.after(timeout, scheduler);
+            UsageQuery query, ReadOptions options, WaitingClient client, Executor thread) {
+        Deadline deadline = Deadline.after(options.queueTimeout(), scheduler);
         Supplier<Scanned> scan = () -> {
             Duration staleness = keys.staleness();
             return new Scanned(keys.fromStore(() -> report(query, deadline, client)), staleness);

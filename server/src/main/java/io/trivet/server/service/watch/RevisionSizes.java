@@ -1,6 +1,7 @@
 package io.trivet.server.service.watch;
 
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.statemachine.changes.ChangesRequest;
 import io.trivet.statemachine.changes.ChangesResult;
 import io.trivet.statemachine.changes.KeyChange;
@@ -19,7 +20,6 @@ import java.util.function.ToLongFunction;
  * that wait for the same revision. Thread-safe.
  */
 final class RevisionSizes {
-    private static final int PAGE_BYTES = 512 << 10;
 
     private final RevisionViews views;
     private final Executor threads;
@@ -82,7 +82,8 @@ final class RevisionSizes {
     }
 
     private ChangesResult.Page read(Scan scan, int ordinal) {
-        ChangesRequest request = new ChangesRequest(scan.revision(), ordinal, scan.watches()::isWatched, 1, PAGE_BYTES);
+        ChangesRequest request =
+                new ChangesRequest(scan.revision(), ordinal, scan.watches()::isWatched, 1, FlowLimits.WHOLE_BYTES);
         try (RevisionViews.View view = views.open(scan.revision())) {
             ChangesResult result = view.changes(request);
             if (result instanceof ChangesResult.Compacted past) {

@@ -3,6 +3,7 @@ package io.trivet.server.service.watch;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ListService;
 import io.trivet.statemachine.Store;
@@ -39,10 +40,6 @@ final class StoreReads {
     private static final Logger LOG = LoggerFactory.getLogger(StoreReads.class);
     private static final int THREADS = 2;
 
-    /** Once a revision comes in parts, they are short: each stays in memory until its client has read it. */
-    private static final int PART_BYTES = 256 << 10;
-
-    private static final int STATE_BYTES = 128 << 10;
     private static final int STATE_RECORDS = 1_000;
 
     private final KeyValueService keys;
@@ -104,7 +101,8 @@ final class StoreReads {
                         start.ordinal(),
                         group::isWatched,
                         Watch.MAX_PENDING,
-                        continues ? PART_BYTES : RecentChanges.MAX_SET_BYTES);
+                        // Each part stays in memory until its client has read it.
+                        continues ? FlowLimits.READ_BYTES : RecentChanges.MAX_SET_BYTES);
                 ChangesResult result = view.changes(request);
                 if (result instanceof ChangesResult.Page page) {
                     give(page, group, view);
@@ -209,7 +207,7 @@ final class StoreReads {
         List<KeyChange> records = new ArrayList<>();
         int bytes = 0;
         for (int looks = 0; looks < STATE_RECORDS && !ranges.isEmpty(); looks++) {
-            if (records.size() >= STATE_RECORDS || bytes >= STATE_BYTES) {
+            if (records.size() >= STATE_RECORDS || bytes >= FlowLimits.PART_BYTES) {
                 break;
             }
             ListRequest request = new ListRequest(
@@ -219,7 +217,7 @@ final class StoreReads {
                     Detail.RECORD,
                     Folding.NONE,
                     STATE_RECORDS - records.size(),
-                    STATE_BYTES - bytes);
+                    FlowLimits.PART_BYTES - bytes);
             ListResult.Page page = ListService.found(keys.view(view -> view.list(request)));
             for (ListResult.Entry entry : page.entries()) {
                 Item item = (Item) entry;

@@ -280,7 +280,6 @@ class LongRangeTest {
                         new KeyRange(request.getKey().toByteArray(), null),
                         RangeFilters.of(request),
                         new ReadOptions(Consistency.STALE, null, 0, request.getRevision(), TIMEOUT),
-                        TIMEOUT,
                         Runnable::run,
                         reader -> LongRange.read(reader, context))
                 .thenCompose(RangeAnswer::overGrpc)

@@ -129,7 +129,6 @@ class UsageServiceTest {
         return service.scan(
                 new UsageQuery(new byte[0], List.of(readable), 1, 1),
                 ReadOptions.linearizable(TIMEOUT),
-                TIMEOUT,
                 new WaitingClient(departure, allowed, () -> true),
                 Runnable::run);
     }

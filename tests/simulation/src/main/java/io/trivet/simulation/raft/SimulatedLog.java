@@ -137,8 +137,8 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     // Writes
 
     @Override
-    public CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
-        return writes.propose(write, deadline, thread);
+    public CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
+        return writes.propose(write, outcomeBytes, deadline, thread);
     }
 
     CompletableFuture<List<Outcome>> proposeForwarded(List<Write> forwarded, Duration timeout) {

@@ -1,6 +1,7 @@
 package io.trivet.simulation.scenario;
 
 import io.trivet.server.service.LockService;
+import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.WaitingClient;
 import io.trivet.simulation.cluster.SimulatedNode;
 import io.trivet.statemachine.command.Command;
@@ -49,6 +50,11 @@ final class Requests {
                 .write(new Write(new Command.Lock(key, wanted, waits), null, name, null), TIMEOUT, node.client());
         LockService.Request request = new LockService.Request(key, wanted.ticket(), name != null, asking);
         return node.locks()
-                .lock(request, patience, TIMEOUT, new WaitingClient(departure, () -> true, () -> true), node.client());
+                .lock(
+                        request,
+                        patience,
+                        ReadOptions.linearizable(TIMEOUT),
+                        new WaitingClient(departure, () -> true, () -> true),
+                        node.client());
     }
 }

@@ -56,7 +56,6 @@ public final class EtcdMethods {
     /** @param streams for calls that last */
     public EtcdMethods(AnswerLimits streams, MemoryBudget memory, CallMetrics metrics) {
         this.maxJsonBytes = memory.largestResultBytes() / 2;
-
         this.streams = streams;
         this.metrics = metrics;
     }

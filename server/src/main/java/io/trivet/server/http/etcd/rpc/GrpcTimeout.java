@@ -6,6 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** How long a client of gRPC waits, as {@code grpc-timeout} says it. Stateless. */
 final class GrpcTimeout {
@@ -20,12 +21,12 @@ final class GrpcTimeout {
 
     private GrpcTimeout() {}
 
-    /** The time for a call: the client's, as far as this node gives so much. */
-    public static Duration of(Request request) {
+    /** The time for a call: the client's, as far as this node gives so much; null if it has none. */
+    public static @Nullable Duration of(Request request) {
         String text = request.header("grpc-timeout");
         Matcher timeout = TIMEOUT.matcher(text == null ? "" : text);
         if (!timeout.matches()) {
-            return request.limits().defaultTimeout();
+            return null;
         }
         Duration asked = Duration.of(Long.parseLong(timeout.group(1)), UNITS.get(timeout.group(2)));
         Duration most = request.limits().maxTimeout();
