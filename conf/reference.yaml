@@ -112,9 +112,9 @@ limits:
   max_value: 1536KiB  # a size from 1B to 16MiB
   # The maximum length of a content type.
   max_content_type: 255  # a size from 1B to 4096B
-  # The timeout of a request that specifies none; at most limits.max_timeout.
+  # The timeout of a request that specifies none, without its time in a queue; at most limits.max_timeout.
   default_timeout: 5s  # a duration from 1ms to 60s
-  # The maximum timeout that a request may specify.
+  # The maximum timeout that a request may specify, and how long one without may wait in a queue.
   max_timeout: 60s  # a duration from 1ms to 60s
   # The maximum number of writes in flight; more are rejected as overload.
   max_inflight_writes: 4096  # an integer from 1 to 1000000

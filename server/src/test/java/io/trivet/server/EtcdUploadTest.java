@@ -110,7 +110,7 @@ class EtcdUploadTest {
 
     /** Its length on the wire says nothing of its memory. */
     @Test
-    void when_compressedBodiesWait_then_theirWindowsStayClosed(@TempDir Path folder) throws Exception {
+    void when_bodiesAreCompressed_then_theirWindowsGrowWithWhatTheyHaveSent(@TempDir Path folder) throws Exception {
         try (TestNode node = TestNode.settled(folder, "limits.max_value=1MiB", "limits.max_inflight_bytes=8MiB");
                 RawGrpc client = new RawGrpc(node.port())) {
             for (int i = 0; i < 20; i++) {
@@ -121,9 +121,12 @@ class EtcdUploadTest {
 
             int opened = 0;
             for (RawHttp2.Frame frame = client.http2.next(); frame.stream() != last; frame = client.http2.next()) {
-                opened += frame.type() == RawHttp2.WINDOW_UPDATE && frame.stream() > 0 ? 1 : 0;
+                if (frame.type() == RawHttp2.WINDOW_UPDATE && frame.stream() > 0) {
+                    assertTrue(ByteBuffer.wrap(frame.payload()).getInt() <= 2 * FRAME_BYTES);
+                    opened++;
+                }
             }
-            assertEquals(3, opened, "each takes twice the largest put");
+            assertEquals(20, opened, "none waits for another");
         }
     }
 

@@ -7,8 +7,12 @@ import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import io.trivet.testing.RawHttp2.Frame;
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,6 +84,30 @@ class QuietClientTest {
             client.post(stream, "/v1/locks/held");
             client.send(RawHttp2.DATA, RawHttp2.END_STREAM, stream, "{\"ttl\":\"60s\",\"wait\":\"60s\"}");
             node.awaitMetric("trivet_locks_waiting " + waiting + ".0");
+        }
+    }
+
+    @Test
+    void when_longBodiesOfUnknownLengthComeSlowly_then_noneWaitsForAnother() throws Exception {
+        node.close();
+        node = TestNode.ready(folder.resolve("defaults"), "limits.max_inflight_bytes=16MiB");
+        String chunk = "10000\r\n" + " ".repeat(0x10000) + "\r\n";
+        Deque<Socket> uploads = new ArrayDeque<>();
+        for (int i = 0; i < 8; i++) {
+            Socket upload = TestTls.connect(node.port());
+            clients.add(upload);
+            uploads.push(upload);
+            upload.getOutputStream()
+                    .write(("POST /v1/txn HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n" + chunk)
+                            .getBytes(StandardCharsets.US_ASCII));
+        }
+        node.awaitMetric("trivet_http_requests_in_flight 9.0");
+
+        String json = "{\"then\":[{\"op\":\"get\",\"key\":\"k\"}]}";
+        String rest = chunk + Integer.toHexString(json.length()) + "\r\n" + json + "\r\n0\r\n\r\n";
+        for (Socket upload : uploads) { // the newest first
+            upload.getOutputStream().write(rest.getBytes(StandardCharsets.US_ASCII));
+            assertEquals("HTTP/1.1 200", new String(upload.getInputStream().readNBytes(12), StandardCharsets.US_ASCII));
         }
     }
 

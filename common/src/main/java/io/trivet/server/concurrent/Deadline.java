@@ -3,6 +3,7 @@ package io.trivet.server.concurrent;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -13,35 +14,42 @@ public final class Deadline {
     private final Scheduler scheduler;
     private final long nanos;
 
-    /** The latest time to which it can be postponed. */
-    private final long latestNanos;
+    /** Its time before it was postponed. */
+    private final long firstNanos;
 
-    private Deadline(Scheduler scheduler, long nanos, long latestNanos) {
+    /** How much later it may become. */
+    private final long graceNanos;
+
+    private final BooleanSupplier hasLeft;
+
+    private Deadline(Scheduler scheduler, long nanos, long firstNanos, long graceNanos, BooleanSupplier hasLeft) {
         this.scheduler = scheduler;
         this.nanos = nanos;
-        this.latestNanos = latestNanos;
+        this.firstNanos = firstNanos;
+        this.graceNanos = graceNanos;
+        this.hasLeft = hasLeft;
     }
 
     /** @param scheduler has the clock, and runs what {@link #bound} has to do */
     public static Deadline after(Duration timeout, Scheduler scheduler) {
-        return after(timeout, timeout, scheduler);
+        return after(timeout, QueueTimeout.of(timeout), scheduler);
     }
 
-    /** @param queueTimeout the total time if the work waits its turn in a queue; at least the timeout */
-    public static Deadline after(Duration timeout, Duration queueTimeout, Scheduler scheduler) {
-        long now = scheduler.nanoTime();
-        return new Deadline(scheduler, now + timeout.toNanos(), now + queueTimeout.toNanos());
+    /** A deadline that may be postponed while its request waits in a queue. */
+    public static Deadline after(Duration timeout, QueueTimeout queue, Scheduler scheduler) {
+        long first = scheduler.nanoTime() + timeout.toNanos();
+        return new Deadline(scheduler, first, first, queue.time().toNanos() - timeout.toNanos(), queue.hasLeft());
     }
 
-    /** The deadline for waits in a queue. */
+    /** Postpones it as far as its {@link QueueTimeout} allows. */
     public Deadline latest() {
-        return postponedBy(latestNanos - nanos);
+        return postponedBy(graceNanos);
     }
 
-    /** This deadline without some time that was spent in a queue. It is never after {@link #latest}. */
+    /** @param queuedNanos all the time that the request has spent in a queue */
     public Deadline postponedBy(long queuedNanos) {
-        long by = Math.min(queuedNanos, latestNanos - nanos);
-        return by > 0 ? new Deadline(scheduler, nanos + by, latestNanos) : this;
+        long postponed = firstNanos + Math.min(queuedNanos, graceNanos);
+        return postponed - nanos > 0 ? new Deadline(scheduler, postponed, firstNanos, graceNanos, hasLeft) : this;
     }
 
     /** The whole milliseconds that are left, 0 once it has passed. */
@@ -59,8 +67,10 @@ public final class Deadline {
         return later(other) == other ? this : other;
     }
 
+    /** A postponement lapses once the client has left. */
     public boolean hasPassed() {
-        return nanos - scheduler.nanoTime() <= 0;
+        long now = scheduler.nanoTime();
+        return nanos - now <= 0 || (firstNanos - now <= 0 && hasLeft.getAsBoolean());
     }
 
     /**

@@ -253,9 +253,12 @@ public final class Settings {
             "limits.default_timeout",
             duration("1ms", "60s"),
             "5s",
-            "The timeout of a request that specifies none; at most limits.max_timeout.");
+            "The timeout of a request that specifies none, without its time in a queue; at most limits.max_timeout.");
     static final Setting<Duration> MAX_TIMEOUT = setting(
-            "limits.max_timeout", duration("1ms", "60s"), "60s", "The maximum timeout that a request may specify.");
+            "limits.max_timeout",
+            duration("1ms", "60s"),
+            "60s",
+            "The maximum timeout that a request may specify, and how long one without may wait in a queue.");
     static final Setting<Integer> MAX_INFLIGHT_WRITES = setting(
             "limits.max_inflight_writes",
             integer(1, 1_000_000),

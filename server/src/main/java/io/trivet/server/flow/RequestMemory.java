@@ -61,6 +61,11 @@ public final class RequestMemory {
         return fits;
     }
 
+    /** Counts a growing body of unknown length, if it leaves as much free as it takes of one half of the buffers. The other half is for waiting. */
+    public synchronized boolean tryBufferMore(long bytes) {
+        return memory.buffers.used() - bufferedBytes + 2 * bytes <= memory.buffers.limit() / 2 && buffer(bytes, bytes);
+    }
+
     private static boolean isSmall(long bodyBytes) {
         return bodyBytes <= FlowLimits.SMALL_BYTES;
     }

@@ -90,6 +90,9 @@ final class BodyReader {
         /** The length that is reserved, or awaited; negative until that is decided. */
         private long expected = -1;
 
+        /** How much of a body of unknown length may come beyond its first window. */
+        private int allowed;
+
         private boolean isWindowOpen;
 
         private boolean isWaiting;
@@ -173,16 +176,31 @@ final class BodyReader {
             return Math.min(GrpcMessages.decodedLength(exchange, body, size), limit.bytes());
         }
 
-        /** A body of unknown length reserves all that it may have, once it needs more than a window. Bodies that each hold a part could wait for each other. */
+        /**
+         * A body of unknown length grows in the buffers while they have room, and then reserves all that it may have. Bodies that each hold a part
+         * of the pool could wait for each other.
+         */
         private void reserveIfDue() {
             if (isWhole && (expected < 0 || (isWaiting && decodedLength() < expected))) {
                 setWaiting(false);
                 memory.drop();
                 reserve(decodedLength());
             } else if (expected < 0
-                    && size >= (http2 == null ? FlowLimits.STREAM_WINDOW_BYTES : FlowLimits.NARROW_WINDOW_BYTES)) {
-                reserve(limit.bytes());
+                    && size - allowed
+                            >= (http2 == null ? FlowLimits.STREAM_WINDOW_BYTES : FlowLimits.NARROW_WINDOW_BYTES)) {
+                int more = Math.max(size, FlowLimits.STREAM_WINDOW_BYTES);
+                if (memory.tryBufferMore(bufferBytes(allowed + more))) {
+                    allowed += more;
+                    openWindow(more);
+                } else {
+                    reserve(limit.bytes());
+                }
             }
+        }
+
+        /** The most that can come without a reservation: what is allowed, the first window, and one more read. */
+        private int bufferBytes(int allowedBytes) {
+            return (int) Math.min(allowedBytes + 2L * FlowLimits.STREAM_WINDOW_BYTES, limit.bytes());
         }
 
         private void reserve(long length) {
@@ -200,7 +218,7 @@ final class BodyReader {
             } else if (isGranted) {
                 setWaiting(false);
                 proceed();
-            } else if (Flow.hasLeft(exchange)) {
+            } else if (Flow.of(exchange).hasLeft()) {
                 left();
             } else {
                 refuseRest(noMemory());
@@ -244,7 +262,7 @@ final class BodyReader {
             long announced = expected < 0 ? GrpcMessages.announcedLength(exchange, body, size) : -1;
             if (announced >= size && announced <= limit.bytes()) {
                 reserve(announced);
-            } else if (expected < 0 && size > FlowLimits.STREAM_WINDOW_BYTES) {
+            } else if (expected < 0 && size - allowed > FlowLimits.STREAM_WINDOW_BYTES) {
                 reserveIfDue();
             }
         }
@@ -253,6 +271,8 @@ final class BodyReader {
         private int room(int needed) {
             if (expected >= 0 && expected < limit.bytes() && !isWaiting) {
                 return (int) expected;
+            } else if (allowed > 0 && needed <= bufferBytes(allowed)) {
+                return bufferBytes(allowed);
             }
             long most = needed <= FlowLimits.STREAM_WINDOW_BYTES ? FlowLimits.STREAM_WINDOW_BYTES : limit.bytes();
             return size == 0 ? needed : (int) Math.min(2L * needed, most);

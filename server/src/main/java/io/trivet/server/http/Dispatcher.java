@@ -428,7 +428,7 @@ final class Dispatcher implements HttpHandler {
                         failure == null ? response : refusal(exchange, failure, route.write()),
                         route.write()))
                 .whenComplete((response, failure) -> memory.workEnds());
-        memory.workBegins();
+        Flow.of(exchange).workBegins();
         if (body.length <= FlowLimits.SMALL_BYTES) {
             respond.run();
         } else {

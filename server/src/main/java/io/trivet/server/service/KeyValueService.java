@@ -1,6 +1,7 @@
 package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimedRequest;
@@ -99,19 +100,19 @@ public final class KeyValueService {
 
     /** Has a write committed and applied whose records are sent to no client. */
     public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread) {
-        return write(write, timeout, timeout, thread, bytes -> CompletableFuture.completedFuture(true));
+        return write(
+                write, timeout, QueueTimeout.of(timeout), thread, bytes -> CompletableFuture.completedFuture(true));
     }
 
     /**
      * Has a write committed and applied.
      *
      * @param timeout for the cluster; begins anew after a wait for memory
-     * @param queueTimeout as in {@link Deadline#after(Duration, Duration, Scheduler)}
      * @param thread as in {@link ReplicatedLog#propose}; the future completes there, unless the outcome has large records
      * @return its outcome, also when it was refused
      */
     public CompletableFuture<Outcome> write(
-            Write write, Duration timeout, Duration queueTimeout, Executor thread, ResponseMemory response) {
+            Write write, Duration timeout, QueueTimeout queueTimeout, Executor thread, ResponseMemory response) {
         LongFunction<CompletableFuture<Outcome>> propose =
                 outcomeBytes -> propose(write, outcomeBytes, Deadline.after(timeout, queueTimeout, scheduler), thread);
         if (!ReturningWrites.returnsRecords(write.command())) {
@@ -120,7 +121,12 @@ public final class KeyValueService {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
         return counted(returning
-                .admit(write.command(), queueTimeout, thread, response, propose)
+                .admit(
+                        write.command(),
+                        Deadline.after(timeout, queueTimeout, scheduler).latest(),
+                        thread,
+                        response,
+                        propose)
                 .whenComplete((outcome, failure) -> reads.release()));
     }
 
@@ -177,7 +183,7 @@ public final class KeyValueService {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
         long begun = scheduler.nanoTime();
-        Deadline deadline = Deadline.after(options.timeout(), options.queueTimeout(), scheduler);
+        Deadline deadline = options.deadline(scheduler);
         CompletableFuture<?> fresh =
                 barrier(options, deadline, thread).thenCompose(confirmed -> minRevision(options, deadline));
         CompletableFuture<?> fetched =
@@ -236,7 +242,7 @@ public final class KeyValueService {
         if (!reads.tryAcquire()) {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
-        Deadline deadline = Deadline.after(options.timeout(), options.queueTimeout(), scheduler);
+        Deadline deadline = options.deadline(scheduler);
         return counted(TimedRequest.timed(
                         thread,
                         Wait.BARRIER,

@@ -62,7 +62,7 @@ public final class ListService implements AutoCloseable {
 
     /** Reads a page. */
     public CompletableFuture<KvList> list(ListRequest request, ReadOptions options, Executor thread) {
-        Deadline deadline = deadline(options.queueTimeout());
+        Deadline deadline = options.deadline(scheduler).latest();
         return keys.whenFresh(options, thread, pages, FlowLimits.READ_BYTES, () -> {
             Duration staleness = staleness(options);
             ListResult.Page page = request.detail() == Detail.COUNT
@@ -85,7 +85,7 @@ public final class ListService implements AutoCloseable {
             return keys.counted(CompletableFuture.failedFuture(FailureException.unavailable(
                     Cause.OVERLOADED, "too many lists of locks are under way on this node")));
         }
-        Deadline deadline = deadline(options.queueTimeout());
+        Deadline deadline = options.deadline(scheduler).latest();
         return keys.whenFresh(options, thread, locks, () -> {
                     requireTime(deadline);
                     Duration staleness = staleness(options);
@@ -128,7 +128,7 @@ public final class ListService implements AutoCloseable {
      */
     public <T> CompletableFuture<T> read(
             KeyRange range, RangeFilter filter, ReadOptions options, Executor thread, Function<RangeReader, T> first) {
-        Deadline deadline = deadline(options.queueTimeout());
+        Deadline deadline = options.deadline(scheduler).latest();
         Function<Sorts.Sort, T> read = sort -> {
             HeldView view = hold();
             try {
@@ -139,12 +139,7 @@ public final class ListService implements AutoCloseable {
                 throw e;
             }
         };
-        return keys.whenFresh(
-                options,
-                thread,
-                pages,
-                large -> sorts.withMemory(
-                        deadline, sort -> large.run(FlowLimits.PAGE_BYTES, deadline, () -> read.apply(sort))));
+        return keys.whenFresh(options, thread, pages, large -> sorts.read(large, deadline, read));
     }
 
     /** The store as it is now, for the pages of one list. The caller closes it. */

@@ -113,16 +113,20 @@ public final class LockService implements AutoCloseable {
                     .ask(false)
                     .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, client, thread));
         }
-        WaitingLock wait = new WaitingLock(request, Deadline.after(patience, scheduler), client, thread);
-        return (client.tryStay() ? waiting.begin(wait) : beginIfFree(wait, options))
+        return (client.tryStay()
+                        ? waiting.begin(new WaitingLock(request, Deadline.after(patience, scheduler), client, thread))
+                        : lockIfFree(request, options, thread))
                 .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, client, thread));
     }
 
     /** A request for a free lock does not stay, so it needs no memory for that. */
-    private CompletableFuture<Outcome> beginIfFree(WaitingLock wait, ReadOptions options) {
-        return keys.read(wait.request.key(), options, wait.thread)
+    private CompletableFuture<Outcome> lockIfFree(Request request, ReadOptions options, Executor thread) {
+        return keys.read(request.key(), options, thread)
                 .thenComposeAsync(
-                        lock -> lock.record() == null ? waiting.begin(wait) : waiting.noMemory(), wait.thread);
+                        lock -> lock.record() == null ? request.asking().ask(false) : waiting.noMemory(), thread)
+                .thenCompose(outcome -> outcome instanceof Outcome.LockHeld
+                        ? waiting.noMemory()
+                        : CompletableFuture.completedFuture(outcome));
     }
 
     private void keepWaiting() {

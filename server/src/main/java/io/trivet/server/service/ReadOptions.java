@@ -1,5 +1,8 @@
 package io.trivet.server.service;
 
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.QueueTimeout;
+import io.trivet.server.concurrent.Scheduler;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +22,12 @@ public record ReadOptions(
         long minRevision,
         long revision,
         Duration timeout,
-        Duration queueTimeout) {
+        QueueTimeout queueTimeout) {
 
     /** For a caller that has one timeout for both. */
     public ReadOptions(
             Consistency consistency, @Nullable Duration maxStale, long minRevision, long revision, Duration timeout) {
-        this(consistency, maxStale, minRevision, revision, timeout, timeout);
+        this(consistency, maxStale, minRevision, revision, timeout, QueueTimeout.of(timeout));
     }
 
     public enum Consistency {
@@ -32,6 +35,11 @@ public record ReadOptions(
         LINEARIZABLE,
         /** The answer is what this node has, which may be old. */
         STALE
+    }
+
+    /** The deadline of a read that begins now. */
+    public Deadline deadline(Scheduler scheduler) {
+        return Deadline.after(timeout, queueTimeout, scheduler);
     }
 
     /** For the newest state. */

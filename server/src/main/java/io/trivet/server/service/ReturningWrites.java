@@ -12,7 +12,6 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.outcome.Outcome;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -27,7 +26,7 @@ import java.util.function.ToLongFunction;
  * that the write was not proposed. Thread-safe; no method blocks.
  */
 final class ReturningWrites {
-    private final Scheduler scheduler;
+
     private final ToLongFunction<Command.Transaction> store;
     private final Executor workers;
     private final LargeReads largeReads;
@@ -44,7 +43,7 @@ final class ReturningWrites {
             Executor workers,
             LargeReads largeReads,
             NodeMemory memory) {
-        this.scheduler = scheduler;
+
         this.store = store;
         this.workers = workers;
         this.largeReads = largeReads;
@@ -60,10 +59,13 @@ final class ReturningWrites {
                         && transaction.operations().anyMatch(Operation::returnsRecords));
     }
 
-    /** @param propose is called at most once, with the length of the records as far as that is known */
+    /**
+     * @param deadline for the measurement
+     * @param propose is called at most once, with the length of the records as far as that is known
+     */
     CompletableFuture<Outcome> admit(
             Command write,
-            Duration timeout,
+            Deadline deadline,
             Executor thread,
             KeyValueService.ResponseMemory memory,
             LongFunction<CompletableFuture<Outcome>> propose) {
@@ -72,7 +74,7 @@ final class ReturningWrites {
                     .thenCompose(propose::apply)
                     .whenComplete((outcome, failure) -> unmeasured.release());
         }
-        Deadline deadline = Deadline.after(timeout, scheduler);
+
         CompletableFuture<Long> measured = CompletableFuture.completedFuture(reads(write))
                 .thenComposeAsync(
                         reads -> largeReads.run(FlowLimits.READ_BYTES, deadline, () -> store.applyAsLong(reads)),

@@ -23,67 +23,80 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts ranges by something other than the key, within the node's pool for that. A sort does not know its size in advance. So it grows while there is
- * room. If there is none, it frees all that it has, waits for half as much again, and begins anew. A result that its client is slow to read gives its
- * values up to those that wait, and keeps only the keys. Thread-safe.
+ * Sorts ranges by something other than the key. A sort does not know its size in advance. So large ones run one at a time, each once the pool has room,
+ * and the result is counted at its end. A result that its client is slow to read gives its values up to those that wait, and keeps only the keys.
+ * Thread-safe.
  */
 final class Sorts {
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private final Scheduler scheduler;
     private final Executor executor;
+    private final Executor sorter;
     private final Pool pool;
     private final long largestBytes;
+
+    /** A lock with a queue: each reservation is above the limit, and so the only one. */
+    private final Pool turns = new Pool(() -> 0, 0);
 
     /** Those that still have their values after {@link FlowLimits#KEEP_RESERVATION}. */
     private final Set<Sort> slow = ConcurrentHashMap.newKeySet();
 
-    /** @param executor runs sorts that have waited */
+    /** @param executor runs short tasks */
     Sorts(Scheduler scheduler, NodeMemory memory, Executor executor) {
         this.scheduler = scheduler;
         this.executor = executor;
+        this.sorter = scheduler.pool("trivet-sorts", 1);
         this.pool = memory.sorts();
         this.largestBytes = memory.budget().largestSortBytes();
     }
 
-    private static final class NoRoomException extends RuntimeException {
-        final long bytes;
-
-        NoRoomException(long bytes) {
+    /** Ends a sort that has to wait for its turn. */
+    private static final class LargeException extends RuntimeException {
+        LargeException() {
             super(null, null, false, false);
-            this.bytes = bytes;
         }
     }
 
     /**
-     * Runs a read that may sort, and repeats it once there is the memory that it has lacked.
+     * Runs a read that may sort. It is repeated in its turn if the sort is large.
      *
      * @param read closes the sort at last, unless it fails
      */
-    <T> CompletableFuture<T> withMemory(Deadline deadline, Function<Sort, CompletableFuture<T>> read) {
-        return attempt(new Sort(), deadline, read);
+    <T> CompletableFuture<T> read(LargeReads large, Deadline deadline, Function<Sort, T> read) {
+        return DONE.thenCompose(now -> large.run(FlowLimits.PAGE_BYTES, deadline, () -> attempt(null, read)))
+                .exceptionallyCompose(failure -> Threads.unwrap(failure) instanceof LargeException
+                        ? inTurn(deadline, read)
+                        : CompletableFuture.failedFuture(failure));
     }
 
-    private <T> CompletableFuture<T> attempt(Sort sort, Deadline deadline, Function<Sort, CompletableFuture<T>> read) {
-        return CompletableFuture.completedFuture(sort).thenCompose(read).exceptionallyCompose(failure -> {
-            sort.close();
-            if (!(Threads.unwrap(failure) instanceof NoRoomException lack)) {
-                return CompletableFuture.failedFuture(failure);
+    private <T> CompletableFuture<T> inTurn(Deadline deadline, Function<Sort, T> read) {
+        return reserve(turns, deadline)
+                .thenCompose(turn -> reserve(pool, deadline)
+                        .thenApplyAsync(memory -> attempt(memory, read), sorter)
+                        .whenComplete((result, failure) -> turn.close()));
+    }
+
+    private CompletableFuture<Pool.Reservation> reserve(Pool from, Deadline deadline) {
+        CompletableFuture<Pool.Reservation> granted = new CompletableFuture<>();
+        Pool.Reservation place =
+                from.new Account().reserve(FlowLimits.READ_BYTES, held -> granted.completeAsync(() -> held, executor));
+        giveWay();
+        return deadline.bound(granted, Sorts::late).whenComplete((held, late) -> {
+            if (late != null) {
+                place.close();
             }
-            CompletableFuture<Sort> granted = new CompletableFuture<>();
-            Pool.Reservation place = pool.new Account()
-                    .reserve(
-                            Math.min(lack.bytes * 3 / 2, largestBytes),
-                            held -> granted.completeAsync(() -> sort, executor));
-            sort.holds(place);
-            giveWay();
-            return deadline.bound(granted, Sorts::late)
-                    .whenComplete((same, late) -> {
-                        if (late != null) {
-                            sort.close();
-                        }
-                    })
-                    .thenComposeAsync(same -> attempt(sort, deadline, read), executor);
         });
+    }
+
+    private <T> T attempt(Pool.@Nullable Reservation memory, Function<Sort, T> read) {
+        Sort sort = new Sort(memory);
+        try {
+            return read.apply(sort);
+        } catch (RuntimeException | Error e) {
+            sort.close();
+            throw e;
+        }
     }
 
     private void giveWay() {
@@ -108,13 +121,11 @@ final class Sorts {
         private long count;
         private boolean hasMore;
 
-        /** Set once the values have turned out too large. */
-        private boolean dropsValues;
-
         private Scheduler.Timeout aging = () -> {};
 
-        private synchronized void holds(Pool.Reservation reservation) {
-            memory = reservation;
+        /** @param memory null if the sort does not have its turn */
+        private Sort(Pool.@Nullable Reservation memory) {
+            this.memory = memory;
         }
 
         /**
@@ -125,45 +136,53 @@ final class Sorts {
          */
         synchronized void run(
                 KeyRange range, RangeFilter filter, long revision, Function<ListRequest, ListResult.Page> pages) {
-            stopAging();
-            records = null;
-            FilteredRecords filtered = new FilteredRecords(dropsValues ? filter.withKeysOnly() : filter);
+            FilteredRecords whole = scan(range, filter, revision, pages);
+            boolean cannotShrink = filter.keysOnly() || filter.target() == RangeFilter.Target.VALUE;
+            FilteredRecords filtered =
+                    whole != null || cannotShrink ? whole : scan(range, filter.withKeysOnly(), revision, pages);
+            if (filtered == null) {
+                throw tooLarge(largestBytes);
+            }
+            hold(filtered.bytesInMemory());
+            records = filtered.take();
+            keys = records.stream().map(Found::key).toList();
+            count = filtered.count();
+            hasMore = filtered.hasMore();
+            if (whole == null) {
+                keepKeys();
+            } else if (memory != null) {
+                aging = Deadline.after(FlowLimits.KEEP_RESERVATION, scheduler).then(() -> executor.execute(this::age));
+            }
+        }
+
+        /** Returns null if the records are too large. */
+        private @Nullable FilteredRecords scan(
+                KeyRange range, RangeFilter filter, long revision, Function<ListRequest, ListResult.Page> pages) {
+            FilteredRecords filtered = new FilteredRecords(filter);
             long at = revision;
             for (KeyRange rest = range; rest != null; ) {
                 ListResult.Page page = pages.apply(filtered.request(rest, at));
                 filtered.add(page);
                 at = page.revision();
                 rest = page.rest();
-                if (filtered.bytesInMemory() > largestBytes) {
-                    if (dropsValues || filter.keysOnly() || filter.target() == RangeFilter.Target.VALUE) {
-                        throw tooLarge(largestBytes);
-                    }
-                    dropsValues = true;
-                    throw new NoRoomException(pool.limit() / 4);
+                if (memory == null && filtered.bytesInMemory() > FlowLimits.READ_BYTES) {
+                    throw new LargeException();
+                } else if (filtered.bytesInMemory() > largestBytes) {
+                    return null;
                 }
-                grow(filtered.bytesInMemory());
             }
-            long bytes = filtered.bytesInMemory();
-            List<Found> sorted = filtered.take();
-            keys = sorted.stream().map(Found::key).toList();
-            records = sorted;
-            count = filtered.count();
-            hasMore = filtered.hasMore();
-            if (dropsValues) {
-                keepKeys();
-            } else if (memory != null) {
-                memory.resize(bytes);
-                aging = Deadline.after(FlowLimits.KEEP_RESERVATION, scheduler).then(() -> executor.execute(this::age));
-            }
+            return filtered;
         }
 
         /** A request's own reservation covers a tiny result. */
-        private void grow(long bytes) {
-            if (memory == null && bytes > FlowLimits.REQUEST_BYTES) {
+        private void hold(long bytes) {
+            if (memory != null) {
+                memory.resize(bytes);
+            } else if (bytes > FlowLimits.REQUEST_BYTES) {
                 memory = pool.new Account().tryReserve(bytes);
-            }
-            if (bytes > FlowLimits.REQUEST_BYTES && (memory == null || !memory.tryGrow(bytes))) {
-                throw new NoRoomException(bytes);
+                if (memory == null) {
+                    throw new LargeException();
+                }
             }
         }
 

@@ -110,6 +110,15 @@ class RequestMemoryTest implements RequestMemory.Client {
         assertTrue(reserved.takeResponse(MIB));
     }
 
+    @Test
+    void when_bodiesOfUnknownLengthGrow_then_shorterOnesStillCan_andHalfOfTheBuffersStayFree() {
+        fill(request -> request.tryBufferMore(MIB));
+        assertTrue(requests.size() > 12);
+
+        assertTrue(request().tryBufferMore(FlowLimits.SMALL_BYTES));
+        assertTrue(memory.buffers.used() <= memory.buffers.limit() / 2);
+    }
+
     private void fill(Predicate<RequestMemory> admitted) {
         while (admitted.test(request())) {
             assertTrue(requests.size() < 200_000, "there is no limit");

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.MemoryBudget;
@@ -112,12 +113,15 @@ class LargeResultsTest {
     }
 
     @Test
-    void when_aLargeReadWaitsItsTurn_then_onlyItsQueueTimeoutEndsIt() {
-        ReadOptions patient = new ReadOptions(FRESH.consistency(), null, 0, 0, Duration.ZERO, TIMEOUT);
-        assertNotNull(keys.read(LARGE, patient, Runnable::run).join().record());
+    void when_aLargeReadWaitsItsTurn_then_itsTimeoutEndsItOnlyIfItsClientHasLeft() {
+        assertNotNull(readLate(false).join().record());
+        assertInstanceOf(
+                FailureException.class, Threads.unwrap(assertThrows(RuntimeException.class, readLate(true)::join)));
+    }
 
-        CompletableFuture<KvRead> hurried = keys.read(LARGE, ReadOptions.linearizable(Duration.ZERO), Runnable::run);
-        assertInstanceOf(FailureException.class, Threads.unwrap(assertThrows(RuntimeException.class, hurried::join)));
+    private CompletableFuture<KvRead> readLate(boolean hasLeft) {
+        QueueTimeout queue = new QueueTimeout(TIMEOUT, () -> hasLeft);
+        return keys.read(LARGE, new ReadOptions(FRESH.consistency(), null, 0, 0, Duration.ZERO, queue), Runnable::run);
     }
 
     /** As when the record has grown after their nodes looked at it. */
@@ -147,7 +151,11 @@ class LargeResultsTest {
         fillResponses();
         LockRequest request = new LockRequest(OTHER, OTHER, "", new Lifetime.Ttl(1_000), "1s");
         CompletableFuture<Outcome> lock = keys.write(
-                new Write(new Command.Lock(LARGE, request, false)), TIMEOUT, TIMEOUT, Runnable::run, this::reserve);
+                new Write(new Command.Lock(LARGE, request, false)),
+                TIMEOUT,
+                FRESH.queueTimeout(),
+                Runnable::run,
+                this::reserve);
         CompletableFuture<Boolean> room = awaitReservation(1_400_000);
         assertEquals(List.of(), log.proposed);
 
@@ -218,7 +226,7 @@ class LargeResultsTest {
         return keys.write(
                 new Write(new Command.Transaction(List.of(), operations, List.of())),
                 TIMEOUT,
-                TIMEOUT,
+                FRESH.queueTimeout(),
                 Runnable::run,
                 this::reserve);
     }

@@ -1,11 +1,16 @@
 package io.trivet.server.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.LockRequest;
 import io.trivet.statemachine.outcome.Outcome;
@@ -14,6 +19,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +62,38 @@ class LockServiceTest {
                 committed.complete(null);
                 assertEquals(held, store.keys());
                 assertEquals(held == 1, answer.join() instanceof Outcome.Locked, "the answer says so");
+            }
+        }
+    }
+
+    @Test
+    void when_aRequestMayNotStayAndLosesAFreeLock_then_itIsRefusedAndTakesNoPlace() {
+        try (Store store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
+            AppliedLog log = new AppliedLog(store) {
+                @Override
+                public CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread) {
+                    return CompletableFuture.completedFuture(null);
+                }
+            };
+            KeyValueService keys = log.service(SystemScheduler.INSTANCE, 1);
+            try (LockService locks =
+                    new LockService(SystemScheduler.INSTANCE, keys, log, store, Runnable::run, 1, new Metrics())) {
+                LockRequest wanted = new LockRequest(TICKET, new byte[0], "", new Lifetime.Ttl(60_000), "60s");
+                LockService.Request request = new LockService.Request(KEY, TICKET, false, waits -> {
+                    log.apply(List.of(new Command.Put(KEY, KEY, "", Condition.ALWAYS)));
+                    return CompletableFuture.completedFuture(log.apply(List.of(new Command.Lock(KEY, wanted, waits))));
+                });
+
+                CompletableFuture<Outcome> response = locks.lock(
+                        request,
+                        Duration.ofSeconds(1),
+                        ReadOptions.linearizable(Duration.ofSeconds(5)),
+                        new WaitingClient(new CompletableFuture<>(), () -> true, () -> false),
+                        Runnable::run);
+
+                Throwable refusal =
+                        assertThrows(CompletionException.class, response::join).getCause();
+                assertEquals(Failure.Cause.OVERLOADED, Failure.causeOf((FailureException) refusal));
             }
         }
     }

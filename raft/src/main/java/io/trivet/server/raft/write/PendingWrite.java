@@ -33,7 +33,6 @@ final class PendingWrite {
     /** Its bytes and those of its outcome, as both pass the connection to the leader. */
     final long weight;
 
-    private final Deadline firstDeadline;
     Deadline deadline;
 
     /** The level that the cluster needs for it. */
@@ -56,7 +55,7 @@ final class PendingWrite {
 
     PendingWrite(List<Write> writes, long outcomeBytes, Deadline deadline, boolean isForwarded, long since) {
         this.writes = writes;
-        this.firstDeadline = deadline;
+
         this.deadline = deadline;
         this.isForwarded = isForwarded;
         this.since = since;
@@ -73,7 +72,7 @@ final class PendingWrite {
 
     /** Does not count the time until the queue last moved, by {@link Scheduler#nanoTime}. */
     void postpone(long movedAt) {
-        deadline = firstDeadline.postponedBy(movedAt - since);
+        deadline = deadline.postponedBy(movedAt - since);
     }
 
     boolean hasLostPatience() {

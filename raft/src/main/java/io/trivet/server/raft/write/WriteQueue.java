@@ -344,6 +344,7 @@ public final class WriteQueue {
     /** @param refusal why no leader takes the write; null if one does */
     private void waitForLeader(PendingWrite write, @Nullable FailureException refusal) {
         if (refusal != null) {
+            write.postpone(movedAt);
             write.refusal = refusal;
             write.patience = write.patience != null
                     ? write.patience

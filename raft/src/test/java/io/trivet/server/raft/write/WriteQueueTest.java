@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.Timer;
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
@@ -456,7 +457,7 @@ class WriteQueueTest {
         @Test
         void when_theWritesAheadComplete_then_theTimeInTheQueueDoesNotCount() {
             node.elect(SELF);
-            List<CompletableFuture<Outcome>> writes = compactions(4, TIMEOUT.multipliedBy(10));
+            List<CompletableFuture<Outcome>> writes = compactions(4, QueueTimeout.of(TIMEOUT.multipliedBy(10)));
             for (int i = 0; i < 3; i++) {
                 pass(TIMEOUT.minusMillis(100));
                 sent.get(i).outcomes().complete(List.of(TestQueue.written(i)));
@@ -471,7 +472,7 @@ class WriteQueueTest {
         @Test
         void when_theQueueStandsStill_then_theTimeInItCounts() {
             node.elect(SELF);
-            List<CompletableFuture<Outcome>> writes = compactions(2, TIMEOUT.multipliedBy(10));
+            List<CompletableFuture<Outcome>> writes = compactions(2, QueueTimeout.of(TIMEOUT.multipliedBy(10)));
             pass(TIMEOUT);
             assertEquals(UNKNOWN, failure(writes.get(1)));
         }
@@ -479,7 +480,7 @@ class WriteQueueTest {
         @Test
         void when_theQueueTimeoutPasses_then_aWriteEndsAlthoughTheQueueMoves() {
             node.elect(SELF);
-            List<CompletableFuture<Outcome>> writes = compactions(3, TIMEOUT.plusMillis(100));
+            List<CompletableFuture<Outcome>> writes = compactions(3, QueueTimeout.of(TIMEOUT.plusMillis(100)));
             pass(TIMEOUT.minusMillis(100));
             sent.get(0).end();
             pass(Duration.ofMillis(199));
@@ -488,8 +489,19 @@ class WriteQueueTest {
             assertEquals(UNKNOWN, failure(writes.get(2)));
         }
 
+        @Test
+        void when_itsClientHasLeft_then_aWriteEndsAtItsTimeout() {
+            node.elect(SELF);
+            List<CompletableFuture<Outcome>> writes =
+                    compactions(3, new QueueTimeout(TIMEOUT.multipliedBy(10), () -> true));
+            pass(TIMEOUT.minusMillis(100));
+            sent.get(0).end();
+            pass(Duration.ofMillis(100));
+            assertEquals(UNKNOWN, failure(writes.get(2)));
+        }
+
         /** Each needs an entry of its own. */
-        private List<CompletableFuture<Outcome>> compactions(int count, Duration queueTimeout) {
+        private List<CompletableFuture<Outcome>> compactions(int count, QueueTimeout queueTimeout) {
             Deadline deadline = Deadline.after(TIMEOUT, queueTimeout, node.clock);
             return IntStream.range(0, count)
                     .mapToObj(i -> node.queue.propose(new Write(new Command.Compact(1)), 0, deadline, Runnable::run))

@@ -21,6 +21,7 @@ import io.undertow.util.Methods;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Sends answers, on any thread, once for each exchange. */
@@ -53,10 +54,14 @@ public final class Responder {
         if (!needsMemory(exchange, response) || memory.tryReserveResponse(bytes)) {
             return CompletableFuture.completedFuture(response);
         }
+        Executor thread = task -> Threads.execute(exchange.getIoThread(), task);
         return CompletableFuture.completedFuture(bytes + bytes / 16) // the records may grow meanwhile
-                .thenComposeAsync(memory::reserveResponse, task -> Threads.execute(exchange.getIoThread(), task))
-                .thenCompose(isReserved ->
-                        isReserved ? again.get() : CompletableFuture.failedFuture(ErrorAnswers.answersPending()))
+                .thenComposeAsync(memory::reserveResponse, thread)
+                .thenComposeAsync(
+                        isReserved -> isReserved
+                                ? again.get()
+                                : CompletableFuture.failedFuture(ErrorAnswers.answersPending()),
+                        thread)
                 .thenCompose(repeated -> reserveForRead(exchange, repeated, again));
     }
 

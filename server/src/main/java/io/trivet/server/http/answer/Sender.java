@@ -82,7 +82,7 @@ public abstract class Sender {
         long needed = Flow.responseBytes(exchange, bytes);
         if (reservation != null && reservation.isHeld()) {
             if (reservation.tryGrow(needed)) {
-                isUsed |= needed >= reservation.bytes() / 2;
+                isUsed |= bytes >= (reservation.bytes() - Flow.responseBytes(exchange, 0)) / 2;
                 return true;
             }
             cancelReservation();
@@ -102,9 +102,9 @@ public abstract class Sender {
 
     private void granted(Pool.Reservation granted) {
         send();
-        if (granted.isHeld()) {
+        if (granted.equals(reservation)) {
             IoThreads.after(exchange.getIoThread(), FlowLimits.KEEP_RESERVATION, () -> {
-                if (granted.isHeld()) {
+                if (granted.equals(reservation)) {
                     cancelReservation();
                 }
             });

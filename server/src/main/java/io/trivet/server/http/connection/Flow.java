@@ -18,7 +18,7 @@ public final class Flow implements RequestMemory.Client {
     private final HttpServerExchange exchange;
     private final Supplier<@Nullable Duration> deadline;
     private final RequestMemory memory;
-    private @Nullable CompletableFuture<Void> departure;
+    private volatile @Nullable CompletableFuture<Void> departure;
 
     private Flow(HttpServerExchange exchange, Supplier<@Nullable Duration> deadline) {
         this.exchange = exchange;
@@ -59,11 +59,21 @@ public final class Flow implements RequestMemory.Client {
                 || account.hasRoom(responseBytes(exchange, content));
     }
 
-    /** Whether the connection of a request has ended, or its stream was reset. */
-    public static boolean hasLeft(HttpServerExchange exchange) {
+    /** Whether the connection has ended, or the stream was reset. Over HTTP/1 that is noticed from {@link #workBegins} on. Any thread. */
+    public boolean hasLeft() {
         ClientConnection client = ClientConnection.of(exchange);
-        return !client.isOpen()
+        CompletableFuture<Void> left = departure;
+        return (left != null && left.isDone())
+                || !client.isOpen()
                 || !(isHttp1(exchange) || client.streams.isResponseOpen(Http2Requests.stream(exchange)));
+    }
+
+    /** Must be called on the I/O thread, before the endpoint. */
+    public void workBegins() {
+        memory.workBegins();
+        if (isHttp1(exchange)) {
+            departure();
+        }
     }
 
     private static boolean isHttp1(HttpServerExchange exchange) {
@@ -88,7 +98,7 @@ public final class Flow implements RequestMemory.Client {
         if (exchange.isRequestComplete() || !isHttp1(exchange)) {
             DepartureMonitor.watch(exchange, () -> left.complete(null));
         }
-        if (hasLeft(exchange)) {
+        if (hasLeft()) {
             left.complete(null);
         }
         return left;

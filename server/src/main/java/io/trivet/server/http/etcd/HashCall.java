@@ -53,7 +53,7 @@ final class HashCall {
         return reader.sum(
                         lists.parts(),
                         FlowLimits.PAGE_BYTES,
-                        options.queueTimeout(),
+                        options.queueTimeout().time(),
                         part -> part.records().stream()
                                 .mapToLong(HashCall::checksum)
                                 .sum())

@@ -90,7 +90,6 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
                     } else if (failure != null) {
                         stream.end(EtcdErrors.status(failure, true));
                     } else if (leader != null && leader.getKv().getModRevision() != lastTold) {
-
                         next = leader;
                     }
                     stream.wake();

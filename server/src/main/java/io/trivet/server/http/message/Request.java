@@ -1,6 +1,7 @@
 package io.trivet.server.http.message;
 
 import io.trivet.server.auth.Authorization;
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.connection.Flow;
@@ -207,9 +208,11 @@ public final class Request {
     }
 
     /** How long it may take if it waits its turn on this node. The default timeout is to notice a fault, and overload is none. */
-    public Duration queueTimeout() {
+    public QueueTimeout queueTimeout() {
         Duration given = givenTimeout();
-        return given == null ? limits.maxTimeout() : given;
+        return new QueueTimeout(
+                given == null ? limits.maxTimeout() : given,
+                () -> Flow.of(exchange).hasLeft());
     }
 
     private @Nullable Duration givenTimeout() {

@@ -70,7 +70,7 @@ public final class UsageService implements AutoCloseable {
      */
     public CompletableFuture<Scanned> scan(
             UsageQuery query, ReadOptions options, WaitingClient client, Executor thread) {
-        Deadline deadline = Deadline.after(options.queueTimeout(), scheduler);
+        Deadline deadline = options.deadline(scheduler).latest();
         Supplier<Scanned> scan = () -> {
             Duration staleness = keys.staleness();
             return new Scanned(keys.fromStore(() -> report(query, deadline, client)), staleness);

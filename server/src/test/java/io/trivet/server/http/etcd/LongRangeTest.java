@@ -220,11 +220,22 @@ class LongRangeTest {
                 ALL.toBuilder().setSortTarget(RangeRequest.SortTarget.VALUE).build();
 
         Body.Parts slow = parts(byValue, memory(0));
-        assertTrue(node.sorts().used() > node.sorts().limit() / 2);
+        Pool sorts = node.sorts();
+        assertTrue(sorts.used() > sorts.limit() / 2);
+        sorts.new Account().take(sorts.limit() - sorts.used());
 
         RangeResponse sorted = decode(rest(parts(byValue, memory(0))));
         assertEquals(RECORDS, sorted.getKvsCount());
         assertEquals(sorted.getKvsList(), decode(rest(slow)).getKvsList());
+    }
+
+    @Test
+    void when_slowClientsHoldSomeOfTheMemory_then_aSortThatNeedsMoreThanTheRestIsServed() {
+        node.sorts().new Account().take(node.sorts().limit() / 2);
+        RangeRequest byValue =
+                ALL.toBuilder().setSortTarget(RangeRequest.SortTarget.VALUE).build();
+
+        assertEquals(RECORDS, decode(rest(parts(byValue, memory(0)))).getKvsCount());
     }
 
     @Test
