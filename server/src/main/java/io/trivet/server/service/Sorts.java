@@ -113,6 +113,8 @@ final class Sorts {
     /** The records of one range, in their order. Long values stay in the store, and short ones too if memory is short. */
     final class Sort implements AutoCloseable {
         private Pool.@Nullable Reservation memory;
+
+        /** Empty while it has the records. */
         private List<byte[]> keys = List.of();
 
         /** Null if only their keys are kept. */
@@ -145,7 +147,7 @@ final class Sorts {
             }
             hold(filtered.bytesInMemory());
             records = filtered.take();
-            keys = records.stream().map(Found::key).toList();
+
             count = filtered.count();
             hasMore = filtered.hasMore();
             if (whole == null) {
@@ -201,10 +203,10 @@ final class Sorts {
         }
 
         private synchronized void keepKeys() {
-            boolean hadValues = records != null;
             stopAging();
-            records = null;
-            if (hadValues && memory != null) {
+            if (records != null && memory != null) {
+                keys = records.stream().map(Found::key).toList();
+                records = null;
                 memory.resize(keys.stream()
                         .mapToLong(key -> FlowLimits.SORTED_KEY_BYTES + key.length)
                         .sum());
@@ -212,11 +214,11 @@ final class Sorts {
         }
 
         synchronized int size() {
-            return keys.size();
+            return records == null ? keys.size() : records.size();
         }
 
         synchronized byte[] key(int index) {
-            return keys.get(index);
+            return records == null ? keys.get(index) : records.get(index).key();
         }
 
         /** Null if only its key is kept. */

@@ -49,7 +49,7 @@ public final class FilteredRecords {
 
     private final Comparator<Found> order;
 
-    /** The last of the wanted order comes first where they are sorted, so that a better one can take its place. */
+    /** The last of the wanted order comes first where they are sorted and limited, so that a better one can take its place. */
     private final Collection<Found> kept;
 
     /** How many were taken away before those that are kept. */
@@ -65,7 +65,7 @@ public final class FilteredRecords {
         this.limit = filter.limit() == 0 ? Long.MAX_VALUE : filter.limit();
         this.isSorted = filter.target() != Target.KEY;
         this.order = order(filter);
-        this.kept = isSorted ? new PriorityQueue<>(order.reversed()) : new ArrayList<>();
+        this.kept = isSorted && filter.limit() > 0 ? new PriorityQueue<>(order.reversed()) : new ArrayList<>();
     }
 
     /** Goes on where another one is, from which all was taken. */
