@@ -7,7 +7,7 @@ import io.trivet.torture.cluster.ClusterSpec;
 import java.time.Duration;
 import java.util.List;
 
-/** Runs clients against one node of the selected {@link Subject}, with default settings. */
+/** Runs clients against one node of the selected {@link Subject}, with default settings. {@code -Dtrivet.tls=true} turns TLS on. */
 final class SingleNode {
 
     private SingleNode() {}
@@ -19,7 +19,8 @@ final class SingleNode {
     /** Fails if the node refuses or fails any request, or exits. */
     static void assertServes(Duration syncDelay, Clients clients) {
         Subject subject = Subject.selected();
-        try (Deployment node = subject.start(ClusterSpec.asShipped("overload", 1), syncDelay)) {
+        ClusterSpec spec = ClusterSpec.asShipped("overload", 1);
+        try (Deployment node = subject.start(Boolean.getBoolean("trivet.tls") ? spec.withTls() : spec, syncDelay)) {
             Outcome outcome = Outcome.of(node.servers().get(0), clients);
             String result = subject + ": " + outcome;
             System.out.println("  " + result);
