@@ -68,6 +68,30 @@ class EtcdUploadTest {
         }
     }
 
+    @Test
+    void when_uploadsPause_then_theyGiveWay_andGoOnLater(@TempDir Path folder) throws Exception {
+        try (TestNode node = TestNode.settled(folder, "limits.max_value=1MiB", "limits.max_inflight_bytes=8MiB");
+                RawGrpc paused = new RawGrpc(node.port());
+                RawGrpc other = new RawGrpc(node.port())) {
+            int[] streams = new int[3];
+            for (int i = 0; i < streams.length; i++) {
+                streams[i] = paused.begin(RawGrpc.PUT);
+                paused.http2.send(RawHttp2.DATA, 0, streams[i], PUT.substring(0, FRAME_BYTES));
+                paused.http2.await(RawHttp2.WINDOW_UPDATE, streams[i]);
+            }
+
+            long revision = other.put(put(1_000_000));
+
+            for (int stream : streams) {
+                sendRest(paused, stream);
+            }
+            for (int ended = 0; ended < streams.length; ) {
+                ended += paused.http2.next().endsStream() ? 1 : 0;
+            }
+            assertEquals(revision + streams.length + 1, other.put(put(1)));
+        }
+    }
+
     /** Stalled uploads take turns, three at a time, each for the whole timeout. */
     @Test
     void when_aMessageWaitsForMemory_then_thatIsNotTheClientsTime(@TempDir Path folder) throws Exception {

@@ -112,6 +112,30 @@ class QuietClientTest {
     }
 
     @Test
+    void when_uploadsPause_then_theyGiveWay_andGoOnLater() throws Exception {
+        node.close();
+        node = TestNode.ready(folder.resolve("defaults"), "limits.max_inflight_bytes=16MiB");
+        byte[] head = ("PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + MIB + "\r\n\r\n")
+                .getBytes(StandardCharsets.US_ASCII);
+        List<Socket> uploads = new ArrayList<>();
+        for (int i = 0; i < 14; i++) {
+            Socket upload = TestTls.connect(node.port());
+            clients.add(upload);
+            uploads.add(upload);
+            upload.getOutputStream().write(head);
+            upload.getOutputStream().write(new byte[30_000]);
+        }
+        node.awaitMetric("trivet_http_requests_in_flight 15.0");
+
+        assertEquals(201, put("a", "x".repeat(MIB)));
+
+        for (Socket upload : uploads) {
+            upload.getOutputStream().write(new byte[MIB - 30_000]);
+            assertEquals("HTTP/1.1 204", new String(upload.getInputStream().readNBytes(12), StandardCharsets.US_ASCII));
+        }
+    }
+
+    @Test
     @Tag("gate")
     void when_theBodyStopsWithinAFrame_then_theRequestEndsAsSoonAsTheFrameDoes() throws Exception {
         RawHttp2 client = connect();

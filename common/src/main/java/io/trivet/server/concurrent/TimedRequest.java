@@ -24,6 +24,8 @@ public final class TimedRequest implements Executor {
         MAJORITY,
         /** The read barrier. */
         BARRIER,
+        /** Memory for its body or response, which other clients hold. */
+        MEMORY,
         /** The store, and all else that this node does. */
         STORE
     }

@@ -75,7 +75,7 @@ public final class FlowLimits {
     /** A connection's time is counted in ticks of this length, so a pause of the node does not count against it. */
     static final Duration TICK = Duration.ofMillis(500);
 
-    /** How long a part of a list is kept of which the client reads nothing. It can be made again. */
+    /** How long memory is kept for a client that moves nothing: a part of a list, which can be made again, or room for a body that others need. */
     public static final Duration KEEP_PART = Duration.ofMillis(200);
 
     /** How long memory is kept that only saves work: for a message that a stream has to read again, or the values of a sorted range. */

@@ -50,6 +50,11 @@ public final class NodeMemory {
         return budget;
     }
 
+    /** The memory of requests that do not last, with and without a reservation. */
+    public long requestBytes() {
+        return requests.used() + buffers.used();
+    }
+
     /** For what clients have not read yet. */
     public Pool responses() {
         return responses;
@@ -65,11 +70,12 @@ public final class NodeMemory {
         return lasting;
     }
 
-    void warnOfStall() {
+    void warnOfStall(boolean isUpload) {
         if (warnings.admits()) {
             LOG.warn(
-                    "requests or responses wait for their {} MiB, so clients that have stopped sending or reading are disconnected;"
+                    "clients that have stopped {} are disconnected, as others wait for their memory ({} MiB);"
                             + " for more, raise limits.max_inflight_bytes and the heap",
+                    isUpload ? "sending" : "reading",
                     responses.limit() >> 20);
         }
     }

@@ -267,8 +267,12 @@ public final class Pool {
 
         /** Whether it holds memory while another account waits. */
         public boolean holdsUpOthers() {
+            return !isEmpty() && othersWait();
+        }
+
+        public boolean othersWait() {
             synchronized (Pool.this) {
-                return !isEmpty() && queue.size() > waitingLines();
+                return queue.size() > waitingLines();
             }
         }
 

@@ -35,6 +35,7 @@ public final class RequestMemory {
     private Pool.@Nullable Reservation response;
     private volatile @Nullable CompletableFuture<Pool.@Nullable Reservation> wait;
 
+    private boolean isGrowing;
     private boolean isLasting;
     private boolean isWorking;
     private boolean hasEnded;
@@ -61,9 +62,12 @@ public final class RequestMemory {
         return fits;
     }
 
-    /** Counts a growing body of unknown length, if it leaves as much free as it takes of one half of the buffers. The other half is for waiting. */
+    /** Counts a body that grows without a reservation, if it leaves as much free as it takes of one half of the buffers. The other half is for waiting. */
     public synchronized boolean tryBufferMore(long bytes) {
-        return memory.buffers.used() - bufferedBytes + 2 * bytes <= memory.buffers.limit() / 2 && buffer(bytes, bytes);
+        boolean fits =
+                memory.buffers.used() - bufferedBytes + 2 * bytes <= memory.buffers.limit() / 2 && buffer(bytes, bytes);
+        isGrowing |= fits;
+        return fits;
     }
 
     private static boolean isSmall(long bodyBytes) {
@@ -91,8 +95,24 @@ public final class RequestMemory {
         return granted != null;
     }
 
-    synchronized boolean hasReservation() {
-        return request != null;
+    /** Whether it has a reservation, or buffers in place of one, while another connection waits for one. */
+    public synchronized boolean holdsUpOthers() {
+        return (request != null || isGrowing) && connection.requests.othersWait();
+    }
+
+    /** Gives its reservation to those that wait, if the buffers have room for so much of its body. Returns whether it did. */
+    public synchronized boolean tryGiveWay(long bytes) {
+        Pool.Reservation held = request;
+        if (held == null || !holdsUpOthers()) {
+            return false;
+        }
+        request = null;
+        if (tryBufferMore(bytes)) {
+            held.close();
+        } else {
+            request = held;
+        }
+        return request == null;
     }
 
     /** Sets the length of a body that has turned out shorter than its reservation. */
@@ -231,6 +251,7 @@ public final class RequestMemory {
     }
 
     private void releaseRequest() {
+        isGrowing = false;
         if (request != null) {
             request.close();
             request = null;

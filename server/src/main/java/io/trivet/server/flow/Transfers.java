@@ -150,7 +150,7 @@ public final class Transfers {
             if (transfer.isUpload && quiet > ticks(timeouts.body())) {
                 transfer.giveUp(Reason.LATE);
             } else if (quiet > STALL_TICKS && transfer.isInTheWay()) {
-                memory.warnOfStall();
+                memory.warnOfStall(transfer.isUpload);
                 transfer.giveUp(Reason.STALLED);
             }
         }
@@ -204,7 +204,7 @@ public final class Transfers {
 
         /** A request cannot wait for buffers, so they are needed once half of them are taken. */
         private boolean isInTheWay() {
-            return (request != null && request.hasReservation() && requests.holdsUpOthers())
+            return (request != null && request.holdsUpOthers())
                     || (isUpload ? memory.buffers.used() > memory.buffers.limit() / 2 : responses.holdsUpOthers());
         }
 

@@ -1,5 +1,6 @@
 package io.trivet.server.http;
 
+import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.RequestMemory;
 import io.trivet.server.flow.Transfers;
@@ -8,8 +9,10 @@ import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.Http2Requests;
 import io.trivet.server.http.etcd.rpc.GrpcMessages;
+import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ProblemException;
+import io.trivet.server.transport.IoThreads;
 import io.undertow.connector.PooledByteBuffer;
 import io.undertow.io.IoCallback;
 import io.undertow.io.Sender;
@@ -20,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.xnio.XnioExecutor;
 import org.xnio.channels.StreamSourceChannel;
 
 /**
@@ -90,10 +94,16 @@ final class BodyReader {
         /** The length that is reserved, or awaited; negative until that is decided. */
         private long expected = -1;
 
-        /** How much of a body of unknown length may come beyond its first window. */
+        /** How much of the body may come beyond its first window. */
         private int allowed;
 
-        private boolean isWindowOpen;
+        /** The length whose reservation it has given up, as its client was quiet; negative before that. It does so only once. */
+        private long givenUp = -1;
+
+        /** While others wait, the window opens only so far at first. So a client that has gone can give way. */
+        private long probeEnd;
+
+        private XnioExecutor.@Nullable Key quietTimer;
 
         private boolean isWaiting;
 
@@ -189,18 +199,17 @@ final class BodyReader {
                     && size - allowed
                             >= (http2 == null ? FlowLimits.STREAM_WINDOW_BYTES : FlowLimits.NARROW_WINDOW_BYTES)) {
                 int more = Math.max(size, FlowLimits.STREAM_WINDOW_BYTES);
-                if (memory.tryBufferMore(bufferBytes(allowed + more))) {
-                    allowed += more;
-                    openWindow(more);
+                if (givenUp < 0 && memory.tryBufferMore(bufferBytes(allowed + more))) {
+                    allow(allowed + more);
                 } else {
-                    reserve(limit.bytes());
+                    reserve(givenUp < 0 ? limit.bytes() : givenUp);
                 }
             }
         }
 
         /** The most that can come without a reservation: what is allowed, the first window, and one more read. */
         private int bufferBytes(int allowedBytes) {
-            return (int) Math.min(allowedBytes + 2L * FlowLimits.STREAM_WINDOW_BYTES, limit.bytes());
+            return (int) Math.min(padded(allowedBytes) + 2L * FlowLimits.STREAM_WINDOW_BYTES, limit.bytes());
         }
 
         private void reserve(long length) {
@@ -216,6 +225,7 @@ final class BodyReader {
             if (wait != waits || !isWaiting) {
                 return;
             } else if (isGranted) {
+                probeEnd = givenUp < 0 && memory.holdsUpOthers() ? size + FlowLimits.STREAM_WINDOW_BYTES : 0;
                 setWaiting(false);
                 proceed();
             } else if (Flow.of(exchange).hasLeft()) {
@@ -226,6 +236,9 @@ final class BodyReader {
         }
 
         private void setWaiting(boolean now) {
+            if (now != isWaiting) {
+                RequestLoad.endPhase(exchange, now ? Wait.CLIENT : Wait.MEMORY);
+            }
             if (http2 != null && now != isWaiting && expected > FlowLimits.NARROW_WINDOW_BYTES) {
                 http2.countWaitingBodies(now ? 1 : -1);
             }
@@ -259,7 +272,7 @@ final class BodyReader {
             }
             piece.get(body, size, needed - size);
             size = needed;
-            long announced = expected < 0 ? GrpcMessages.announcedLength(exchange, body, size) : -1;
+            long announced = expected < 0 && givenUp < 0 ? GrpcMessages.announcedLength(exchange, body, size) : -1;
             if (announced >= size && announced <= limit.bytes()) {
                 reserve(announced);
             } else if (expected < 0 && size - allowed > FlowLimits.STREAM_WINDOW_BYTES) {
@@ -271,8 +284,8 @@ final class BodyReader {
         private int room(int needed) {
             if (expected >= 0 && expected < limit.bytes() && !isWaiting) {
                 return (int) expected;
-            } else if (allowed > 0 && needed <= bufferBytes(allowed)) {
-                return bufferBytes(allowed);
+            } else if ((expected < 0 || isWaiting) && allowed > 0) {
+                return Math.max(needed, bufferBytes(allowed));
             }
             long most = needed <= FlowLimits.STREAM_WINDOW_BYTES ? FlowLimits.STREAM_WINDOW_BYTES : limit.bytes();
             return size == 0 ? needed : (int) Math.min(2L * needed, most);
@@ -284,10 +297,10 @@ final class BodyReader {
                 transfer.close();
             } else {
                 transfer.open();
-                if (size < expected && !isWindowOpen) {
-                    isWindowOpen = true;
-                    openWindow(expected);
+                if (size < expected) {
+                    allow(size < probeEnd ? Math.min(probeEnd, expected) : expected);
                 }
+                watchForQuiet();
             }
             if (source != null && isWaiting && http2 == null) {
                 source.suspendReads();
@@ -299,15 +312,50 @@ final class BodyReader {
             }
         }
 
-        /** Lets the client send so much more. An eighth is added for padding. */
+        private void allow(long bytes) {
+            if (bytes > allowed) {
+                openWindow(bytes - allowed);
+                allowed = (int) bytes;
+            }
+        }
+
+        /** Without this, each client that has gone would keep room for its whole body until it has stalled, one after the other. */
+        private void watchForQuiet() {
+            if (quietTimer != null || givenUp >= 0 || expected <= FlowLimits.SMALL_BYTES) {
+                return;
+            }
+            int before = size;
+            quietTimer = IoThreads.after(exchange.getIoThread(), FlowLimits.KEEP_PART, () -> {
+                quietTimer = null;
+                int inTransit = http2 == null ? size : allowed;
+                if (size == before && memory.tryGiveWay(bufferBytes(Math.max(size, inTransit)))) {
+                    givenUp = expected;
+                    expected = -1;
+                    allowed = inTransit;
+                    body = Arrays.copyOf(body, size);
+                } else {
+                    watchForQuiet();
+                }
+            });
+        }
+
+        /** A window has an eighth more, for the padding of frames. */
+        private long padded(long bytes) {
+            return http2 == null ? bytes : bytes + bytes / 8;
+        }
+
+        /** Lets the client send so much more. */
         private void openWindow(long bytes) {
             if (http2 != null && bytes > 0) {
-                http2.openWindow(exchange, (int) (bytes + bytes / 8));
+                http2.openWindow(exchange, (int) padded(bytes));
             }
         }
 
         /** Returns false if it has ended before. */
         private boolean end() {
+            if (quietTimer != null) {
+                quietTimer.remove();
+            }
             transfer.close();
             setWaiting(false);
             boolean isFirst = !hasEnded;

@@ -94,6 +94,11 @@ public final class HttpServer {
         HttpOpenListener opened = new HttpOpenListener(new DefaultByteBufferPool(true, BUFFER_BYTES), options(http));
         metrics.gauge(
                 "trivet.http.unread.bytes", "Responses that clients have not read yet", memory.responses(), Pool::used);
+        metrics.gauge(
+                "trivet.http.request.memory.bytes",
+                "Requests in progress, with their bodies",
+                memory,
+                NodeMemory::requestBytes);
         answers = new AnswerLimits(scheduler, http.idleTimeout());
         connections = new ClientConnections(scheduler, config, tls, opened, memory);
         lasting = new LastingAnswers();

@@ -101,6 +101,7 @@ final class LongAnswer implements AnswerWriter.Listener {
     private void granted(Pool.Reservation taken) {
         if (taken.equals(reservation)) {
             reservation = null;
+            RequestLoad.endPhase(exchange, Wait.MEMORY);
             body.executor().execute(() -> make(taken));
         }
     }

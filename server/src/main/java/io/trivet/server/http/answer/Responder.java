@@ -1,11 +1,13 @@
 package io.trivet.server.http.answer;
 
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.Pool;
 import io.trivet.server.flow.RequestMemory;
 import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.LastingAnswers;
+import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ErrorFormat;
@@ -54,9 +56,11 @@ public final class Responder {
         if (!needsMemory(exchange, response) || memory.tryReserveResponse(bytes)) {
             return CompletableFuture.completedFuture(response);
         }
+        RequestLoad.endPhase(exchange, Wait.STORE);
         Executor thread = task -> Threads.execute(exchange.getIoThread(), task);
         return CompletableFuture.completedFuture(bytes + bytes / 16) // the records may grow meanwhile
                 .thenComposeAsync(memory::reserveResponse, thread)
+                .whenComplete((isReserved, failure) -> RequestLoad.endPhase(exchange, Wait.MEMORY))
                 .thenComposeAsync(
                         isReserved -> isReserved
                                 ? again.get()

@@ -273,7 +273,10 @@ public final class Request {
 
     /** Waits until there is memory for a response with this much content. The result is false if there is none in time. */
     public CompletableFuture<Boolean> reserveResponse(long bytes) {
-        return Flow.memory(exchange).reserveResponse(Flow.responseBytes(exchange, bytes));
+        return TimedRequest.timed(
+                executor(),
+                TimedRequest.Wait.MEMORY,
+                () -> Flow.memory(exchange).reserveResponse(Flow.responseBytes(exchange, bytes)));
     }
 
     /** Keeps this request out of the log of slow ones, as its answer takes its time by design. */

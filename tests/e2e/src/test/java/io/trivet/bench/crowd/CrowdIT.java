@@ -127,7 +127,10 @@ class CrowdIT {
     private static void awaitIdle(Server server, Footprint before) throws IOException {
         try (Crowd crowd = new Crowd(server)) {
             for (String metric : List.of(
-                    "trivet_http_unread_bytes 0.0", "trivet_watches 0.0", "trivet_http_requests_in_flight 1.0")) {
+                    "trivet_http_request_memory_bytes 0.0",
+                    "trivet_http_unread_bytes 0.0",
+                    "trivet_watches 0.0",
+                    "trivet_http_requests_in_flight 1.0")) {
                 Poll.until(metric, () -> new Http(crowd).metrics().contains(metric));
             }
         }
