@@ -147,7 +147,6 @@ final class Sorts {
             }
             hold(filtered.bytesInMemory());
             records = filtered.take();
-
             count = filtered.count();
             hasMore = filtered.hasMore();
             if (whole == null) {
