@@ -71,7 +71,7 @@ raft:
   snapshot_log_entries: 1000000  # an integer from 1 to 1000000000
   # This much log triggers an early snapshot; ten times as much while a member catches up.
   snapshot_log_size: 128MiB  # a size from 1MiB to 1024GiB
-  # The timeout of a round that confirms leadership for linearizable reads.
+  # How long a round that confirms leadership for linearizable reads may make no progress.
   read_round_timeout: 1s  # a duration from 10ms to 60s
   # How often a node measures its lag behind the leader, which bounds the age of stale reads.
   freshness_probe_interval: 1s  # a duration from 10ms to 60s

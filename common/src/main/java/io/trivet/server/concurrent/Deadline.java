@@ -2,9 +2,12 @@ package io.trivet.server.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The time after which no client waits for an answer any more. Measured with the monotonic clock, so a change of the wall
@@ -14,6 +17,8 @@ public final class Deadline {
     private final Scheduler scheduler;
     private final long nanos;
 
+    private final long begunNanos;
+
     /** Its time before it was postponed. */
     private final long firstNanos;
 
@@ -22,7 +27,14 @@ public final class Deadline {
 
     private final BooleanSupplier hasLeft;
 
-    private Deadline(Scheduler scheduler, long nanos, long firstNanos, long graceNanos, BooleanSupplier hasLeft) {
+    private Deadline(
+            Scheduler scheduler,
+            long nanos,
+            long begunNanos,
+            long firstNanos,
+            long graceNanos,
+            BooleanSupplier hasLeft) {
+        this.begunNanos = begunNanos;
         this.scheduler = scheduler;
         this.nanos = nanos;
         this.firstNanos = firstNanos;
@@ -37,8 +49,9 @@ public final class Deadline {
 
     /** A deadline that may be postponed while its request waits in a queue. */
     public static Deadline after(Duration timeout, QueueTimeout queue, Scheduler scheduler) {
-        long first = scheduler.nanoTime() + timeout.toNanos();
-        return new Deadline(scheduler, first, first, queue.time().toNanos() - timeout.toNanos(), queue.hasLeft());
+        long now = scheduler.nanoTime();
+        long first = now + timeout.toNanos();
+        return new Deadline(scheduler, first, now, first, queue.time().toNanos() - timeout.toNanos(), queue.hasLeft());
     }
 
     /** Postpones it as far as its {@link QueueTimeout} allows. */
@@ -49,7 +62,9 @@ public final class Deadline {
     /** @param queuedNanos all the time that the request has spent in a queue */
     public Deadline postponedBy(long queuedNanos) {
         long postponed = firstNanos + Math.min(queuedNanos, graceNanos);
-        return postponed - nanos > 0 ? new Deadline(scheduler, postponed, firstNanos, graceNanos, hasLeft) : this;
+        return postponed - nanos > 0
+                ? new Deadline(scheduler, postponed, begunNanos, firstNanos, graceNanos, hasLeft)
+                : this;
     }
 
     /** The whole milliseconds that are left, 0 once it has passed. */
@@ -96,12 +111,52 @@ public final class Deadline {
         Scheduler.Timeout passing = then(() -> bounded.completeExceptionally(late.get()));
         future.whenComplete((value, failure) -> {
             passing.cancel();
-            if (failure == null) {
-                bounded.complete(value);
-            } else {
-                bounded.completeExceptionally(Threads.unwrap(failure));
-            }
+            complete(bounded, value, failure);
         });
         return bounded;
+    }
+
+    /**
+     * As {@link #bound}, but the time until the work last moved does not count, as far as the {@link QueueTimeout} allows.
+     *
+     * @param thread calls {@code movedAt}
+     * @param movedAt by {@link Scheduler#nanoTime}
+     */
+    public <T> CompletableFuture<T> boundWhileMoving(
+            CompletableFuture<T> future,
+            Supplier<? extends RuntimeException> late,
+            Executor thread,
+            LongSupplier movedAt) {
+        if (future.isDone() || latest() == this) {
+            return bound(future, late);
+        }
+        CompletableFuture<T> bounded = new CompletableFuture<>();
+        future.whenComplete((value, failure) -> complete(bounded, value, failure));
+        failAtStandstill(bounded, late, thread, movedAt);
+        return bounded;
+    }
+
+    private void failAtStandstill(
+            CompletableFuture<?> bounded,
+            Supplier<? extends RuntimeException> late,
+            Executor thread,
+            LongSupplier movedAt) {
+        Scheduler.Timeout passing = then(() -> thread.execute(() -> {
+            Deadline postponed = postponedBy(movedAt.getAsLong() - begunNanos);
+            if (postponed.hasPassed()) {
+                bounded.completeExceptionally(late.get());
+            } else {
+                postponed.failAtStandstill(bounded, late, thread, movedAt);
+            }
+        }));
+        bounded.whenComplete((value, failure) -> passing.cancel());
+    }
+
+    private static <T> void complete(CompletableFuture<T> future, T value, @Nullable Throwable failure) {
+        if (failure == null) {
+            future.complete(value);
+        } else {
+            future.completeExceptionally(Threads.unwrap(failure));
+        }
     }
 }

@@ -179,7 +179,7 @@ public final class Settings {
             "raft.read_round_timeout",
             duration("10ms", "60s"),
             "1s",
-            "The timeout of a round that confirms leadership for linearizable reads.");
+            "How long a round that confirms leadership for linearizable reads may make no progress.");
     static final Setting<Duration> FRESHNESS_PROBE_INTERVAL = setting(
             "raft.freshness_probe_interval",
             duration("10ms", "60s"),

@@ -163,10 +163,15 @@ final class FrameConnection {
         return scheduler.nanoTime() - activeAt;
     }
 
-    /** Reads and writes now, on the I/O thread. That thread looks at no socket while it has tasks. */
-    void poll() {
+    /**
+     * Reads and writes now, on the I/O thread. That thread looks at no socket while it has tasks.
+     *
+     * @return since when the other side is {@linkplain #silentNanos silent}, by {@link Scheduler#nanoTime}
+     */
+    long poll() {
         read();
         writeWaiting();
+        return activeAt;
     }
 
     /**

@@ -124,6 +124,7 @@ public final class PeerConnection implements AutoCloseable {
     /**
      * Sends a message.
      *
+     * @param deadline is postponed, if it may be, while the connection moves bytes or its thread is busy
      * @param callback receives the answer on an I/O thread, perhaps before this method returns. Or it receives, on any
      *     thread, an {@link UnsentException} or {@link UnansweredException}, soon after the deadline at the latest. It
      *     must not block
@@ -392,7 +393,8 @@ public final class PeerConnection implements AutoCloseable {
             long call = calls.incrementAndGet();
             CompletableFuture<Message> answer = new CompletableFuture<>();
             pending.put(call, answer);
-            CompletableFuture<Message> ended = deadline.bound(answer, this::late)
+            CompletableFuture<Message> ended = deadline.boundWhileMoving(
+                            answer, this::late, task -> connection.later(Duration.ZERO, task), connection::poll)
                     .whenComplete((answered, failure) -> {
                         pending.remove(call);
                         if (failure == null) {

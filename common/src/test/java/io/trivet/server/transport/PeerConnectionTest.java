@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.OpenFiles;
 import io.trivet.testing.FreePorts;
@@ -32,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -87,14 +90,18 @@ class PeerConnectionTest {
 
     final CompletableFuture<Message> ask(Message message, Duration timeout) {
         CompletableFuture<Message> answer = new CompletableFuture<>();
-        connection.ask(message, timeout, (told, failure) -> {
+        connection.ask(message, timeout, completing(answer));
+        return answer;
+    }
+
+    private static BiConsumer<Message, Throwable> completing(CompletableFuture<Message> answer) {
+        return (told, failure) -> {
             if (failure == null) {
                 answer.complete(told);
             } else {
                 answer.completeExceptionally(failure);
             }
-        });
-        return answer;
+        };
     }
 
     static Throwable failure(CompletableFuture<Message> answer) {
@@ -260,6 +267,40 @@ class PeerConnectionTest {
 
                 assertEquals(
                         Message.HELLO.type(), response.get(60, TimeUnit.SECONDS).type());
+            }
+        } finally {
+            isBusy.set(false);
+        }
+    }
+
+    @Test
+    void when_aDeadlineMayBePostponed_then_onlySilenceEndsIt_andNotABusyThread() throws Exception {
+        listener.close();
+        ManualScheduler clock = new ManualScheduler();
+        AtomicBoolean isBusy = new AtomicBoolean(true);
+        try (ServerSocket member = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+                PeerConnections others = new PeerConnections(clock, threads, null, null)) {
+            connection = others.to("127.0.0.1", port, () -> {});
+            Deadline deadline = Deadline.after(Duration.ofSeconds(1), QueueTimeout.of(LONG), clock);
+            CompletableFuture<Message> response = new CompletableFuture<>();
+            connection.ask(Message.HELLO, deadline, completing(response));
+            try (Socket accepted = member.accept()) {
+                accepted.getInputStream().skipNBytes(FrameConnection.greeting(1).length);
+                CompletableFuture<Message> unanswered = new CompletableFuture<>();
+                connection.ask(Message.HELLO, deadline, completing(unanswered));
+                CompletableFuture.runAsync(
+                                () -> keepBusy(isBusy), threads.worker().getIoThread())
+                        .get();
+                accepted.getOutputStream().write(FrameConnection.greeting(1));
+
+                clock.advance(Duration.ofMillis(1_100));
+                assertEquals(
+                        Message.HELLO.type(), response.get(60, TimeUnit.SECONDS).type());
+                awaitSilenceCheck();
+                assertFalse(unanswered.isDone());
+
+                clock.advance(Duration.ofMillis(1_100));
+                assertInstanceOf(UnansweredException.class, failure(unanswered));
             }
         } finally {
             isBusy.set(false);

@@ -2,6 +2,7 @@ package io.trivet.server.raft;
 
 import io.micrometer.core.instrument.Timer;
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
@@ -130,7 +131,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         local.opened(rpcThreads::shutdown);
         appliedFile = local.opened(new AppliedFile(scheduler, local.folder().raft()));
         snapshots = new RaftSnapshots(scheduler, storage, store, local.version(), metrics);
-        progress = new AppliedProgress(store);
+        progress = new AppliedProgress(scheduler, store);
 
         Timer leaderless = metrics.timer(
                 "trivet.raft.leaderless", "How long nobody led, each time before this node became leader");
@@ -181,8 +182,11 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         BooleanSupplier stopped = () -> queue.isStopping() || applier.isHalted();
         divergence = new Divergence(node, storage, appliedFile, store, local.folder(), this::leaveRaft, local.fatal())
                 .check();
+        QueueTimeout longestRead = QueueTimeout.of(config.limits().maxTimeout());
+        Supplier<Deadline> rounds = () -> Deadline.after(config.raft().readRoundTimeout(), longestRead, scheduler);
         reads = new Reads(
                 config.raft(),
+                rounds,
                 context,
                 admin.voters(),
                 store,
@@ -201,7 +205,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         ownLog = new OwnLog(config, context, store, storage, leader, reads::staleness, clock::millis);
         takeovers = local.opened(new Takeovers(
                 scheduler, config, local.folder(), members, network.transport(), ownLog, restartCheck, local.fatal()));
-        elections = local.opened(new Elections(config.raft(), context, node.voter(storage, leader), leader));
+        elections = local.opened(
+                new Elections(config.raft(), context, node.voter(storage, leader), leader, progress, rounds));
         listen();
     }
 

@@ -1,50 +1,65 @@
 package io.trivet.server.raft.election;
 
+import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.node.Voter;
-import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.Question;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.read.AppliedProgress;
 import io.trivet.statemachine.command.Member;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
-/** Finds out this node's {@link Contact}. Used by one thread. */
+/** Finds out this node's {@link Contact}. Thread-safe. */
 final class ContactCheck {
     private final RaftContext context;
     private final Voter voter;
+    private final AppliedProgress progress;
+    private final Supplier<Deadline> deadlines;
+    private final Duration patience;
 
-    /** What this node had applied at the last check. */
-    private long applied = -1;
-
-    ContactCheck(RaftContext context, Voter voter) {
+    /**
+     * @param deadlines those of a read round, so that a node which is only busy still reaches its leader
+     * @param patience how long a node that is behind may apply nothing
+     */
+    ContactCheck(
+            RaftContext context,
+            Voter voter,
+            AppliedProgress progress,
+            Supplier<Deadline> deadlines,
+            Duration patience) {
         this.context = context;
         this.voter = voter;
+        this.progress = progress;
+        this.deadlines = deadlines;
+        this.patience = patience;
     }
 
-    /** Blocks for up to a second for each other voter. */
+    /** Blocks until the leader responds or is silent, or for up to a second for each other voter. */
     Contact check() {
         Address leader = voter.leader();
         if (leader == null) {
             return mayHaveMajority() ? Contact.CUT_OFF : Contact.NO_MAJORITY;
+        } else if (leader.equals(voter.self())) {
+            return Contact.LEADER;
         }
-        long before = applied;
-        applied = context.raftState().appliedIndex();
-        return leader.equals(voter.self()) || follows(context.ask().join(), before, applied)
-                ? Contact.LEADER
-                : Contact.CUT_OFF;
+        MemberStatus status = context.transport()
+                .ask(leader, Question.STATUS, deadlines.get())
+                .exceptionally(failure -> MemberStatus.UNREACHABLE)
+                .join();
+        boolean isApplying = context.scheduler().nanoTime() - progress.advancedAt() <= patience.toNanos();
+        return follows(status, context.raftState().appliedIndex(), isApplying) ? Contact.LEADER : Contact.CUT_OFF;
     }
 
     /**
      * To hear the leader is not enough: this node's own messages may be lost, or it may apply nothing, because its disk hangs or it
      * waits for a snapshot.
-     *
-     * @param before what it had applied at the last check
      */
-    static boolean follows(ClusterStatus status, long before, long applied) {
-        return status.members().stream()
-                .map(ClusterStatus.MemberView::status)
-                .anyMatch(member ->
-                        member.role() == Role.LEADER && (applied > before || applied >= member.appliedIndex()));
+    static boolean follows(MemberStatus leader, long applied, boolean isApplying) {
+        return leader.role() == Role.LEADER && (isApplying || applied >= leader.appliedIndex());
     }
 
     private boolean mayHaveMajority() {

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.election;
 
+import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
@@ -9,7 +10,9 @@ import io.trivet.server.raft.node.PreVote;
 import io.trivet.server.raft.node.PreVoteRules;
 import io.trivet.server.raft.node.Voter;
 import io.trivet.server.raft.peer.LeaderConnection;
+import io.trivet.server.raft.read.AppliedProgress;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +29,17 @@ public final class Elections implements PreVoteRules, AutoCloseable {
     private final TimerThread thread;
     private volatile boolean isClosed;
 
-    public Elections(NodeConfig.Raft config, RaftContext context, Voter voter, LeaderConnection connection) {
+    /** @param rounds the deadlines of read rounds */
+    public Elections(
+            NodeConfig.Raft config,
+            RaftContext context,
+            Voter voter,
+            LeaderConnection connection,
+            AppliedProgress progress,
+            Supplier<Deadline> rounds) {
         this.context = context;
         this.voter = voter;
-        this.contact = new ContactCheck(context, voter);
+        this.contact = new ContactCheck(context, voter, progress, rounds, config.maxStalenessForServing());
         this.thread = context.scheduler().timer("trivet-election");
         this.election = new EarlyElection(
                 voter,

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.read;
 
+import io.trivet.server.concurrent.Scheduler;
 import io.trivet.statemachine.Store;
 
 /** How far this node has applied the log, for the reads that wait for it. Thread-safe. */
@@ -8,9 +9,9 @@ public final class AppliedProgress {
     private final AppliedWaiters indexes;
     private volatile long raftApplied;
 
-    public AppliedProgress(Store store) {
-        revisions = new AppliedWaiters("revision", store::revision);
-        indexes = new AppliedWaiters("index", () -> Math.max(store.appliedIndex(), raftApplied));
+    public AppliedProgress(Scheduler scheduler, Store store) {
+        revisions = new AppliedWaiters(scheduler, "revision", store::revision);
+        indexes = new AppliedWaiters(scheduler, "index", () -> Math.max(store.appliedIndex(), raftApplied));
     }
 
     /** Called on the apply thread when the store may have advanced. */
@@ -23,6 +24,11 @@ public final class AppliedProgress {
     public void raftApplied(long index) {
         raftApplied = index;
         indexes.wake();
+    }
+
+    /** When this node last applied an entry, by {@link Scheduler#nanoTime}. */
+    public long advancedAt() {
+        return indexes.advancedAt();
     }
 
     AppliedWaiters revisions() {

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.read;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import java.util.ArrayList;
@@ -15,16 +16,25 @@ import java.util.function.LongSupplier;
  * future, which is dropped the next time others come or go.
  */
 final class AppliedWaiters {
+    private final Scheduler scheduler;
     private final String what;
     private final LongSupplier reached;
     private final TreeMap<Long, List<CompletableFuture<Void>>> waiting = new TreeMap<>();
     private volatile long lowest = Long.MAX_VALUE;
 
+    /** The last number that {@link #wake} has seen, and since when by {@link Scheduler#nanoTime}. */
+    private volatile long seen;
+
+    private volatile long advancedAt;
+
     /**
      * @param what the number is called in messages
      * @param reached the store's current number
      */
-    AppliedWaiters(String what, LongSupplier reached) {
+    AppliedWaiters(Scheduler scheduler, String what, LongSupplier reached) {
+        this.scheduler = scheduler;
+        this.seen = reached.getAsLong();
+        this.advancedAt = scheduler.nanoTime();
         this.what = what;
         this.reached = reached;
     }
@@ -52,16 +62,34 @@ final class AppliedWaiters {
     /** As {@link #await}, but fails with {@link Failure.Late} at the deadline. */
     CompletableFuture<Void> awaitUntil(Deadline deadline, long number) {
         CompletableFuture<Void> reached = await(number);
-        return deadline.bound(
-                        reached,
-                        () -> FailureException.late(
-                                "this node did not reach " + what + " " + number + " within the request's timeout"))
+        return deadline.bound(reached, () -> late(number)).whenComplete((done, failure) -> reached.cancel(false));
+    }
+
+    /** As {@link #awaitUntil}, for a number that is committed. The deadline is postponed, if it may be, while the store advances. */
+    CompletableFuture<Void> catchUp(Deadline deadline, long number) {
+        CompletableFuture<Void> reached = await(number);
+        return deadline.boundWhileMoving(reached, () -> late(number), Runnable::run, this::advancedAt)
                 .whenComplete((done, failure) -> reached.cancel(false));
     }
 
-    /** Called after the store may have advanced. Costs two volatile reads when no waiter is due. */
+    private FailureException late(long number) {
+        return FailureException.late(
+                "this node did not reach " + what + " " + number + " within the request's timeout");
+    }
+
+    /** When the store last advanced, by {@link Scheduler#nanoTime}. */
+    long advancedAt() {
+        return advancedAt;
+    }
+
+    /** Called after the store may have advanced. Takes no lock when no waiter is due. */
     public void wake() {
-        if (reached.getAsLong() < lowest) {
+        long now = reached.getAsLong();
+        if (now > seen) {
+            seen = now;
+            advancedAt = scheduler.nanoTime();
+        }
+        if (now < lowest) {
             return;
         }
         List<CompletableFuture<Void>> woken = new ArrayList<>();

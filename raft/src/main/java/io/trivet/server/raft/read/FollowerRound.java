@@ -1,7 +1,6 @@
 package io.trivet.server.raft.read;
 
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.Members;
@@ -14,11 +13,11 @@ import io.trivet.server.raft.peer.ReadIndex;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A follower's read-index round: it sends the leader its {@link Confirmation}, gets the read index, and waits until
@@ -33,10 +32,10 @@ import java.util.function.LongSupplier;
  * @param appliedIndexes waits for an applied index of this node's store
  * @param storeIndex the last entry that the store has applied
  * @param matchesLeader whether the leader of a term is known to have all that this node has committed
- * @param timeout after which a round without an answer has failed
+ * @param deadlines gives a round its deadline, which is postponed while the connection or the store moves. Otherwise a follower that lags by more
+ *     than that time would confirm no read, as each new round has a later index
  */
 record FollowerRound(
-        Scheduler scheduler,
         Confirmations confirmations,
         Members members,
         PeerTransport transport,
@@ -44,7 +43,7 @@ record FollowerRound(
         AppliedWaiters appliedIndexes,
         LongSupplier storeIndex,
         LongPredicate matchesLeader,
-        Duration timeout)
+        Supplier<Deadline> deadlines)
         implements ReadRound.Follower {
 
     @Override
@@ -53,17 +52,16 @@ record FollowerRound(
             done.accept(Result.RETRY);
             return;
         }
-        Deadline deadline = Deadline.after(timeout, scheduler);
         Confirmation own = confirmations.own();
         long appliedBefore = storeIndex.getAsLong();
         transport
-                .ask(leader, PeerRequest.Kind.READ_INDEX, PeerCodec.encode(own), deadline)
-                .thenCompose(response -> applied(response, appliedBefore, deadline))
+                .ask(leader, PeerRequest.Kind.READ_INDEX, PeerCodec.encode(own), deadlines.get())
+                .thenCompose(response -> applied(response, appliedBefore))
                 .whenComplete((applied, failure) -> done.accept(
                         failure == null && matchesLeader.test(own.term()) ? Result.CONFIRMED : Result.RETRY));
     }
 
-    private CompletableFuture<Void> applied(PeerResponse response, long appliedBefore, Deadline deadline) {
+    private CompletableFuture<Void> applied(PeerResponse response, long appliedBefore) {
         ReadIndex readIndex;
         try {
             readIndex = PeerCodec.decodeReadIndex(response.body());
@@ -74,6 +72,6 @@ record FollowerRound(
             throw FailureException.noLeader("the leader has committed less than this node has applied");
         }
         commitIndexAdvancer.committed(readIndex);
-        return appliedIndexes.awaitUntil(deadline, readIndex.index());
+        return appliedIndexes.catchUp(deadlines.get(), readIndex.index());
     }
 }

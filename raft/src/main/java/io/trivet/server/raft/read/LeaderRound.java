@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,7 @@ final class LeaderRound implements ReadBarrier.Round {
     private final PeerTransport transport;
     private final AppliedWaiters appliedIndexes;
     private final Duration patience;
-    private final Duration timeout;
+    private final Supplier<Deadline> deadlines;
 
     /** The one to ask; null when that has to be found out. */
     private volatile @Nullable Address fastest;
@@ -55,7 +56,7 @@ final class LeaderRound implements ReadBarrier.Round {
      * @param self the id of this node
      * @param appliedIndexes waits for an applied index of this node's store
      * @param patience how much longer than the last round to wait for a response; without one the round has failed
-     * @param timeout how long to wait for the store
+     * @param deadlines until when to wait for the store, as in {@link FollowerRound}
      */
     LeaderRound(
             Scheduler scheduler,
@@ -65,7 +66,7 @@ final class LeaderRound implements ReadBarrier.Round {
             PeerTransport transport,
             AppliedWaiters appliedIndexes,
             Duration patience,
-            Duration timeout) {
+            Supplier<Deadline> deadlines) {
         this.scheduler = scheduler;
         this.confirmations = confirmations;
         this.members = members;
@@ -73,7 +74,7 @@ final class LeaderRound implements ReadBarrier.Round {
         this.transport = transport;
         this.appliedIndexes = appliedIndexes;
         this.patience = patience;
-        this.timeout = timeout;
+        this.deadlines = deadlines;
     }
 
     @Override
@@ -92,7 +93,7 @@ final class LeaderRound implements ReadBarrier.Round {
                 return;
             }
             appliedIndexes
-                    .awaitUntil(Deadline.after(timeout, scheduler), index.index())
+                    .catchUp(deadlines.get(), index.index())
                     .whenComplete((applied, late) -> done.accept(late == null ? Result.CONFIRMED : Result.RETRY));
         });
     }

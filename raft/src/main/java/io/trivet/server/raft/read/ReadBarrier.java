@@ -90,9 +90,15 @@ final class ReadBarrier {
 
     /** Has a round confirmed although no client reads. Fails as {@link #await}, and after the timeout. */
     CompletableFuture<Void> probe(Duration timeout) {
+        dropExpired();
         Deadline deadline = Deadline.after(timeout, scheduler);
         return deadline.bound(
                 await(deadline, Runnable::run), () -> FailureException.late("no round was confirmed in time"));
+    }
+
+    /** The round of a node that lags may take long, and its clients retry meanwhile. */
+    private synchronized void dropExpired() {
+        waiting.removeIf(read -> read.deadline().hasPassed());
     }
 
     /** An upper bound for how stale the store is: the age of the last confirmed round; null before the first one. */

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ public final class Reads {
     private final ReadMetrics metrics;
 
     /**
+     * @param deadlines as in {@link FollowerRound}
      * @param voters the members that vote, while this node leads
      * @param matchesLeader as in {@link FollowerRound}
      * @param stopped whether this node must not serve reads any more
@@ -50,6 +52,7 @@ public final class Reads {
      */
     public Reads(
             NodeConfig.Raft config,
+            Supplier<Deadline> deadlines,
             RaftContext context,
             VoterReconciler voters,
             Store store,
@@ -69,7 +72,6 @@ public final class Reads {
         Members members = context.members();
         confirmations = new Confirmations(members.instance(), context.leadership(), voters, storage);
         FollowerRound followerRound = new FollowerRound(
-                scheduler,
                 confirmations,
                 members,
                 context.transport(),
@@ -77,7 +79,7 @@ public final class Reads {
                 progress.indexes(),
                 store::appliedIndex,
                 matchesLeader,
-                config.readRoundTimeout());
+                deadlines);
         LeaderRound leaderRound = new LeaderRound(
                 scheduler,
                 confirmations,
@@ -86,7 +88,7 @@ public final class Reads {
                 context.transport(),
                 progress.indexes(),
                 VOTER_PATIENCE,
-                config.readRoundTimeout());
+                deadlines);
         QuorumRound quorumRound = new QuorumRound(scheduler, node, context.leadership(), config.readRoundTimeout());
         ReadRound round = new ReadRound(
                 scheduler, node, raftState, followerRound, leaderRound, quorumRound, stopped, config.electionTimeout());

@@ -3,6 +3,10 @@ package io.trivet.server.raft.read;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.concurrent.QueueTimeout;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class AppliedWaitersTest {
     private final AtomicLong revision = new AtomicLong(10);
-    private final AppliedWaiters waiters = new AppliedWaiters("revision", revision::get);
+    private final ManualScheduler clock = new ManualScheduler();
+    private final AppliedWaiters waiters = new AppliedWaiters(clock, "revision", revision::get);
 
     @Test
     void when_revisionIsThere_then_nobodyWaits() {
@@ -33,6 +38,44 @@ class AppliedWaitersTest {
         revision.set(13);
         waiters.wake();
         assertTrue(thirteen.isDone());
+    }
+
+    private CompletableFuture<Void> catchUp(long number) {
+        Deadline deadline = Deadline.after(Duration.ofSeconds(1), QueueTimeout.of(Duration.ofSeconds(10)), clock);
+        return waiters.catchUp(deadline, number);
+    }
+
+    /** One step takes 0.9 s. */
+    private void advance(int steps) {
+        for (int i = 0; i < steps; i++) {
+            clock.advance(Duration.ofMillis(900));
+            revision.incrementAndGet();
+            waiters.wake();
+        }
+    }
+
+    @Test
+    void when_theStoreAdvancesSlowly_then_itMayCatchUpUntilTheQueueTimeout() {
+        CompletableFuture<Void> near = catchUp(20);
+        CompletableFuture<Void> far = catchUp(30);
+
+        advance(10);
+        assertTrue(near.isDone() && !near.isCompletedExceptionally());
+        assertFalse(far.isDone());
+        advance(2);
+        assertTrue(far.isCompletedExceptionally());
+    }
+
+    @Test
+    void when_theStoreStandsStill_then_theWaitEndsATimeoutAfterItsLastStep() {
+        CompletableFuture<Void> wait = catchUp(20);
+
+        advance(3);
+        clock.advance(Duration.ofMillis(900));
+        waiters.wake();
+        assertFalse(wait.isDone());
+        clock.advance(Duration.ofMillis(200));
+        assertTrue(wait.isCompletedExceptionally());
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.alipay.sofa.jraft.rpc.RpcServer;
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
@@ -38,7 +40,7 @@ class FollowerRoundTest {
     private static final Duration SHORT = Duration.ofMillis(200);
 
     private final AtomicLong applied = new AtomicLong(4);
-    private final AppliedWaiters appliedIndexes = new AppliedWaiters("index", applied::get);
+    private final AppliedWaiters appliedIndexes = new AppliedWaiters(SystemScheduler.INSTANCE, "index", applied::get);
     private final CompletableFuture<PeerResponse> answer = new CompletableFuture<>();
     private final BlockingQueue<PeerRequest> questions = new LinkedBlockingQueue<>();
     private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
@@ -68,7 +70,6 @@ class FollowerRoundTest {
 
     private void start(Duration timeout) {
         new FollowerRound(
-                        SystemScheduler.INSTANCE,
                         new PlayedLeader(OWN.term(), 0).confirmations,
                         known,
                         members.transport,
@@ -76,7 +77,7 @@ class FollowerRoundTest {
                         appliedIndexes,
                         applied::get,
                         term -> term == matchedTerm,
-                        timeout)
+                        () -> Deadline.after(timeout, QueueTimeout.of(LONG), SystemScheduler.INSTANCE))
                 .start(leader, results::add);
     }
 
@@ -128,6 +129,18 @@ class FollowerRoundTest {
         assertNull(results.poll(50, TimeUnit.MILLISECONDS));
         applied.set(7);
         appliedIndexes.wake();
+        assertEquals(Result.CONFIRMED, result());
+    }
+
+    @Test
+    void when_storeNeedsLongerThanTheTimeoutToCatchUp_then_roundIsConfirmed() throws InterruptedException {
+        tell(64);
+        start(Duration.ofSeconds(2));
+        while (applied.get() < 64) {
+            assertNull(results.poll(50, TimeUnit.MILLISECONDS));
+            applied.incrementAndGet();
+            appliedIndexes.wake();
+        }
         assertEquals(Result.CONFIRMED, result());
     }
 

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
@@ -43,7 +45,7 @@ class LeaderRoundTest {
     private final ManualScheduler clock = new ManualScheduler();
     private final PlayedLeader leader = new PlayedLeader(TERM, 70);
     private final AtomicLong applied = new AtomicLong(70);
-    private final AppliedWaiters appliedIndexes = new AppliedWaiters("index", applied::get);
+    private final AppliedWaiters appliedIndexes = new AppliedWaiters(SystemScheduler.INSTANCE, "index", applied::get);
     private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
     private final TestMembers others = new TestMembers();
     private final List<Address> addresses = new ArrayList<>();
@@ -93,7 +95,14 @@ class LeaderRoundTest {
 
     private LeaderRound round() {
         return new LeaderRound(
-                clock, leader.confirmations, members, "n1", others.transport, appliedIndexes, PATIENCE, LONG);
+                clock,
+                leader.confirmations,
+                members,
+                "n1",
+                others.transport,
+                appliedIndexes,
+                PATIENCE,
+                () -> Deadline.after(LONG, clock));
     }
 
     private Result result(LeaderRound round) throws InterruptedException {

@@ -91,6 +91,19 @@ class ReadBarrierTest {
     }
 
     @Test
+    void when_aRoundTakesLong_then_readsThatHaveEndedAreDroppedMeanwhile() {
+        barrier.await(far, Runnable::run);
+        CompletableFuture<Void> ended = barrier.await(Deadline.after(Duration.ZERO, clock), Runnable::run);
+
+        CompletableFuture<Void> probe = barrier.probe(Duration.ofSeconds(1));
+        rounds.get(0).accept(Result.CONFIRMED);
+        rounds.get(1).accept(Result.CONFIRMED);
+
+        assertNull(probe.join());
+        assertFalse(ended.isDone());
+    }
+
+    @Test
     void when_thereIsNoLeader_then_waitingReadsFailAndLaterOnesTryAgain() {
         CompletableFuture<Void> read = barrier.await(far, Runnable::run);
         rounds.get(0).accept(Result.NO_LEADER);
