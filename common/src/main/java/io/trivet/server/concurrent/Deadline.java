@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The time after which no client waits for an answer any more. Measured with the monotonic clock, so a change of the wall
@@ -111,52 +110,43 @@ public final class Deadline {
         Scheduler.Timeout passing = then(() -> bounded.completeExceptionally(late.get()));
         future.whenComplete((value, failure) -> {
             passing.cancel();
-            complete(bounded, value, failure);
+            if (failure == null) {
+                bounded.complete(value);
+            } else {
+                bounded.completeExceptionally(Threads.unwrap(failure));
+            }
         });
         return bounded;
     }
 
     /**
-     * As {@link #bound}, but the time until the work last moved does not count, as far as the {@link QueueTimeout} allows.
+     * Fails a future at the deadline. The time until its work last moved does not count, as far as the {@link QueueTimeout} allows.
      *
+     * @param late creates the exception; must not throw
      * @param thread calls {@code movedAt}
      * @param movedAt by {@link Scheduler#nanoTime}
      */
-    public <T> CompletableFuture<T> boundWhileMoving(
+    public <T> CompletableFuture<T> limit(
             CompletableFuture<T> future,
             Supplier<? extends RuntimeException> late,
             Executor thread,
             LongSupplier movedAt) {
-        if (future.isDone() || latest() == this) {
-            return bound(future, late);
+        if (future.isDone()) {
+            return future;
         }
-        CompletableFuture<T> bounded = new CompletableFuture<>();
-        future.whenComplete((value, failure) -> complete(bounded, value, failure));
-        failAtStandstill(bounded, late, thread, movedAt);
-        return bounded;
-    }
-
-    private void failAtStandstill(
-            CompletableFuture<?> bounded,
-            Supplier<? extends RuntimeException> late,
-            Executor thread,
-            LongSupplier movedAt) {
-        Scheduler.Timeout passing = then(() -> thread.execute(() -> {
-            Deadline postponed = postponedBy(movedAt.getAsLong() - begunNanos);
-            if (postponed.hasPassed()) {
-                bounded.completeExceptionally(late.get());
-            } else {
-                postponed.failAtStandstill(bounded, late, thread, movedAt);
-            }
-        }));
-        bounded.whenComplete((value, failure) -> passing.cancel());
-    }
-
-    private static <T> void complete(CompletableFuture<T> future, T value, @Nullable Throwable failure) {
-        if (failure == null) {
-            future.complete(value);
-        } else {
-            future.completeExceptionally(Threads.unwrap(failure));
-        }
+        Runnable fail = () -> future.completeExceptionally(late.get());
+        Scheduler.Timeout passing = then(
+                latest() == this
+                        ? fail
+                        : () -> thread.execute(() -> {
+                            Deadline postponed = postponedBy(movedAt.getAsLong() - begunNanos);
+                            if (postponed.hasPassed()) {
+                                fail.run();
+                            } else {
+                                postponed.limit(future, late, thread, movedAt);
+                            }
+                        }));
+        future.whenComplete((value, failure) -> passing.cancel());
+        return future;
     }
 }

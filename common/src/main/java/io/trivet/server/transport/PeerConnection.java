@@ -393,7 +393,7 @@ public final class PeerConnection implements AutoCloseable {
             long call = calls.incrementAndGet();
             CompletableFuture<Message> answer = new CompletableFuture<>();
             pending.put(call, answer);
-            CompletableFuture<Message> ended = deadline.boundWhileMoving(
+            CompletableFuture<Message> ended = deadline.limit(
                             answer, this::late, task -> connection.later(Duration.ZERO, task), connection::poll)
                     .whenComplete((answered, failure) -> {
                         pending.remove(call);

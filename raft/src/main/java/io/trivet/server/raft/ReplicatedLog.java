@@ -36,6 +36,7 @@ public interface ReplicatedLog {
      * Completes once the store on this node holds every write that was acknowledged anywhere before this call. Fails
      * with {@link Failure.Unavailable} when that cannot be confirmed, or with {@link Failure.Late} at the deadline.
      *
+     * @param deadline is postponed, if it may be, while this node is only slow
      * @param thread runs the task that begins the round. If it is the connection's thread, all reads that arrive before
      *     the task runs share the round; {@code Runnable::run} begins at once
      */

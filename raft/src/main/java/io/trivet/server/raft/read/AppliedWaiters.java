@@ -67,9 +67,7 @@ final class AppliedWaiters {
 
     /** As {@link #awaitUntil}, for a number that is committed. The deadline is postponed, if it may be, while the store advances. */
     CompletableFuture<Void> catchUp(Deadline deadline, long number) {
-        CompletableFuture<Void> reached = await(number);
-        return deadline.boundWhileMoving(reached, () -> late(number), Runnable::run, this::advancedAt)
-                .whenComplete((done, failure) -> reached.cancel(false));
+        return deadline.limit(await(number), () -> late(number), Runnable::run, this::advancedAt);
     }
 
     private FailureException late(long number) {

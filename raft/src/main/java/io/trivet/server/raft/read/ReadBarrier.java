@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,37 +49,44 @@ final class ReadBarrier {
         void start(Consumer<Result> done);
     }
 
-    private record PendingRead(Deadline deadline, Executor thread, CompletableFuture<Void> future) {}
+    private record PendingRead(Executor thread, CompletableFuture<Void> future) {}
 
     private final Scheduler scheduler;
     private final Round round;
     private final Executor retryLater;
+    private final Supplier<FailureException> late;
 
     private List<PendingRead> waiting = new ArrayList<>();
     private boolean running;
     private volatile long confirmedAt;
     private volatile boolean everConfirmed;
 
+    /** Whether the last round that has ended was not confirmed. */
+    private volatile boolean isFailing;
+
     /**
      * @param round runs a round
      * @param retryLater runs a task a little later, so that failed rounds are not repeated in a tight loop
+     * @param late the failure of a read at its deadline
      */
-    ReadBarrier(Scheduler scheduler, Round round, Executor retryLater) {
+    ReadBarrier(Scheduler scheduler, Round round, Executor retryLater, Supplier<FailureException> late) {
+        this.late = late;
         this.scheduler = scheduler;
         this.round = round;
+        this.confirmedAt = scheduler.nanoTime();
         this.retryLater = retryLater;
     }
 
     /**
-     * A future that completes once a read of the store is linearizable, or fails with {@link Failure.Unavailable}. The
-     * caller has to limit its wait: after the deadline the future may never complete.
+     * A future that completes once a read of the store is linearizable, or fails with {@link Failure.Unavailable}, or at the
+     * deadline. That is postponed, if it may be, until a round fails: one that takes long is moving.
      *
      * @param thread starts the round if this read is the first to need one; reads that arrive until then share it
      */
     CompletableFuture<Void> await(Deadline deadline, Executor thread) {
-        CompletableFuture<Void> future = new CompletableFuture<>();
+        CompletableFuture<Void> future = deadline.limit(new CompletableFuture<>(), late, Runnable::run, this::movedAt);
         synchronized (this) {
-            waiting.add(new PendingRead(deadline, thread, future));
+            waiting.add(new PendingRead(thread, future));
             if (running) {
                 return future;
             }
@@ -88,17 +96,19 @@ final class ReadBarrier {
         return future;
     }
 
-    /** Has a round confirmed although no client reads. Fails as {@link #await}, and after the timeout. */
+    private long movedAt() {
+        return isFailing ? confirmedAt : scheduler.nanoTime();
+    }
+
+    /** Has a round confirmed although no client reads. Fails as {@link #await}. */
     CompletableFuture<Void> probe(Duration timeout) {
         dropExpired();
-        Deadline deadline = Deadline.after(timeout, scheduler);
-        return deadline.bound(
-                await(deadline, Runnable::run), () -> FailureException.late("no round was confirmed in time"));
+        return await(Deadline.after(timeout, scheduler), Runnable::run);
     }
 
     /** The round of a node that lags may take long, and its clients retry meanwhile. */
     private synchronized void dropExpired() {
-        waiting.removeIf(read -> read.deadline().hasPassed());
+        waiting.removeIf(read -> read.future().isDone());
     }
 
     /** An upper bound for how stale the store is: the age of the last confirmed round; null before the first one. */
@@ -148,6 +158,7 @@ final class ReadBarrier {
     }
 
     private void finish(Result result, long startedAt, List<PendingRead> served) {
+        isFailing = result != Result.CONFIRMED;
         if (result == Result.CONFIRMED) {
             confirmedAt = startedAt;
             everConfirmed = true;
@@ -168,7 +179,7 @@ final class ReadBarrier {
     /** Reads whose deadline has passed are dropped; their clients have been answered. */
     private synchronized void requeue(List<PendingRead> served) {
         for (PendingRead read : served) {
-            if (!read.deadline().hasPassed()) {
+            if (!read.future().isDone()) {
                 waiting.add(read);
             }
         }

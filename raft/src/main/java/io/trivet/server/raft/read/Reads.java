@@ -93,7 +93,7 @@ public final class Reads {
         ReadRound round = new ReadRound(
                 scheduler, node, raftState, followerRound, leaderRound, quorumRound, stopped, config.electionTimeout());
         context.leadership().onSuccession(round::leaderReplaced);
-        barrier = new ReadBarrier(scheduler, this.metrics.timed(scheduler, round), timer::soon);
+        barrier = new ReadBarrier(scheduler, this.metrics.timed(scheduler, round), timer::soon, this::late);
     }
 
     /** Confirms a read from now on whenever none was confirmed for an interval. */
@@ -103,7 +103,7 @@ public final class Reads {
 
     /** See {@link ReplicatedLog#readBarrier}. */
     public CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread) {
-        return deadline.bound(barrier.await(deadline, thread), this::late);
+        return barrier.await(deadline, thread);
     }
 
     /** A client goes to another node if this one has no leader, but not because it gave a call too little time. */

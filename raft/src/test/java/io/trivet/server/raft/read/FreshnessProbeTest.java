@@ -3,6 +3,7 @@ package io.trivet.server.raft.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,8 @@ class FreshnessProbeTest {
 
     private final ManualScheduler clock = new ManualScheduler();
     private final List<Consumer<Result>> rounds = new ArrayList<>();
-    private final ReadBarrier barrier = new ReadBarrier(clock, rounds::add, Runnable::run);
+    private final ReadBarrier barrier =
+            new ReadBarrier(clock, rounds::add, Runnable::run, () -> FailureException.late("late"));
 
     @BeforeEach
     void start() {

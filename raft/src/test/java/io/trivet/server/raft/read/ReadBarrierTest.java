@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,15 +20,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ReadBarrierTest {
+    private static final Supplier<FailureException> LATE = () -> FailureException.late("late");
+
     private final ManualScheduler clock = new ManualScheduler();
     private final Deadline far = Deadline.after(Duration.ofMinutes(1), clock);
 
     private final List<Consumer<Result>> rounds = new ArrayList<>();
     private final List<Runnable> later = new ArrayList<>();
-    private final ReadBarrier barrier = new ReadBarrier(clock, rounds::add, later::add);
+    private final ReadBarrier barrier = new ReadBarrier(clock, rounds::add, later::add, LATE);
 
     @Test
     void when_oneReadWaits_then_oneRoundServesIt() {
@@ -82,7 +87,8 @@ class ReadBarrierTest {
 
     @Test
     void when_roundIsToBeRetriedPastTheDeadline_then_readIsDropped() {
-        barrier.await(Deadline.after(Duration.ZERO, clock), Runnable::run);
+        barrier.await(Deadline.after(Duration.ofSeconds(1), clock), Runnable::run);
+        clock.advance(Duration.ofSeconds(2));
 
         rounds.get(0).accept(Result.RETRY);
 
@@ -93,14 +99,49 @@ class ReadBarrierTest {
     @Test
     void when_aRoundTakesLong_then_readsThatHaveEndedAreDroppedMeanwhile() {
         barrier.await(far, Runnable::run);
-        CompletableFuture<Void> ended = barrier.await(Deadline.after(Duration.ZERO, clock), Runnable::run);
+        List<Runnable> threadOfEnded = new ArrayList<>();
+        barrier.await(Deadline.after(Duration.ofSeconds(1), clock), threadOfEnded::add);
+        clock.advance(Duration.ofSeconds(2));
 
-        CompletableFuture<Void> probe = barrier.probe(Duration.ofSeconds(1));
+        barrier.probe(Duration.ofSeconds(1));
         rounds.get(0).accept(Result.CONFIRMED);
-        rounds.get(1).accept(Result.CONFIRMED);
 
-        assertNull(probe.join());
-        assertFalse(ended.isDone());
+        assertEquals(List.of(), threadOfEnded, "a round begins on the thread of the first read that waits");
+        assertEquals(2, rounds.size());
+    }
+
+    private CompletableFuture<Void> readWithDefaultTimeout() {
+        return barrier.await(
+                Deadline.after(Duration.ofSeconds(5), QueueTimeout.of(Duration.ofMinutes(1)), clock), Runnable::run);
+    }
+
+    @Test
+    void when_roundsAreSlow_then_onlyATimeoutThatTheClientGaveEndsARead() {
+        CompletableFuture<Void> first = readWithDefaultTimeout();
+        CompletableFuture<Void> next = readWithDefaultTimeout();
+        CompletableFuture<Void> hurried = barrier.await(Deadline.after(Duration.ofSeconds(5), clock), Runnable::run);
+
+        for (int round = 0; round < 2; round++) {
+            clock.advance(Duration.ofSeconds(8));
+            rounds.get(round).accept(Result.CONFIRMED);
+        }
+
+        assertNull(first.join());
+        assertNull(next.join());
+        assertTrue(hurried.isCompletedExceptionally());
+    }
+
+    @Test
+    void when_roundsFail_then_aReadEndsAtItsDefaultTimeout() {
+        CompletableFuture<Void> read = readWithDefaultTimeout();
+        clock.advance(Duration.ofSeconds(1));
+        rounds.get(0).accept(Result.RETRY);
+        later.get(0).run();
+
+        clock.advance(Duration.ofMillis(3_900));
+        assertFalse(read.isDone());
+        clock.advance(Duration.ofMillis(200));
+        assertTrue(read.isCompletedExceptionally());
     }
 
     @Test
@@ -136,7 +177,7 @@ class ReadBarrierTest {
 
     @Test
     void when_roundsEndAtOnce_then_nothingIsLeftBehind() {
-        ReadBarrier immediate = new ReadBarrier(clock, done -> done.accept(Result.CONFIRMED), Runnable::run);
+        ReadBarrier immediate = new ReadBarrier(clock, done -> done.accept(Result.CONFIRMED), Runnable::run, LATE);
         for (int i = 0; i < 10_000; i++) {
             assertTrue(immediate.await(far, Runnable::run).isDone());
         }
@@ -184,7 +225,8 @@ class ReadBarrierTest {
                     }
                     done.accept(Result.CONFIRMED);
                 },
-                later::add);
+                later::add,
+                LATE);
         CompletableFuture<Void> read = broken.await(far, Runnable::run);
         assertFalse(read.isDone());
         begun.get(0).accept(Result.CONFIRMED);
