@@ -134,19 +134,30 @@ public final class Deadline {
         if (future.isDone()) {
             return future;
         }
-        Runnable fail = () -> future.completeExceptionally(late.get());
-        Scheduler.Timeout passing = then(
-                latest() == this
-                        ? fail
-                        : () -> thread.execute(() -> {
-                            Deadline postponed = postponedBy(movedAt.getAsLong() - begunNanos);
-                            if (postponed.hasPassed()) {
-                                fail.run();
-                            } else {
-                                postponed.limit(future, late, thread, movedAt);
-                            }
-                        }));
+        Scheduler.Timeout passing = then(() -> postponeOrFail(future, late, thread, movedAt));
         future.whenComplete((value, failure) -> passing.cancel());
         return future;
+    }
+
+    private void postponeOrFail(
+            CompletableFuture<?> future,
+            Supplier<? extends RuntimeException> late,
+            Executor thread,
+            LongSupplier movedAt) {
+        Runnable fail = () -> future.completeExceptionally(late.get());
+        if (latest() == this) {
+            fail.run();
+            return;
+        }
+        Scheduler.Timeout ifThreadHangs = latest().then(fail);
+        thread.execute(() -> {
+            ifThreadHangs.cancel();
+            Deadline postponed = postponedBy(movedAt.getAsLong() - begunNanos);
+            if (postponed.hasPassed()) {
+                fail.run();
+            } else {
+                postponed.limit(future, late, thread, movedAt);
+            }
+        });
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,16 @@ class DeadlineTest {
                 Deadline.after(Duration.ofMillis(-5), clock).bound(future, () -> LATE);
         clock.advance(Duration.ZERO);
         assertSame(LATE, causeOf(bounded));
+    }
+
+    @Test
+    void when_theThreadThatKnowsOfProgressHangs_then_theQueueTimeoutStillHolds() {
+        Deadline.after(Duration.ofSeconds(1), QueueTimeout.of(Duration.ofSeconds(9)), clock)
+                .limit(future, () -> LATE, task -> {}, clock::nanoTime);
+        clock.advance(Duration.ofSeconds(8));
+        assertFalse(future.isDone());
+        clock.advance(Duration.ofSeconds(1));
+        assertTrue(future.isCompletedExceptionally());
     }
 
     private static Throwable causeOf(CompletableFuture<String> failed) {

@@ -8,6 +8,7 @@ import io.trivet.server.http.connection.ChunkedBody;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.Http2Requests;
+import io.trivet.server.http.connection.Turn;
 import io.trivet.server.http.etcd.rpc.GrpcMessages;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.ErrorAnswers;
@@ -325,18 +326,24 @@ final class BodyReader {
                 return;
             }
             int before = size;
-            quietTimer = IoThreads.after(exchange.getIoThread(), FlowLimits.KEEP_PART, () -> {
-                quietTimer = null;
-                int inTransit = http2 == null ? size : allowed;
-                if (size == before && memory.tryGiveWay(bufferBytes(Math.max(size, inTransit)))) {
-                    givenUp = expected;
-                    expected = -1;
-                    allowed = inTransit;
-                    body = Arrays.copyOf(body, size);
-                } else {
-                    watchForQuiet();
-                }
-            });
+            // after a poll, as this thread may have been too busy to read
+            quietTimer = IoThreads.after(
+                    exchange.getIoThread(), FlowLimits.KEEP_PART, () -> Turn.afterPoll(() -> giveWayIfStillAt(before)));
+        }
+
+        private void giveWayIfStillAt(int before) {
+            quietTimer = null;
+            int inTransit = http2 == null ? size : allowed;
+            if (hasEnded) {
+                return;
+            } else if (size == before && memory.tryGiveWay(bufferBytes(Math.max(size, inTransit)))) {
+                givenUp = expected;
+                expected = -1;
+                allowed = inTransit;
+                body = Arrays.copyOf(body, size);
+            } else {
+                watchForQuiet();
+            }
         }
 
         /** A window has an eighth more, for the padding of frames. */

@@ -284,7 +284,11 @@ public final class KeyValueService {
         if (options.consistency() == Consistency.LINEARIZABLE) {
             return log.readBarrier(deadline, thread);
         }
-        Duration maxStale = options.maxStale();
+        return staleBarrier(options.maxStale(), Deadline.after(options.timeout(), scheduler), thread);
+    }
+
+    /** @param deadline is not postponed: a client that accepts stale data wants no long wait */
+    private CompletableFuture<?> staleBarrier(@Nullable Duration maxStale, Deadline deadline, Executor thread) {
         Duration staleness = maxStale == null ? null : log.staleness();
         if (maxStale == null || (staleness != null && staleness.compareTo(maxStale) <= 0)) {
             return ownWrites(deadline, thread);

@@ -1,10 +1,13 @@
 package io.trivet.server.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
@@ -33,10 +36,16 @@ class OwnWritesTest {
     /** Of a follower whose store does not get on. */
     private static final class SlowLog extends AppliedLog {
         int barriers;
+        Deadline last;
 
         SlowLog(Store store) {
             super(store);
             leader = false;
+        }
+
+        @Override
+        public Duration staleness() {
+            return Duration.ofHours(1);
         }
 
         @Override
@@ -47,6 +56,7 @@ class OwnWritesTest {
         @Override
         public CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread) {
             barriers++;
+            last = deadline;
             return deadline.bound(new CompletableFuture<>(), () -> FailureException.late("late"));
         }
     }
@@ -72,6 +82,26 @@ class OwnWritesTest {
 
             read(keys, Duration.ofHours(1)).join(); // it waits no longer than for a node that is cut off
             assertEquals(2, log.barriers);
+        }
+    }
+
+    @Test
+    void when_aReadLimitsItsStaleness_then_itsDeadlineIsNeverPostponed() {
+        try (Store store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
+            SlowLog log = new SlowLog(store);
+            ManualScheduler clock = new ManualScheduler();
+            ReadOptions options = new ReadOptions(
+                    Consistency.STALE,
+                    Duration.ofSeconds(1),
+                    0,
+                    0,
+                    Duration.ofSeconds(5),
+                    QueueTimeout.of(Duration.ofMinutes(1)));
+
+            CompletableFuture<KvRead> read = log.service(clock, 10).read(KEY, options, Runnable::run);
+
+            assertFalse(read.isDone());
+            assertEquals(5_000, log.last.latest().remainingMillis());
         }
     }
 

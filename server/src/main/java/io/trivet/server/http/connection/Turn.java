@@ -25,7 +25,7 @@ public final class Turn {
     private long spent;
 
     /** Runs a task once the current I/O thread has served its sockets. Not if the thread is about to end. */
-    static void afterPoll(Runnable task) {
+    public static void afterPoll(Runnable task) {
         NEXT_POLL.get().add(task);
     }
 

@@ -210,9 +210,8 @@ public final class Request {
     /** How long it may take if it waits its turn on this node. The default timeout is to notice a fault, and overload is none. */
     public QueueTimeout queueTimeout() {
         Duration given = givenTimeout();
-        return new QueueTimeout(
-                given == null ? limits.maxTimeout() : given,
-                () -> Flow.of(exchange).hasLeft());
+        Flow flow = Flow.of(exchange); // other threads must not read the exchange's attachments
+        return new QueueTimeout(given == null ? limits.maxTimeout() : given, () -> flow.hasLeft());
     }
 
     private @Nullable Duration givenTimeout() {
