@@ -86,7 +86,7 @@ final class JsonReader {
     /** @param wrong creates the exception from what is wrong with the field that has this text */
     static byte[] utf8(String text, Function<String, ProblemException> wrong) {
         try {
-            int unused = Utf8.encodedLength(text);
+            int unused = Utf8.encodedLength(text); // throws where getBytes would write a question mark
             return text.getBytes(StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw wrong.apply("holds half of a surrogate pair, which is no character");
