@@ -41,8 +41,8 @@ final class PendingWrite {
     /** The leader for which the members have confirmed that level. */
     @Nullable Window levelConfirmedFor;
 
-    /** Whether it may be in a leader's log. Only that leader's refusal makes this false again. */
-    boolean isSent;
+    /** The leader in whose log it may be. Only that leader's refusal makes this null again. */
+    @Nullable Window sentTo;
 
     /** Whether its deadline has passed. It then never goes back into the queue, or to another leader. */
     boolean isLate;

@@ -244,7 +244,7 @@ public final class WriteQueue {
             admitDeferred();
             if (window.equals(next.levelConfirmedFor) || !level.holdsBack(next.level)) {
                 next.postpone(movedAt);
-                next.isSent = true;
+                next.sentTo = window;
                 batch.addLast(next);
             } else {
                 Window to = window;
@@ -311,7 +311,7 @@ public final class WriteQueue {
      */
     private synchronized boolean putBackOrRelease(PendingWrite write, Window from, Throwable failure) {
         if (failure instanceof FailureException refusal && isForLeaderChange(refusal) && !write.isForwarded) {
-            write.isSent = false;
+            write.sentTo = null;
             waitForLeader(write, refusal);
             if (!write.hasLostPatience() && putBack(write)) {
                 from.closedBy = refusal;
@@ -414,9 +414,13 @@ public final class WriteQueue {
         write.outcomes.whenComplete((outcomes, failure) -> timeout.cancel());
     }
 
+    /** A forwarded write ends with its message: only the connection knows whether the leader is silent, or this node busy. */
     private synchronized Deadline postpone(PendingWrite write) {
-        if (!write.isSent) {
+        Window to = write.sentTo;
+        if (to == null) {
             write.postpone(movedAt);
+        } else if (!to.isHere) {
+            write.deadline = write.deadline.latest();
         }
         return write.deadline;
     }
@@ -430,7 +434,7 @@ public final class WriteQueue {
         FailureException refusal;
         synchronized (this) {
             write.isLate = true;
-            refusal = write.isSent
+            refusal = write.sentTo != null
                     ? null
                     : isJustElected() ? FailureException.noLeader("this node does not lead yet") : write.refusal;
             if (deferred.remove(write)) {

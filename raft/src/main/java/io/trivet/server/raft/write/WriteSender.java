@@ -33,7 +33,7 @@ public interface WriteSender extends Proposer {
      */
     CompletableFuture<List<Outcome>> append(List<Write> writes);
 
-    /** Has another member append writes, as one message. Completes soon after the deadline at the latest. */
+    /** Has another member append writes, as one message. Completes soon after the deadline, which a connection that moves may postpone. */
     CompletableFuture<List<Outcome>> forward(Address leader, List<Write> writes, Deadline deadline);
 
     @Override

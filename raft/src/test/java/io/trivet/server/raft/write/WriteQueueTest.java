@@ -470,6 +470,20 @@ class WriteQueueTest {
         }
 
         @Test
+        void when_aWriteIsForwarded_then_theConnectionSaysWhenItsDefaultTimeoutIsOver() {
+            node.elect(OTHER);
+            Deadline usual = Deadline.after(TIMEOUT, QueueTimeout.of(TIMEOUT.multipliedBy(10)), node.clock);
+            CompletableFuture<Outcome> patient = node.queue.propose(put(1), 0, usual, Runnable::run);
+            CompletableFuture<Outcome> hurried = propose(put(2));
+
+            pass(TIMEOUT.multipliedBy(2));
+            sent.get(0).end();
+
+            assertEquals(TestQueue.written(1), patient.getNow(null));
+            assertEquals(UNKNOWN, failure(hurried));
+        }
+
+        @Test
         void when_theQueueStandsStill_then_theTimeInItCounts() {
             node.elect(SELF);
             List<CompletableFuture<Outcome>> writes = compactions(2, QueueTimeout.of(TIMEOUT.multipliedBy(10)));
