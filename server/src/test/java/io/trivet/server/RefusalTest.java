@@ -215,7 +215,6 @@ class RefusalTest {
                         7,
                         "n1 was removed",
                         () -> admit(EMPTIED, running(without("new"), Level.NEWEST, true))),
-                new Row(Reason.REMOVED, 7, "n1 was removed", () -> rules(MEMBER).requireMember(without("i1"))),
                 new Row(Reason.LOST_WRITES, 6, "n2 knows that it had reached term 3 and index 9", () -> {
                     throw new Mark(3, 9, 0).lostBy(new Position(3, 8), "n2");
                 }));

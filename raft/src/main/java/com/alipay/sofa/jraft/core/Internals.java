@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.util.CrcUtil;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 
 /**
@@ -18,6 +19,7 @@ import java.util.concurrent.locks.Lock;
 public final class Internals {
     private static final VarHandle APPLIER = field(NodeImpl.class, "fsmCaller", FSMCaller.class);
     private static final VarHandle LOG = field(NodeImpl.class, "logManager", LogManager.class);
+    private static final VarHandle CONFIGURATION = field(NodeImpl.class, "conf", ConfigurationEntry.class);
     private static final VarHandle ELECTION_TIMER = field(NodeImpl.class, "electionTimer", RepeatedTimer.class);
     private static final VarHandle COMMIT_INDEX = field(BallotBox.class, "lastCommittedIndex", long.class);
     private static final VarHandle ENTRIES = field(IteratorWrapper.class, "impl", IteratorImpl.class);
@@ -62,23 +64,47 @@ public final class Internals {
         return node.getConf();
     }
 
+    /**
+     * Has a follower whose removal may be uncommitted use the joint configuration before it, as JRaft lets only voters ask for votes.
+     * JRaft returns to the log's last configuration with the next entry. If the node wins, it repeats both steps of the change.
+     */
+    public static void resumeJointConfiguration(NodeImpl node) {
+        node.writeLock.lock();
+        try {
+            ConfigurationEntry last = node.getConf();
+            long index = last.getId().getIndex();
+            if (node.getNodeState() == State.STATE_FOLLOWER
+                    && !last.contains(node.getServerId())
+                    && index > applier(node).getLastAppliedIndex()) {
+                ConfigurationEntry joint = log(node).getConfiguration(index - 1);
+                if (joint.contains(node.getServerId())) {
+                    CONFIGURATION.set(node, joint);
+                }
+            }
+        } finally {
+            node.writeLock.unlock();
+        }
+    }
+
     public static Lock readLock(NodeImpl node) {
         return node.readLock;
     }
 
     /**
-     * Does what JRaft 1.4.1 leaves out when a learner starts. Must be called before the node exchanges any message.
+     * Does what JRaft 1.4.1 leaves out when a node starts. Must be called before the node exchanges any message.
      *
      * <ul>
-     *   <li>Its election timer stands still, also when the learner gets a vote later. Such a node would never ask for an election. A
+     *   <li>A learner's election timer stands still, also when it gets a vote later. Such a node would never ask for an election. A
      *       learner's timer does no harm: it only makes the node forget a leader that has fallen silent.
-     *   <li>Beside a single voter it takes its whole log for committed, as if it was that voter. Then it would apply nothing until the
-     *       next entry comes.
+     *   <li>If the newest configuration has a single voter, every node takes its whole log for committed: a learner too, and both voters
+     *       while one is leaving. Then it would apply nothing until the next entry comes.
      * </ul>
      */
-    public static void completeStartOfLearner(NodeImpl node) {
+    public static void completeStart(NodeImpl node) {
         if (node.getConf().containsLearner(node.getServerId())) {
             ((RepeatedTimer) ELECTION_TIMER.get(node)).start();
+        }
+        if (!node.getConf().listPeers().equals(Set.of(node.getServerId()))) {
             COMMIT_INDEX.set(node.getBallotBox(), node.getLastAppliedLogIndex());
         }
     }

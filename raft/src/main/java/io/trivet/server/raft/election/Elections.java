@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * ended. Has a thread of its own, as JRaft's lock and connecting may block it.
  */
 public final class Elections implements PreVoteRules, AutoCloseable {
-    private static final Duration CONNECT_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final RaftContext context;
     private final Voter voter;
@@ -49,7 +49,8 @@ public final class Elections implements PreVoteRules, AutoCloseable {
                 this::after,
                 context.scheduler());
         connection.onLost(() -> after(0, election::connectionLost));
-        thread.every(CONNECT_INTERVAL, this::connect);
+        thread.every(INTERVAL, this::connect);
+        thread.every(INTERVAL, this::standWhileLeaving);
     }
 
     /** This node takes part in Raft from now on. */
@@ -82,6 +83,12 @@ public final class Elections implements PreVoteRules, AutoCloseable {
             voter.voters().all().stream()
                     .filter(other -> !other.equals(voter.self()))
                     .forEach(voter::connect);
+        }
+    }
+
+    private void standWhileLeaving() {
+        if (leader() == null) {
+            voter.standWhileLeaving();
         }
     }
 

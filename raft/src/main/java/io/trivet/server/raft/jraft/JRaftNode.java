@@ -92,7 +92,7 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
             if (!(ElectionTimers.heldDuring(holdsElections, () -> group.start(false)) instanceof NodeImpl node)) {
                 throw new IllegalStateException("its log or its vote cannot be opened");
             }
-            Internals.completeStartOfLearner(node);
+            Internals.completeStart(node);
             JRaftNode started = new JRaftNode(scheduler, group, parts, node);
             parts.started(started);
             return started;

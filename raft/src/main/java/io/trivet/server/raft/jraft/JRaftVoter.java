@@ -73,6 +73,11 @@ record JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderC
     }
 
     @Override
+    public void standWhileLeaving() {
+        Internals.resumeJointConfiguration(node);
+    }
+
+    @Override
     public boolean connect(Address other) {
         return node.getRpcService().checkConnection(PeerIds.of(other).getEndpoint(), true);
     }

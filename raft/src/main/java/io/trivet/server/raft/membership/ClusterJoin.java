@@ -63,9 +63,6 @@ public final class ClusterJoin {
         }
         Formation formation = Objects.requireNonNull(folder.identity().formation());
         Members members = new Members(store, formation, self.instance(), config);
-        if (members.current().removed().contains(self.instance())) {
-            MemberCheck.noteRemoved(folder);
-        }
         rules.requireMember(members.current());
         MemberCheck.compareLists(config, members);
         return members;

@@ -269,12 +269,15 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
 
     // ------------------------------------------------------------------ being a member
 
-    /** @param members as this node's store has them */
+    /**
+     * A node whose store has its removal starts too, as its vote may still be needed. {@link RemovalMonitor} ends it.
+     *
+     * @param members as this node's store has them
+     */
     public void requireMember(Membership members) {
         Member known = members.member(self.nodeId());
-        if (members.removed().contains(self.instance())) {
-            throw IdentityRules.removed(self);
-        } else if (known != null
+        if (known != null
+                && !members.removed().contains(self.instance())
                 && (known.instance().isEmpty() || isThis(known))) { // a crash may leave the member that it has replaced
             requireAddress(
                     Members.raft(known),

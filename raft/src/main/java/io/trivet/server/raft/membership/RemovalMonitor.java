@@ -3,11 +3,13 @@ package io.trivet.server.raft.membership;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Question;
 import io.trivet.server.raft.peer.Responses;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.Member;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,10 +53,9 @@ public final class RemovalMonitor implements Runnable {
 
     @Override
     public void run() {
-        // A leader that removes itself leads until the others have a leader of their own (Ongaro's dissertation,
-        // 4.2.2).
-        if (members.current().removed().contains(members.instance())
-                && !context.node().isLeader()) {
+        boolean isRemoved = members.current().removed().contains(members.instance());
+        // The others may need its vote, or its leadership, to commit the configuration without it.
+        if (isRemoved && !context.leadership().hasVote(context.node().self())) {
             reportRemoved();
         } else if (context.raftState().leader() != null) {
             withoutLeader = 0;
@@ -62,7 +63,7 @@ public final class RemovalMonitor implements Runnable {
             if (context.status().get().waitsForSpace()) {
                 askOthers();
             }
-        } else if (++withoutLeader >= MAX_RUNS_WITHOUT_LEADER) {
+        } else if (isRemoved || ++withoutLeader >= MAX_RUNS_WITHOUT_LEADER) {
             logTroubles();
             askOthers();
         }
@@ -99,10 +100,24 @@ public final class RemovalMonitor implements Runnable {
     }
 
     private void end() {
-        if (!MemberCheck.noteRemoved(folder)) {
-            return;
+        if (noteRemoved()) {
+            fatal.removed(context.self() + " was removed from the cluster, whose members are "
+                    + members.current().members().stream().map(Member::id).toList());
         }
-        fatal.removed(context.self() + " was removed from the cluster, whose members are "
-                + members.current().members().stream().map(Member::id).toList());
+    }
+
+    /**
+     * Notes the removal in the data directory, so that the node does not start again.
+     *
+     * @return false when the node has left the cluster for another reason before, which stays noted
+     */
+    private boolean noteRemoved() {
+        try {
+            return folder.leave(
+                    folder.identity().with(State.REMOVED, folder.identity().origin()));
+        } catch (IOException e) {
+            LOG.error("cannot note in {} that the node was removed", folder.root(), e);
+            return true;
+        }
     }
 }

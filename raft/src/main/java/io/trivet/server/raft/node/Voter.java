@@ -28,6 +28,12 @@ public interface Voter {
 
     Voters voters();
 
+    /**
+     * Lets this node ask for votes although its log ends with its removal, unless it has applied that. The remaining voters may lack the
+     * entry. They then need this node's vote, which it refuses to a shorter log (Ongaro's dissertation, 4.2.2).
+     */
+    void standWhileLeaving();
+
     /** Whether there is a connection to another voter; if not, begins to open one. */
     boolean connect(Address other);
 

@@ -169,6 +169,9 @@ class EarlyElectionTest {
         }
 
         @Override
+        public void standWhileLeaving() {}
+
+        @Override
         public boolean hearsLeader() {
             return hearsLeader;
         }

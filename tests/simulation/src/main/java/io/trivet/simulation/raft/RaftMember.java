@@ -3,6 +3,7 @@ package io.trivet.simulation.raft;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.Fence;
 import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.node.Voter;
 import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.simulation.engine.EventLoop;
 import io.trivet.simulation.engine.Network;
@@ -52,6 +53,8 @@ public final class RaftMember {
     private @Nullable RaftMember leader;
     private long heardAt;
     private long patience;
+    private long resumedAt = -1;
+    private long jointIndex;
     private @Nullable Guards guards;
     private final Set<Address> votes = new HashSet<>();
 
@@ -89,6 +92,7 @@ public final class RaftMember {
         }
         process = null;
         role = Role.FOLLOWER;
+        resumedAt = -1;
         log.crash(random);
     }
 
@@ -184,6 +188,7 @@ public final class RaftMember {
                 replication.keepLeading();
             } else if (loop.now() - heardAt > patience) {
                 leader = null;
+                standWhileLeaving();
                 campaign();
             }
             tick(of);
@@ -226,9 +231,21 @@ public final class RaftMember {
 
     // The configuration
 
-    /** The log's last one, committed or not. */
+    /** The log's last one, committed or not; see also {@link #standWhileLeaving}. */
     public Configuration configuration() {
-        return configurationAt(log.last());
+        return configurationAt(resumedAt == log.last() ? jointIndex : log.last());
+    }
+
+    /** As {@link Voter#standWhileLeaving}: until its next entry, the member uses the joint configuration that precedes its removal. */
+    private void standWhileLeaving() {
+        Map.Entry<Long, Configuration> last = log.configuration(log.last());
+        if (last != null
+                && !last.getValue().votes(address())
+                && last.getKey() > Math.max(applied(), log.base())
+                && configurationAt(last.getKey() - 1).votes(address())) {
+            resumedAt = log.last();
+            jointIndex = last.getKey() - 1;
+        }
     }
 
     public Configuration configurationAt(long index) {
@@ -309,6 +326,7 @@ public final class RaftMember {
         }
         role = Role.FOLLOWER;
         leader = newLeader;
+        resumedAt = -1;
         if (newLeader != null) {
             applier.execute(of -> of.follows(newLeader, newTerm));
         }
