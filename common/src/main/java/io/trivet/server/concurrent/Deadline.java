@@ -55,12 +55,21 @@ public final class Deadline {
 
     /** Postpones it as far as its {@link QueueTimeout} allows. */
     public Deadline latest() {
-        return postponedBy(graceNanos);
+        return postponedTo(begunNanos + graceNanos);
     }
 
-    /** @param queuedNanos all the time that the request has spent in a queue */
-    public Deadline postponedBy(long queuedNanos) {
-        long postponed = firstNanos + Math.min(queuedNanos, graceNanos);
+    /** The same deadline, which is never postponed. */
+    public Deadline fixed() {
+        return new Deadline(scheduler, nanos, begunNanos, nanos, 0, hasLeft);
+    }
+
+    /**
+     * Does not count the time until the request's queue last moved, as far as its {@link QueueTimeout} allows.
+     *
+     * @param movedAt by {@link Scheduler#nanoTime}
+     */
+    public Deadline postponedTo(long movedAt) {
+        long postponed = firstNanos + Math.min(movedAt - begunNanos, graceNanos);
         return postponed - nanos > 0
                 ? new Deadline(scheduler, postponed, begunNanos, firstNanos, graceNanos, hasLeft)
                 : this;
@@ -152,7 +161,7 @@ public final class Deadline {
         Scheduler.Timeout ifThreadHangs = latest().then(fail);
         thread.execute(() -> {
             ifThreadHangs.cancel();
-            Deadline postponed = postponedBy(movedAt.getAsLong() - begunNanos);
+            Deadline postponed = postponedTo(movedAt.getAsLong());
             if (postponed.hasPassed()) {
                 fail.run();
             } else {

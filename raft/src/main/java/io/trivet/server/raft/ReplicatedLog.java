@@ -19,7 +19,7 @@ public interface ReplicatedLog {
      * Has a write committed and applied: by this node if it leads, and by the leader otherwise.
      *
      * @param outcomeBytes the length of the records that it returns, which counts against what may be in flight
-     * @param deadline is {@linkplain Deadline#postponedBy postponed} while the write waits behind others that complete
+     * @param deadline is {@linkplain Deadline#postponedTo postponed} while the write waits behind others that complete
      * @param thread runs the task that sends the write. If it is the connection's thread, all writes that arrive
      *     before the task runs are sent together; {@code Runnable::run} sends at once
      * @return its outcome. Fails with {@link Failure.Unavailable} when the write was certainly not applied and never

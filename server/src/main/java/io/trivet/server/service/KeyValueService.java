@@ -86,7 +86,7 @@ public final class KeyValueService {
         this.memory = memory;
         this.large = new LargeReads(scheduler, memory.budget().resultBytes());
         this.returning = new ReturningWrites(
-                scheduler, reads -> view(view -> view.responseBytes(reads)), workers, large, memory);
+                scheduler, log, reads -> view(view -> view.responseBytes(reads)), workers, large, memory);
         this.fatal = fatal;
         this.metrics = new KeyValueMetrics(scheduler, metrics);
     }
@@ -121,12 +121,7 @@ public final class KeyValueService {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
         return counted(returning
-                .admit(
-                        write.command(),
-                        Deadline.after(timeout, queueTimeout, scheduler).latest(),
-                        thread,
-                        response,
-                        propose)
+                .admit(write.command(), Deadline.after(timeout, queueTimeout, scheduler), thread, response, propose)
                 .whenComplete((outcome, failure) -> reads.release()));
     }
 

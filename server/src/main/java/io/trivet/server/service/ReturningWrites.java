@@ -8,6 +8,7 @@ import io.trivet.server.failure.FailureException;
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.flow.Pool;
+import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.RangeFilter;
@@ -22,11 +23,11 @@ import java.util.function.ToLongFunction;
 
 /**
  * Admits the writes whose results have records. Such a write cannot be refused once it is applied, so its response gets its reservation before it is
- * proposed. The length is that of a read of the same records. A few writes at a time save that read while memory is ample. All failures here mean
+ * proposed. The length is that of a linearizable read of the same records. A few writes at a time save that read while memory is ample. All failures here mean
  * that the write was not proposed. Thread-safe; no method blocks.
  */
 final class ReturningWrites {
-
+    private final ReplicatedLog log;
     private final ToLongFunction<Command.Transaction> store;
     private final Executor workers;
     private final LargeReads largeReads;
@@ -39,11 +40,12 @@ final class ReturningWrites {
     /** @param store measures the response to a transaction that only reads */
     ReturningWrites(
             Scheduler scheduler,
+            ReplicatedLog log,
             ToLongFunction<Command.Transaction> store,
             Executor workers,
             LargeReads largeReads,
             NodeMemory memory) {
-
+        this.log = log;
         this.store = store;
         this.workers = workers;
         this.largeReads = largeReads;
@@ -75,14 +77,21 @@ final class ReturningWrites {
                     .whenComplete((outcome, failure) -> unmeasured.release());
         }
 
-        CompletableFuture<Long> measured = CompletableFuture.completedFuture(reads(write))
+        Deadline latest = deadline.latest();
+        CompletableFuture<Long> measured = whenCurrent(deadline, thread)
                 .thenComposeAsync(
-                        reads -> largeReads.run(FlowLimits.READ_BYTES, deadline, () -> store.applyAsLong(reads)),
+                        current -> largeReads.run(FlowLimits.READ_BYTES, latest, () -> store.applyAsLong(reads(write))),
                         workers)
-                .exceptionallyCompose(
-                        failure -> CompletableFuture.failedFuture(deadline.hasPassed() ? late() : failure));
-        return deadline.bound(measured, ReturningWrites::late)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(latest.hasPassed() ? late() : failure));
+        return latest.bound(measured, ReturningWrites::late)
                 .thenComposeAsync(bytes -> whenReserved(bytes, memory, propose), task -> Threads.execute(thread, task));
+    }
+
+    /** A follower's store may lack the records. Without a leader it is read as it is, so that the write can wait for the next one. */
+    private CompletableFuture<Void> whenCurrent(Deadline deadline, Executor thread) {
+        return log.isLeader()
+                ? CompletableFuture.completedFuture(null)
+                : log.readBarrier(deadline, thread).exceptionally(unconfirmed -> null);
     }
 
     private CompletableFuture<Outcome> whenReserved(
@@ -125,6 +134,6 @@ final class ReturningWrites {
 
     private static FailureException late() {
         return FailureException.unavailable(
-                Cause.OVERLOADED, "too many writes that return records are under way on this node");
+                Cause.OVERLOADED, "this node lags, or has too many writes that return records");
     }
 }

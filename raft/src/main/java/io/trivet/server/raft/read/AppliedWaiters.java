@@ -59,14 +59,8 @@ final class AppliedWaiters {
         return future;
     }
 
-    /** As {@link #await}, but fails with {@link Failure.Late} at the deadline. */
+    /** As {@link #await}, but fails with {@link Failure.Late} at the deadline. That is postponed, if it may be, while the store advances. */
     CompletableFuture<Void> awaitUntil(Deadline deadline, long number) {
-        CompletableFuture<Void> reached = await(number);
-        return deadline.bound(reached, () -> late(number)).whenComplete((done, failure) -> reached.cancel(false));
-    }
-
-    /** As {@link #awaitUntil}, for a number that is committed. The deadline is postponed, if it may be, while the store advances. */
-    CompletableFuture<Void> catchUp(Deadline deadline, long number) {
         return deadline.limit(await(number), () -> late(number), Runnable::run, this::advancedAt);
     }
 

@@ -72,6 +72,6 @@ record FollowerRound(
             throw FailureException.noLeader("the leader has committed less than this node has applied");
         }
         commitIndexAdvancer.committed(readIndex);
-        return appliedIndexes.catchUp(deadlines.get(), readIndex.index());
+        return appliedIndexes.awaitUntil(deadlines.get(), readIndex.index());
     }
 }

@@ -93,7 +93,7 @@ final class LeaderRound implements ReadBarrier.Round {
                 return;
             }
             appliedIndexes
-                    .catchUp(deadlines.get(), index.index())
+                    .awaitUntil(deadlines.get(), index.index())
                     .whenComplete((applied, late) -> done.accept(late == null ? Result.CONFIRMED : Result.RETRY));
         });
     }

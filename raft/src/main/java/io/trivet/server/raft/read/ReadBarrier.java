@@ -178,11 +178,8 @@ final class ReadBarrier {
 
     /** Reads whose deadline has passed are dropped; their clients have been answered. */
     private synchronized void requeue(List<PendingRead> served) {
-        for (PendingRead read : served) {
-            if (!read.future().isDone()) {
-                waiting.add(read);
-            }
-        }
+        waiting.addAll(served);
+        dropExpired();
     }
 
     private static void fail(List<PendingRead> reads, FailureException failure) {

@@ -140,7 +140,7 @@ public final class Reads {
 
     /** See {@link ReplicatedLog#revisionReached}. */
     public CompletableFuture<Void> revisionReached(long revision, Deadline deadline) {
-        return progress.revisions().awaitUntil(deadline, revision);
+        return progress.revisions().awaitUntil(deadline.fixed(), revision);
     }
 
     /**
@@ -154,7 +154,7 @@ public final class Reads {
             return CompletableFuture.completedFuture(store.revision());
         }
         return readBarrier(deadline, thread)
-                .thenCompose(confirmed -> progress.indexes().awaitUntil(deadline, last))
+                .thenCompose(confirmed -> progress.indexes().awaitUntil(deadline.fixed(), last))
                 .thenApply(applied -> {
                     if (confirmations.own().term() != term) {
                         throw FailureException.noLeader("the leader has changed meanwhile");

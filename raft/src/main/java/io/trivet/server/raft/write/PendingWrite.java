@@ -55,7 +55,6 @@ final class PendingWrite {
 
     PendingWrite(List<Write> writes, long outcomeBytes, Deadline deadline, boolean isForwarded, long since) {
         this.writes = writes;
-
         this.deadline = deadline;
         this.isForwarded = isForwarded;
         this.since = since;
@@ -70,9 +69,8 @@ final class PendingWrite {
         this.level = highest;
     }
 
-    /** Does not count the time until the queue last moved, by {@link Scheduler#nanoTime}. */
     void postpone(long movedAt) {
-        deadline = deadline.postponedBy(movedAt - since);
+        deadline = deadline.postponedTo(movedAt);
     }
 
     boolean hasLostPatience() {

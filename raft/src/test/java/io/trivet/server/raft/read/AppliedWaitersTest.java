@@ -42,7 +42,7 @@ class AppliedWaitersTest {
 
     private CompletableFuture<Void> catchUp(long number) {
         Deadline deadline = Deadline.after(Duration.ofSeconds(1), QueueTimeout.of(Duration.ofSeconds(10)), clock);
-        return waiters.catchUp(deadline, number);
+        return waiters.awaitUntil(deadline, number);
     }
 
     /** One step takes 0.9 s. */
