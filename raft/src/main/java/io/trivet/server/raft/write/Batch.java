@@ -23,6 +23,9 @@ final class Batch implements Iterable<PendingWrite> {
     private long weight;
     private long longWeight;
 
+    /** How many of the pending writes need an entry of their own. */
+    private int solitary;
+
     void addFirst(PendingWrite write) {
         pending.addFirst(write);
         count(write, 1);
@@ -50,6 +53,7 @@ final class Batch implements Iterable<PendingWrite> {
 
     private void count(PendingWrite write, int sign) {
         writes += sign * write.writes.size();
+        solitary += write.sharesEntry() ? 0 : sign;
         bytes += (long) sign * write.bytes;
         weight += sign * write.weight;
         longWeight += write.givesWay() ? sign * write.weight : 0;
@@ -81,13 +85,14 @@ final class Batch implements Iterable<PendingWrite> {
         return writes == 0;
     }
 
+    /** Whether no later write could join the first one in its entry. */
     boolean isFull() {
-        return writes >= FULL_WRITES || weight >= FULL_BYTES;
+        return writes >= FULL_WRITES || weight >= FULL_BYTES || solitary > 0;
     }
 
     /** Whether a write can go into one entry with these. */
     boolean hasRoomFor(PendingWrite write) {
-        return isEmpty() || (!isFull() && write.sharesEntry() && first().sharesEntry());
+        return isEmpty() || (!isFull() && write.sharesEntry());
     }
 
     List<Write> writes() {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the next batch may go to one leader, as Nagle's algorithm (RFC 896) does for bytes: writes wait while
  * earlier batches are in flight, and then go together. Waiting costs little: the log is synced in order, so a later entry
- * is not committed before an earlier one anyway. A full batch waits only for {@link #BYTES_IN_FLIGHT}.
+ * is not committed before an earlier one anyway. A batch that cannot grow waits only for {@link #BYTES_IN_FLIGHT}, so that entries share a sync.
  *
  * <p>After an entry the leader lingers. Clients usually write again as soon as they are answered; without the pause they
  * would always miss the batch with the writes that have been waiting. The pause ends once as many writes wait as were

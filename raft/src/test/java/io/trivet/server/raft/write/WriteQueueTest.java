@@ -184,16 +184,16 @@ class WriteQueueTest {
         }
 
         @Test
-        void when_aCommandCannotShareAnEntry_then_itGoesAloneAndNoPauseFollows() {
+        void when_aCommandCannotShareAnEntry_then_itGoesAloneAndAtOnce_andNoPauseFollows() {
             propose(put(1));
+            propose(put(2));
             propose(new Write(new Command.Compact(1)));
             propose(new Write(new Command.Compact(2)));
-            propose(put(2));
             propose(put(3));
-            end(0);
-            sent.get(1).end();
-            sent.get(2).end();
-            assertEquals("[1] [-1] [-1] [2, 3]", batches());
+            propose(put(4));
+            assertEquals("[1] [2] [-1] [-1]", batches());
+            IntStream.range(0, 4).forEach(i -> sent.get(i).end());
+            assertEquals("[1] [2] [-1] [-1] [3, 4]", batches());
         }
 
         @Test
@@ -514,11 +514,12 @@ class WriteQueueTest {
             assertEquals(UNKNOWN, failure(writes.get(2)));
         }
 
-        /** Each needs an entry of its own. */
+        /** Each fills the window. */
         private List<CompletableFuture<Outcome>> compactions(int count, QueueTimeout queueTimeout) {
             Deadline deadline = Deadline.after(TIMEOUT, queueTimeout, node.clock);
             return IntStream.range(0, count)
-                    .mapToObj(i -> node.queue.propose(new Write(new Command.Compact(1)), 0, deadline, Runnable::run))
+                    .mapToObj(i -> node.queue.propose(
+                            new Write(new Command.Compact(1)), Window.BYTES_IN_FLIGHT, deadline, Runnable::run))
                     .toList();
         }
 
