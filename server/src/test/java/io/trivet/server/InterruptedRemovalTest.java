@@ -61,16 +61,11 @@ class InterruptedRemovalTest extends ChangingCluster {
     void when_theLeavingVoterHasAppliedItsRemoval_then_itStaysUntilItsVoteIsTaken() throws Exception {
         try (Store store = Store.open(folder.resolve("n2/store"), clusterId, StoreOptions.DEFAULTS)) {
             Membership before = store.membership();
-            byte[] removal = ProposalCodec.encode(new Proposal(
-                    System.currentTimeMillis(),
-                    new Command.ChangeMembers(new Membership(
-                            before.index(),
-                            List.of(before.member("n1")),
-                            List.of(before.member("n2").instance())))));
-            append("n1", entry -> EntryCodec.proposal(entry, removal));
-            EntryId id = append("n2", entry -> EntryCodec.proposal(entry, removal));
-            store.apply(List.of(new Entry(id.index(), id.term(), ByteBuffer.wrap(removal))));
-            store.flush();
+            Membership after = new Membership(
+                    before.index(),
+                    List.of(before.member("n1")),
+                    List.of(before.member("n2").instance()));
+            apply(store, new Command.ChangeMembers(after));
         }
 
         try (RecordedLog log = new RecordedLog(RemovalMonitor.class)) {
@@ -86,6 +81,15 @@ class InterruptedRemovalTest extends ChangingCluster {
         start("n1", BOTH);
         removed("n2");
         await(() -> put("n1", "k", "w").status() == 204);
+    }
+
+    /** Appends a command to both logs, and applies it to n2's store. */
+    private void apply(Store store, Command command) throws IOException {
+        byte[] proposal = ProposalCodec.encode(new Proposal(System.currentTimeMillis(), command));
+        append("n1", entry -> EntryCodec.proposal(entry, proposal));
+        EntryId id = append("n2", entry -> EntryCodec.proposal(entry, proposal));
+        store.apply(List.of(new Entry(id.index(), id.term(), ByteBuffer.wrap(proposal))));
+        store.flush();
     }
 
     private List<NodeConfig.Address> addresses(String... ids) {

@@ -78,7 +78,12 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             return context.leadership().term() == 0
                     ? CompletableFuture.completedFuture(introduction(false))
                     : reads.readBarrier(deadline, Runnable::run)
-                            .handle((confirmed, failure) -> introduction(failure == null));
+                            .handle((confirmed, failure) -> introduction(failure == null && !isVoterLeaving()));
+        }
+
+        /** A removed node ends when its removal is confirmed. Until its vote is taken, the quorum may need it. */
+        private boolean isVoterLeaving() {
+            return !context.node().appliedVoters().all().stream().allMatch(context.members()::has);
         }
 
         private Introduction introduction(boolean confirmed) {

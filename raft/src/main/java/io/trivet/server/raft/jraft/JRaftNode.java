@@ -150,7 +150,15 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
 
     @Override
     public Voters voters() {
-        ConfigurationEntry voters = Internals.configuration(node);
+        return voters(Internals.configuration(node));
+    }
+
+    @Override
+    public Voters appliedVoters() {
+        return voters(Internals.log(node).getConfiguration(appliedIndex()));
+    }
+
+    private static Voters voters(ConfigurationEntry voters) {
         return new Voters(
                 PeerIds.addresses(voters.getConf().listPeers()),
                 PeerIds.addresses(voters.getOldConf().listPeers()));

@@ -4,11 +4,13 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Question;
 import io.trivet.server.raft.peer.Responses;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -18,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that this node was removed from the cluster. The others no longer send anything to a removed member, so it
+ * Ends this node once it was removed from the cluster, and its vote is taken. The others no longer send anything to a removed member, so it
  * may never find its removal in its own log. When this node has known no leader for a while, it asks the others, and
  * logs which of them do not answer. It also asks while it waits for space for a snapshot: a leader that is giving it a
  * vote changes no other voter until it has caught up or ended. Only its own formation can remove it: one that
@@ -53,9 +55,9 @@ public final class RemovalMonitor implements Runnable {
 
     @Override
     public void run() {
-        boolean isRemoved = members.current().removed().contains(members.instance());
-        // The others may need its vote, or its leadership, to commit the configuration without it.
-        if (isRemoved && !context.leadership().hasVote(context.node().self())) {
+        Membership known = members.current();
+        boolean isRemoved = known.removed().contains(members.instance());
+        if (isRemoved && hasNoVoteAfter(known.index())) {
             reportRemoved();
         } else if (context.raftState().leader() != null) {
             withoutLeader = 0;
@@ -67,6 +69,13 @@ public final class RemovalMonitor implements Runnable {
             logTroubles();
             askOthers();
         }
+    }
+
+    /** The others may need this node to commit the configuration without it. After a start, Raft has applied less than the store. */
+    private boolean hasNoVoteAfter(long removalIndex) {
+        RaftNode node = context.node();
+        return node.appliedIndex() >= removalIndex
+                && !node.appliedVoters().all().contains(node.self());
     }
 
     /** Logs why the last requests were not answered, each reason once. */

@@ -53,6 +53,9 @@ public interface RaftNode extends Reconfigurable {
     /** Counts Raft's own entries too, which a state machine does not see. */
     long appliedIndex();
 
+    /** The voters as of {@link #appliedIndex}. No quorum needs a node that is not among them, unless it gets a vote again. */
+    Voters appliedVoters();
+
     /** @param listener receives that index on the apply thread after each batch of entries, but not after a snapshot */
     void onApplied(LongConsumer listener);
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param identity the identity of its data folder
  * @param membership the members; for a node that is not part of a cluster yet, those that shall form it
  * @param level the level of that cluster
- * @param confirmed whether a quorum has confirmed the membership; otherwise it may be outdated
+ * @param confirmed whether a quorum has confirmed the membership, and only its members vote; otherwise it may be outdated
  * @param term of the last entry that it has applied, read after the membership; 0 from a node before 0.8.0
  */
 public record Introduction(NodeIdentity identity, Membership membership, int level, boolean confirmed, long term) {

@@ -55,6 +55,11 @@ public class PlayedNode implements RaftNode, RaftLog {
     }
 
     @Override
+    public Voters appliedVoters() {
+        return voters();
+    }
+
+    @Override
     public long appliedIndex() {
         return applied;
     }
