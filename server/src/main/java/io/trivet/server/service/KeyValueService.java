@@ -32,7 +32,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -113,15 +112,19 @@ public final class KeyValueService {
      */
     public CompletableFuture<Outcome> write(
             Write write, Duration timeout, QueueTimeout queueTimeout, Executor thread, ResponseMemory response) {
-        LongFunction<CompletableFuture<Outcome>> propose =
-                outcomeBytes -> propose(write, outcomeBytes, Deadline.after(timeout, queueTimeout, scheduler), thread);
+        Supplier<Deadline> deadlines = () -> Deadline.after(timeout, queueTimeout, scheduler);
         if (!ReturningWrites.returnsRecords(write.command())) {
-            return counted(propose.apply(0));
+            return counted(propose(write, 0, deadlines.get(), thread));
         } else if (!reads.tryAcquire()) {
             return counted(CompletableFuture.failedFuture(tooMany()));
         }
         return counted(returning
-                .admit(write.command(), Deadline.after(timeout, queueTimeout, scheduler), thread, response, propose)
+                .admit(
+                        write.command(),
+                        deadlines,
+                        thread,
+                        response,
+                        (bytes, deadline) -> propose(write, bytes, deadline, thread))
                 .whenComplete((outcome, failure) -> reads.release()));
     }
 

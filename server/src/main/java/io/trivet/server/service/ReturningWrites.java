@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -27,6 +27,7 @@ import java.util.function.ToLongFunction;
  * that the write was not proposed. Thread-safe; no method blocks.
  */
 final class ReturningWrites {
+    private final Scheduler scheduler;
     private final ReplicatedLog log;
     private final ToLongFunction<Command.Transaction> store;
     private final Executor workers;
@@ -45,6 +46,7 @@ final class ReturningWrites {
             Executor workers,
             LargeReads largeReads,
             NodeMemory memory) {
+        this.scheduler = scheduler;
         this.log = log;
         this.store = store;
         this.workers = workers;
@@ -61,51 +63,66 @@ final class ReturningWrites {
                         && transaction.operations().anyMatch(Operation::returnsRecords));
     }
 
+    @FunctionalInterface
+    interface Proposal {
+        /** @param outcomeBytes the length of the records, as far as it is known */
+        CompletableFuture<Outcome> propose(long outcomeBytes, Deadline deadline);
+    }
+
     /**
-     * @param deadline for the measurement
-     * @param propose is called at most once, with the length of the records as far as that is known
+     * @param deadlines begins the write's timeout: now, and again after a reservation
+     * @param proposal is called at most once
      */
     CompletableFuture<Outcome> admit(
             Command write,
-            Deadline deadline,
+            Supplier<Deadline> deadlines,
             Executor thread,
             KeyValueService.ResponseMemory memory,
-            LongFunction<CompletableFuture<Outcome>> propose) {
+            Proposal proposal) {
+        Deadline deadline = deadlines.get();
         if (!responses.hasWaiting() && responses.used() <= responses.limit() / 2 && unmeasured.tryAcquire()) {
             return CompletableFuture.completedFuture(0L)
-                    .thenCompose(propose::apply)
+                    .thenCompose(bytes -> proposal.propose(bytes, deadline))
                     .whenComplete((outcome, failure) -> unmeasured.release());
         }
+        return measure(write, deadline, thread)
+                .thenComposeAsync(
+                        bytes -> bytes <= FlowLimits.REQUEST_BYTES
+                                ? proposal.propose(bytes, deadline.postponedTo(scheduler.nanoTime()))
+                                : whenReserved(bytes, memory, () -> proposal.propose(bytes, deadlines.get())),
+                        task -> Threads.execute(thread, task));
+    }
 
+    private CompletableFuture<Long> measure(Command write, Deadline deadline, Executor thread) {
         Deadline latest = deadline.latest();
         CompletableFuture<Long> measured = whenCurrent(deadline, thread)
                 .thenComposeAsync(
                         current -> largeReads.run(FlowLimits.READ_BYTES, latest, () -> store.applyAsLong(reads(write))),
                         workers)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(latest.hasPassed() ? late() : failure));
-        return latest.bound(measured, ReturningWrites::late)
-                .thenComposeAsync(bytes -> whenReserved(bytes, memory, propose), task -> Threads.execute(thread, task));
+                .exceptionallyCompose(
+                        failure -> CompletableFuture.failedFuture(deadline.hasPassed() ? late() : failure));
+        return latest.bound(measured, ReturningWrites::late);
     }
 
     /** A follower's store may lack the records. Without a leader it is read as it is, so that the write can wait for the next one. */
     private CompletableFuture<Void> whenCurrent(Deadline deadline, Executor thread) {
         return log.isLeader()
                 ? CompletableFuture.completedFuture(null)
-                : log.readBarrier(deadline, thread).exceptionally(unconfirmed -> null);
+                : log.readBarrier(deadline, thread)
+                        .exceptionallyCompose(failure -> deadline.hasPassed()
+                                ? CompletableFuture.failedFuture(failure)
+                                : CompletableFuture.completedFuture(null));
     }
 
     private CompletableFuture<Outcome> whenReserved(
-            long bytes, KeyValueService.ResponseMemory memory, LongFunction<CompletableFuture<Outcome>> propose) {
-        if (bytes <= FlowLimits.REQUEST_BYTES) {
-            return propose.apply(bytes);
-        }
+            long bytes, KeyValueService.ResponseMemory memory, Supplier<CompletableFuture<Outcome>> propose) {
         return memory.reserve(bytes).thenCompose(isReserved -> {
             if (!isReserved) {
                 throw FailureException.unavailable(Cause.OVERLOADED, FailureException.UNREAD_RESPONSES);
             }
             return bytes > FlowLimits.READ_BYTES
-                    ? propose.apply(bytes).thenApplyAsync(Function.identity(), largeResults)
-                    : propose.apply(bytes);
+                    ? propose.get().thenApplyAsync(Function.identity(), largeResults)
+                    : propose.get();
         });
     }
 

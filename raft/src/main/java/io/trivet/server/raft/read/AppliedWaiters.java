@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Requests that wait until this node's store reaches a revision or an applied index; both only grow. Thread-safe.
- * Waiters are completed on the apply thread; what they do next must not block. A waiter that gives up cancels its
- * future, which is dropped the next time others come or go.
+ * Waiters are completed on the apply thread; what they do next must not block. A waiter whose future
+ * has failed or was cancelled is dropped the next time others come or go.
  */
 final class AppliedWaiters {
     private final Scheduler scheduler;

@@ -85,14 +85,18 @@ final class Batch implements Iterable<PendingWrite> {
         return writes == 0;
     }
 
-    /** Whether no later write could join the first one in its entry. */
     boolean isFull() {
-        return writes >= FULL_WRITES || weight >= FULL_BYTES || solitary > 0;
+        return writes >= FULL_WRITES || weight >= FULL_BYTES;
+    }
+
+    /** Whether a write needs an entry of its own. No later write can then join the first one. */
+    boolean hasSolitary() {
+        return solitary > 0;
     }
 
     /** Whether a write can go into one entry with these. */
     boolean hasRoomFor(PendingWrite write) {
-        return isEmpty() || (!isFull() && write.sharesEntry());
+        return isEmpty() || (!isFull() && !hasSolitary() && write.sharesEntry());
     }
 
     List<Write> writes() {

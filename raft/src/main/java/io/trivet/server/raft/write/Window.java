@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the next batch may go to one leader, as Nagle's algorithm (RFC 896) does for bytes: writes wait while
  * earlier batches are in flight, and then go together. Waiting costs little: the log is synced in order, so a later entry
- * is not committed before an earlier one anyway. A batch that cannot grow waits only for {@link #BYTES_IN_FLIGHT}, so that entries share a sync.
+ * is not committed before an earlier one anyway. A full batch waits only for {@link #BYTES_IN_FLIGHT}.
  *
  * <p>After an entry the leader lingers. Clients usually write again as soon as they are answered; without the pause they
  * would always miss the batch with the writes that have been waiting. The pause ends once as many writes wait as were
@@ -23,6 +23,9 @@ final class Window {
 
     /** With one, the leader would usually start an entry while its answer to the previous message is still on the way. */
     static final int MESSAGES_IN_FLIGHT = 3;
+
+    /** Applies while a write needs an entry of its own, so that such entries share a sync. Each may take long to apply, and have a long outcome. */
+    static final int SOLITARY_IN_FLIGHT = 16;
 
     /** Limits the copies of large writes and outcomes: in messages, on the leader and in its log, which refuses all writes when its memory is full. */
     static final long BYTES_IN_FLIGHT = 4 << 20;
@@ -58,8 +61,10 @@ final class Window {
 
     /** Whether the next batch of these writes may go now. */
     boolean isOpenFor(Batch waiting) {
-        boolean isFree = inFlight < (isHere ? ENTRIES_IN_FLIGHT : MESSAGES_IN_FLIGHT)
-                && (lingersAfter == null || waiting.size() >= expectedWrites);
+        boolean isFree = waiting.hasSolitary()
+                ? inFlight < SOLITARY_IN_FLIGHT
+                : inFlight < (isHere ? ENTRIES_IN_FLIGHT : MESSAGES_IN_FLIGHT)
+                        && (lingersAfter == null || waiting.size() >= expectedWrites);
         return closedBy == null && bytesInFlight < BYTES_IN_FLIGHT && (isFree || waiting.isFull());
     }
 

@@ -417,9 +417,9 @@ public final class WriteQueue {
     /** A forwarded write ends with its message: only the connection knows whether the leader is silent, or this node busy. */
     private synchronized Deadline postpone(PendingWrite write) {
         Window to = write.sentTo;
-        if (to == null) {
+        if (to == null || to.isHere) {
             write.postpone(movedAt);
-        } else if (!to.isHere) {
+        } else {
             write.deadline = write.deadline.latest();
         }
         return write.deadline;

@@ -197,6 +197,14 @@ class WriteQueueTest {
         }
 
         @Test
+        void when_manyCommandsNeedEntriesOfTheirOwn_then_onlySomeAreInFlight() {
+            IntStream.range(0, 100).forEach(i -> propose(new Write(new Command.Compact(1))));
+            assertEquals(Window.SOLITARY_IN_FLIGHT, sent.size());
+            sent.get(0).end();
+            assertEquals(Window.SOLITARY_IN_FLIGHT + 1, sent.size());
+        }
+
+        @Test
         void when_severalClientsWrite_then_theNextEntryWaitsForThoseThatAreAnswered() {
             propose(put(1)).thenRun(() -> propose(put(3)));
             propose(put(2));
@@ -514,12 +522,11 @@ class WriteQueueTest {
             assertEquals(UNKNOWN, failure(writes.get(2)));
         }
 
-        /** Each fills the window. */
+        /** Each needs an entry of its own. */
         private List<CompletableFuture<Outcome>> compactions(int count, QueueTimeout queueTimeout) {
             Deadline deadline = Deadline.after(TIMEOUT, queueTimeout, node.clock);
             return IntStream.range(0, count)
-                    .mapToObj(i -> node.queue.propose(
-                            new Write(new Command.Compact(1)), Window.BYTES_IN_FLIGHT, deadline, Runnable::run))
+                    .mapToObj(i -> node.queue.propose(new Write(new Command.Compact(1)), 0, deadline, Runnable::run))
                     .toList();
         }
 
