@@ -12,6 +12,9 @@ public interface ClusterContact {
     /** As {@link io.trivet.server.raft.storage.DiskHealth#hang}. */
     String hang();
 
-    /** For a node that gets no read confirmed. Blocks until the leader responds or is silent, or for up to a second for each other voter. */
+    /**
+     * Finds out whom a node reaches that gets no read confirmed. The call blocks until the leader responds or is silent, or for up to a
+     * second for each other voter.
+     */
     Contact contact();
 }

@@ -23,8 +23,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * Admits the writes whose results have records. Such a write cannot be refused once it is applied, so its response gets its reservation before it is
- * proposed. The length is that of a linearizable read of the same records. A few writes at a time save that read while memory is ample. All failures here mean
- * that the write was not proposed. Thread-safe; no method blocks.
+ * proposed. The length is that of a linearizable read of the same records. A few writes at a time save that read while memory is ample.
+ * All failures here mean that the write was not proposed. Thread-safe; no method blocks.
  */
 final class ReturningWrites {
     private final Scheduler scheduler;

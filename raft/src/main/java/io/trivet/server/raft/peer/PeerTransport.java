@@ -89,8 +89,8 @@ public final class PeerTransport {
      * Sends a request. The future completes with an answer whose result is OK or REFUSED. It fails with
      * {@link Failure.Unavailable} when the request was certainly not carried out, and otherwise with
      * {@link Failure.Unknown}. It fails soon after the deadline, which is postponed, if it may be, while the connection moves
-     * data. It usually completes on an I/O thread, which must not be blocked. Only a request for the presence may fail with a {@link WrongPeerException}: a takeover must know
-     * who runs.
+     * data. It usually completes on an I/O thread, which must not be blocked. Only a request for the presence may fail with a
+     * {@link WrongPeerException}: a takeover must know who runs.
      */
     public CompletableFuture<PeerResponse> ask(Address to, PeerRequest.Kind kind, byte[] body, Deadline deadline) {
         Peer peer = peer(to);
