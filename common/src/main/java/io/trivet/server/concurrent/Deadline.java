@@ -58,7 +58,7 @@ public final class Deadline {
         return postponedTo(begunNanos + graceNanos);
     }
 
-    /** The same deadline, which is never postponed. */
+    /** Returns a copy of this deadline that is never postponed. */
     public Deadline fixed() {
         return new Deadline(scheduler, nanos, begunNanos, nanos, 0, hasLeft);
     }

@@ -64,7 +64,7 @@ final class ReturningWrites {
     }
 
     @FunctionalInterface
-    interface Proposal {
+    interface Proposer {
         /** @param outcomeBytes the length of the records, as far as it is known */
         CompletableFuture<Outcome> propose(long outcomeBytes, Deadline deadline);
     }
@@ -78,7 +78,7 @@ final class ReturningWrites {
             Supplier<Deadline> deadlines,
             Executor thread,
             KeyValueService.ResponseMemory memory,
-            Proposal proposal) {
+            Proposer proposal) {
         Deadline deadline = deadlines.get();
         if (!responses.hasWaiting() && responses.used() <= responses.limit() / 2 && unmeasured.tryAcquire()) {
             return CompletableFuture.completedFuture(0L)

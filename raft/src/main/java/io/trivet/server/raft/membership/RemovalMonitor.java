@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends this node once it was removed from the cluster, and its vote is taken. The others no longer send anything to a removed member, so it
+ * Ends this node once it was removed from the cluster, and its vote is taken. The others send nothing to a removed member, so it
  * may never find its removal in its own log. When this node has known no leader for a while, it asks the others, and
  * logs which of them do not answer. It also asks while it waits for space for a snapshot: a leader that is giving it a
  * vote changes no other voter until it has caught up or ended. Only its own formation can remove it: one that

@@ -53,7 +53,7 @@ final class Batch implements Iterable<PendingWrite> {
 
     private void count(PendingWrite write, int sign) {
         writes += sign * write.writes.size();
-        solitary += write.sharesEntry() ? 0 : sign;
+        solitary += write.sharesEntry ? 0 : sign;
         bytes += (long) sign * write.bytes;
         weight += sign * write.weight;
         longWeight += write.givesWay() ? sign * write.weight : 0;
@@ -96,7 +96,7 @@ final class Batch implements Iterable<PendingWrite> {
 
     /** Whether a write can go into one entry with these. */
     boolean hasRoomFor(PendingWrite write) {
-        return isEmpty() || (!isFull() && !hasSolitary() && write.sharesEntry());
+        return isEmpty() || (!isFull() && !hasSolitary() && write.sharesEntry);
     }
 
     List<Write> writes() {

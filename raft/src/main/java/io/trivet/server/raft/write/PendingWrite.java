@@ -33,6 +33,8 @@ final class PendingWrite {
     /** Its bytes and those of its outcome, as both pass the connection to the leader. */
     final long weight;
 
+    final boolean sharesEntry;
+
     Deadline deadline;
 
     /** The level that the cluster needs for it. */
@@ -67,6 +69,7 @@ final class PendingWrite {
         this.bytes = allBytes;
         this.weight = allBytes + outcomeBytes;
         this.level = highest;
+        this.sharesEntry = writes.get(0).sharesEntry();
     }
 
     void postpone(long movedAt) {
@@ -92,10 +95,6 @@ final class PendingWrite {
                 && (command instanceof Command.Put
                         || command instanceof Command.Transaction
                         || command instanceof Command.Lock);
-    }
-
-    boolean sharesEntry() {
-        return writes.get(0).sharesEntry();
     }
 
     static FailureException timedOut() {

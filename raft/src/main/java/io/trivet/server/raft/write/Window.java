@@ -80,12 +80,7 @@ final class Window {
         bytesInFlight -= batch.weight();
         expectedWrites = batch.size() + waiting.size();
         // No client writes again because of an entry such as a compaction.
-        lingersAfter = isHere
-                        && expectedWrites > 1
-                        && !waiting.isFull()
-                        && batch.first().sharesEntry()
-                ? batch
-                : null;
+        lingersAfter = isHere && expectedWrites > 1 && !waiting.isFull() && batch.first().sharesEntry ? batch : null;
         return lingersAfter != null;
     }
 
