@@ -181,9 +181,9 @@ class GoldenBytesTest {
         requireOutcome("01" + "ff" + "0000000000000009" + "00000004" + "66756c6c", new Outcome.OutOfSpace(9, "full"));
         StoreException tooHigh = assertThrows(
                 StoreException.class,
-                () -> ProposalCodec.decode(ByteBuffer.wrap(hex("03" + CLOCK + "00000001" + "05" + "0a"))));
+                () -> ProposalCodec.decode(ByteBuffer.wrap(hex("03" + CLOCK + "00000001" + "05" + "0b"))));
         assertEquals(
-                "the cluster was raised to level 10, this build understands up to 9: upgrade this node",
+                "the cluster was raised to level 11, this build understands up to 10: upgrade this node",
                 tooHigh.getMessage());
     }
 
@@ -380,6 +380,7 @@ class GoldenBytesTest {
         requireTimed("06", "05" + "07", new Command.RaiseLevel(7));
         requireTimed("06", "05" + "08", new Command.RaiseLevel(8));
         requireTimed("06", "05" + "09", new Command.RaiseLevel(9));
+        requireTimed("06", "05" + "0a", new Command.RaiseLevel(10));
         requireTimed(
                 "06",
                 "15" + "0000000000000007" + "00000000000003e8" + "00000002" + "3173",
@@ -632,7 +633,7 @@ class GoldenBytesTest {
         List<Proposal> wrong = List.of(
                 new Proposal(-1, new Command.Compact(1)),
                 new Proposal(1, new Command.RaiseLevel(1)),
-                new Proposal(1, new Command.RaiseLevel(10)),
+                new Proposal(1, new Command.RaiseLevel(11)),
                 new Proposal(1, writes(new Command.TakeOver(1, Membership.NONE), put(IN))),
                 new Proposal(1, List.of()),
                 new Proposal(1, writes(put(IN), new Command.Compact(1))),

@@ -115,6 +115,15 @@ public record Accounts(
         return goesOn ? newest : null;
     }
 
+    /**
+     * Whether a decision about a client still holds: its token is as it was, or it needs none.
+     *
+     * @param decided null for a client without a token
+     */
+    public boolean allow(@Nullable TokenVersion decided, ClusterTime time) {
+        return decided == null ? !isOn : decided.equals(TokenVersion.ROOT) || isCurrent(decided, time);
+    }
+
     /** As {@link Tokens#isCurrent}. */
     public boolean isCurrent(TokenVersion decided, ClusterTime time) {
         return isCurrent(tokens.get(decided.id()), roles, decided, time);

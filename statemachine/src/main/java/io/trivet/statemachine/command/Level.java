@@ -20,6 +20,8 @@ package io.trivet.statemachine.command;
  *       and etcd is copied by {@link Command.Migrate}
  *   <li>the eighth release: a {@link MigrationStep.Abort} that deletes records takes a revision, the token of a
  *       {@link Command.Compact} is checked, and a token can have {@link Permission.Access#BACKUP}
+ *   <li>the ninth release: a request to the leader for a change of the members or the leader names the client's token, and can change
+ *       a member's address for clients
  * </ol>
  */
 public final class Level {
@@ -50,8 +52,11 @@ public final class Level {
     /** That of the eighth release. */
     public static final int EIGHTH_RELEASE = 9;
 
+    /** That of the ninth release. */
+    public static final int NINTH_RELEASE = 10;
+
     /** That of this build. */
-    public static final int NEWEST = EIGHTH_RELEASE;
+    public static final int NEWEST = NINTH_RELEASE;
 
     private Level() {}
 }

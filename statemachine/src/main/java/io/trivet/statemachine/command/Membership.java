@@ -42,6 +42,12 @@ public record Membership(long index, List<Member> members, List<String> removed)
                 && !listed.instance().equals(instance);
     }
 
+    /** Whether an instance is a member, or was one. */
+    public boolean knows(String instance) {
+        return removed.contains(instance)
+                || members.stream().anyMatch(member -> member.instance().equals(instance));
+    }
+
     public boolean hasObservers() {
         return members.stream().anyMatch(Member::observer);
     }
