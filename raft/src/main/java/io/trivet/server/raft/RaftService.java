@@ -332,7 +332,9 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     /** From now on the node votes, asks for votes, acknowledges entries, and responds to all requests of members. */
     public void takePart(Guards guards) {
         context.leadership().onSuccession(() -> timer.execute(this::signTerm));
+        context.leadership().onSuccession(() -> memberThread.execute(admin.voters()::countVoters));
         timer.execute(this::signTerm); // a single voter may lead already
+        memberThread.execute(admin.voters()::countVoters);
         network.giveDataTo(context::mayHaveData);
         network.takePartInRaft(
                 rpcThreads,

@@ -2,10 +2,8 @@ package io.trivet.server.raft.jraft;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.FSMCaller;
-import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.BallotBox;
 import com.alipay.sofa.jraft.core.Internals;
@@ -43,11 +41,6 @@ import org.jspecify.annotations.Nullable;
 
 /** JRaft's node as a {@link RaftNode}. */
 public final class JRaftNode implements RaftNode, AutoCloseable {
-    private static final byte[] NO_CONTEXT = {};
-
-    /** No timeout by JRaft: its timer is a thread that wakes every millisecond, and it reports failures a second time. */
-    private static final long NO_TIMER = -1;
-
     private final Scheduler scheduler;
     private final RaftGroupService group;
     private final JRaftParts parts;
@@ -195,27 +188,6 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
             return CompletableFuture.failedFuture(FailureException.stopping());
         }
         return pending.future();
-    }
-
-    @Override
-    public CompletableFuture<Boolean> confirmLeadership() {
-        return confirmLeadership(node);
-    }
-
-    /** JRaft may report a failure twice; the first report counts. */
-    static CompletableFuture<Boolean> confirmLeadership(Node node) {
-        CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
-        try {
-            node.readIndex(NO_CONTEXT, new ReadIndexClosure(NO_TIMER) {
-                @Override
-                public void run(Status status, long index, byte[] context) {
-                    confirmed.complete(status.isOk());
-                }
-            });
-        } catch (IllegalStateException e) { // it is stopping
-            confirmed.complete(false);
-        }
-        return confirmed;
     }
 
     @Override

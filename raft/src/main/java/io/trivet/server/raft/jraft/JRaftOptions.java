@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
@@ -72,8 +71,6 @@ final class JRaftOptions {
         };
         options.setSyncMeta(true); // otherwise the node could lose its vote in a power failure and vote twice
         options.setEnableLogEntryChecksum(true);
-        options.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
-        options.setMaxReadIndexLag(10_000); // sofa-jraft #1232
         options.setApplyBatch(256);
         options.setMaxAppendBufferSize(2 * MIB);
         options.setMaxByteCountPerRpc(Snapshots.PART_BYTES);

@@ -52,7 +52,7 @@ public final class VoterReconciler implements Runnable {
     private final Proposer proposer;
     private final Executor thread;
 
-    private volatile @Nullable StableVoters stableVoters;
+    private volatile @Nullable Electorate electorate;
     private CompletableFuture<Void> step = CompletableFuture.completedFuture(null);
     private @Nullable Member newVoter;
     private CompletableFuture<?> reminder = CompletableFuture.completedFuture(null);
@@ -98,63 +98,38 @@ public final class VoterReconciler implements Runnable {
     }
 
     /**
-     * The voters in a term that this node leads, kept until the next one is added or removed.
+     * The voters of a term that this node leads; null for any other term, and for a moment after the election. Does not block.
      *
-     * @param instances those of the voters that are members
+     * <p>They may be one change behind, or ahead of, the committed configuration. Never two, as they are read again after each change.
+     * So a quorum of them shares a voter with each quorum that can elect a leader.
      */
-    private record StableVoters(long term, int voters, Set<String> instances) {
-        boolean areTwoMajority(long ofTerm) {
-            return term == ofTerm && (voters == 2 || voters == 3);
+    public @Nullable Electorate electorate(long term) {
+        Electorate known = electorate;
+        return known != null && known.term() == term ? known : null;
+    }
+
+    /** Updates the {@link #electorate}. Has to run on the thread after each election, as reads wait for it. */
+    public void countVoters() {
+        long term = leadership.leadingTerm();
+        try {
+            electorate = leadership.isEstablished()
+                    ? Electorate.of(term, node.self(), currentVoters(), source.current())
+                    : null;
+        } catch (FailureException e) {
+            electorate = null;
         }
-    }
-
-    /**
-     * Whether any two voters of a term are a majority. Any thread may call this, and does not wait. False when it is not
-     * certain: while a voter is being added or removed, for a moment after each election, and when this node does not
-     * lead that term.
-     */
-    public boolean areTwoMajority(long term) {
-        StableVoters known = stableVoters;
-        return known != null && known.areTwoMajority(term);
-    }
-
-    /**
-     * Whether these are two voters of a term, and a majority; as {@link #areTwoMajority}.
-     *
-     * @param one its instance, see {@link Member#instance}
-     */
-    public boolean areMajority(long term, String one, String other) {
-        StableVoters known = stableVoters;
-        return known != null
-                && known.areTwoMajority(term)
-                && !one.equals(other)
-                && known.instances.contains(one)
-                && known.instances.contains(other);
-    }
-
-    private static StableVoters stableVoters(long term, Set<Address> voters, Membership members) {
-        Set<String> instances = new HashSet<>();
-        for (Member member : members.members()) {
-            if (!member.instance().isEmpty() && voters.contains(Members.raft(member))) {
-                instances.add(member.instance());
-            }
-        }
-        return new StableVoters(term, voters.size(), instances);
     }
 
     /** Compares JRaft's configuration with the members in the log, and adds or removes one voter if they differ. */
     @Override
     public void run() {
+        countVoters();
         if (leadership.isEstablished() && !step.isDone()) {
             remind();
         } else if (leadership.isEstablished()) {
             try {
-                long term = leadership.leadingTerm();
-                Set<Address> voters = currentVoters();
-                Membership members = source.current();
-                stableVoters = stableVoters(term, voters, members);
                 if (scheduler.nanoTime() - retryAt >= 0) {
-                    CompletableFuture<Void> next = next(members, voters);
+                    CompletableFuture<Void> next = next(source.current(), currentVoters());
                     if (next == null) {
                         lastWarning = "";
                     } else {
@@ -253,6 +228,7 @@ public final class VoterReconciler implements Runnable {
 
     private void ended(@Nullable Void done, @Nullable Throwable failure) {
         newVoter = null;
+        countVoters();
         if (failure != null) {
             retryAt = scheduler.nanoTime() + PAUSE_AFTER_FAILURE.toNanos();
         }
@@ -310,7 +286,6 @@ public final class VoterReconciler implements Runnable {
 
     /** A leader steps down as soon as its own vote is taken. */
     private CompletableFuture<Void> removeVoter(Address peer) {
-        stableVoters = null;
         return peer.equals(node.self()) ? drain.stepDown(DRAIN, thread, () -> takeVote(peer)) : takeVote(peer);
     }
 
@@ -319,11 +294,9 @@ public final class VoterReconciler implements Runnable {
     }
 
     private CompletableFuture<Void> addVoter(Member member) {
-        stableVoters = null;
         newVoter = member;
         // While the log is short, JRaft's margin is all of it. The vote of a member without any data would count at
-        // once: a leader that
-        // was alone could commit nothing until the other has received everything.
+        // once: a leader that was alone could commit nothing until the other has received everything.
         int margin = (int) Math.min(MAX_MARGIN, node.lastIndex() / MARGIN_PART);
         return logged("giving " + member.id() + " a vote", node.addVoter(Members.raft(member), margin));
     }

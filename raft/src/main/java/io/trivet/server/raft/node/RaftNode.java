@@ -64,9 +64,6 @@ public interface RaftNode extends Reconfigurable {
     /** Completes with the outcomes once the store has applied the entry. Fails at once if the queue is full. */
     CompletableFuture<List<Outcome>> append(byte[] proposal);
 
-    /** Completes with whether a quorum has confirmed this leader, and the commit index is applied. May never complete during a stop. */
-    CompletableFuture<Boolean> confirmLeadership();
-
     /**
      * Begins a transfer, whose end is not reported. Locks.
      *

@@ -2,46 +2,94 @@ package io.trivet.server.raft.read;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.failure.FailureException;
-import io.trivet.server.raft.membership.Leadership;
-import io.trivet.server.raft.node.RaftNode;
-import io.trivet.server.raft.read.ReadBarrier.Result;
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.peer.Confirmation;
+import io.trivet.server.raft.peer.PeerCodec;
+import io.trivet.server.raft.peer.PeerRequest;
+import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.server.raft.peer.Question;
+import io.trivet.server.raft.read.Confirmations.Tally;
 import java.time.Duration;
-import java.util.function.Consumer;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's round by JRaft's read index in its safe mode: JRaft confirms with a majority that this node still leads, and
- * applies up to its commit index. Thread-safe.
+ * Asks the other voters for their confirmations. Most rounds ask only the nearest ones that make a quorum. Thread-safe.
  *
- * @param timeout after which a round without an answer has failed
+ * <p>JRaft's own round is not used. Its heartbeats share one field for their responses, so one success can count twice.
  */
-record QuorumRound(Scheduler scheduler, RaftNode node, Leadership leadership, Duration timeout)
-        implements ReadBarrier.Round {
+final class QuorumRound {
 
-    /** JRaft may report nothing at all when it shuts down. */
-    @Override
-    public void start(Consumer<Result> done) {
-        long term = leadership.leadingTerm();
-        Deadline.after(timeout, scheduler)
-                .bound(node.confirmLeadership(), () -> FailureException.noLeader("JRaft's round takes too long"))
-                .whenComplete((isConfirmed, late) ->
-                        done.accept(late == null && isConfirmed && isProof(term) ? Result.CONFIRMED : Result.RETRY));
-    }
+    private static final Question<Confirmation> CONFIRMATION =
+            new Question<>(PeerRequest.Kind.CONFIRM, PeerCodec::decodeConfirmation);
+
+    /** How often all are asked, to find the nearest. */
+    private static final long RACE_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** A round that takes longer has met a fault, or voters so distant that it costs nothing to ask all. */
+    private static final long MAX_ROUND_TRIP_NANOS = Duration.ofMillis(250).toNanos();
+
+    /** The voters that have confirmed the last round, and how long that took. */
+    private record Nearest(List<Address> voters, long roundTripNanos) {}
+
+    private final Scheduler scheduler;
+    private final PeerTransport transport;
+    private final Duration patience;
+    private final Supplier<Deadline> deadlines;
+    private volatile @Nullable Nearest nearest;
+    private volatile long racedAt;
 
     /**
-     * Whether JRaft's confirmation proves that this node leads. There are two cases in which it does not:
-     * <ul>
-     *   <li>This node had applied nothing of its term when it asked. A group of one answers with its commit index,
-     *       as {@code NodeImpl.readLeader} checks the term of that only when there are other voters.
-     *   <li>This node is being removed as a voter. JRaft still counts its vote, and counts it with the new voters alone
-     *       as soon as the new configuration is in its log; with an even number of voters the other half can have
-     *       elected a leader. JRaft applies the joint configuration, which {@link Leadership#hasVote} knows, before it
-     *       appends the new one.
-     * </ul>
-     *
-     * @param term the established leadership when the round began
+     * @param patience how much longer than in the last round the nearest voters may take, before all are asked
+     * @param deadlines until when to wait for those, as in {@link FollowerRound}
      */
-    private boolean isProof(long term) {
-        return term >= 0 && term == leadership.leadingTerm() && leadership.hasVote(node.self());
+    QuorumRound(Scheduler scheduler, PeerTransport transport, Duration patience, Supplier<Deadline> deadlines) {
+        this.scheduler = scheduler;
+        this.transport = transport;
+        this.patience = patience;
+        this.deadlines = deadlines;
+    }
+
+    /** Completes with whether a quorum has confirmed the index. Never fails. */
+    CompletableFuture<Boolean> confirm(Tally tally) {
+        Nearest known = nearest;
+        if (tally.isQuorum()) {
+            return CompletableFuture.completedFuture(true);
+        } else if (known == null || scheduler.nanoTime() - racedAt >= RACE_INTERVAL_NANOS) {
+            return askAll(tally);
+        }
+        return ask(known.voters(), tally, Deadline.after(patience.plusNanos(known.roundTripNanos()), scheduler))
+                .thenCompose(isConfirmed -> isConfirmed ? CompletableFuture.completedFuture(true) : askAll(tally));
+    }
+
+    private CompletableFuture<Boolean> askAll(Tally tally) {
+        racedAt = scheduler.nanoTime();
+        return ask(tally.voters(), tally, deadlines.get());
+    }
+
+    private CompletableFuture<Boolean> ask(Collection<Address> voters, Tally tally, Deadline deadline) {
+        long askedAt = scheduler.nanoTime();
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        CompletableFuture<Boolean> noted = ended.thenApply(isConfirmed -> {
+            long took = scheduler.nanoTime() - askedAt;
+            nearest = isConfirmed && took < MAX_ROUND_TRIP_NANOS ? new Nearest(tally.first(), took) : null;
+            return isConfirmed;
+        });
+        AtomicInteger pending = new AtomicInteger(voters.size());
+        for (Address voter : voters) {
+            transport.ask(voter, CONFIRMATION, deadline).whenComplete((confirmation, failure) -> {
+                if (failure == null) {
+                    tally.add(confirmation);
+                }
+                if (pending.decrementAndGet() == 0 || tally.isQuorum()) {
+                    ended.complete(tally.isQuorum());
+                }
+            });
+        }
+        return voters.isEmpty() ? CompletableFuture.completedFuture(false) : noted;
     }
 }

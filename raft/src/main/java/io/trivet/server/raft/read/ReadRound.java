@@ -10,10 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/**
- * One read-index round. A follower asks the leader. The leader asks another voter and, if that does not confirm, has JRaft
- * ask a majority. Thread-safe.
- */
+/** One read-index round: that of a follower or of a leader, whichever this node is. Thread-safe. */
 final class ReadRound implements ReadBarrier.Round {
     /** The round of a follower: {@link FollowerRound}, or one that a test plays. */
     interface Follower {
@@ -26,15 +23,12 @@ final class ReadRound implements ReadBarrier.Round {
     private final CachedRaftState raftState;
     private final Follower followerRound;
     private final ReadBarrier.Round leaderRound;
-    private final ReadBarrier.Round quorumRound;
     private final BooleanSupplier stopped;
     private final long patienceNanos;
     private volatile long leaderSeenAt;
     private volatile CompletableFuture<Result> running = new CompletableFuture<>();
 
     /**
-     * @param leaderRound runs a leader's round without JRaft
-     * @param quorumRound runs one with JRaft, when that has not confirmed
      * @param stopped whether this node must not serve reads any more
      * @param patience how long reads wait for an election before they fail for lack of a leader
      */
@@ -44,7 +38,6 @@ final class ReadRound implements ReadBarrier.Round {
             CachedRaftState raftState,
             Follower followerRound,
             ReadBarrier.Round leaderRound,
-            ReadBarrier.Round quorumRound,
             BooleanSupplier stopped,
             Duration patience) {
         this.scheduler = scheduler;
@@ -52,7 +45,6 @@ final class ReadRound implements ReadBarrier.Round {
         this.raftState = raftState;
         this.followerRound = followerRound;
         this.leaderRound = leaderRound;
-        this.quorumRound = quorumRound;
         this.stopped = stopped;
         this.patienceNanos = patience.toNanos();
         this.leaderSeenAt = scheduler.nanoTime();
@@ -76,13 +68,7 @@ final class ReadRound implements ReadBarrier.Round {
         if (!node.isLeader()) {
             followerRound.start(known, round::complete);
         } else {
-            leaderRound.start(result -> {
-                if (result == Result.CONFIRMED) {
-                    round.complete(result);
-                } else {
-                    quorumRound.start(round::complete);
-                }
-            });
+            leaderRound.start(round::complete);
         }
     }
 

@@ -4,7 +4,6 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
@@ -39,6 +38,7 @@ public final class Reads {
     private final Store store;
     private final ReadBarrier barrier;
     private final Confirmations confirmations;
+    private final ReadIndexes indexes;
     private final AppliedProgress progress;
     private final CommitIndexAdvancer advancer;
     private final ReadMetrics metrics;
@@ -80,18 +80,11 @@ public final class Reads {
                 store::appliedIndex,
                 matchesLeader,
                 deadlines);
-        LeaderRound leaderRound = new LeaderRound(
-                scheduler,
-                confirmations,
-                members,
-                context.self(),
-                context.transport(),
-                progress.indexes(),
-                VOTER_PATIENCE,
-                deadlines);
-        QuorumRound quorumRound = new QuorumRound(scheduler, node, context.leadership(), config.readRoundTimeout());
+        QuorumRound quorum = new QuorumRound(scheduler, context.transport(), VOTER_PATIENCE, deadlines);
+        LeaderRound leaderRound = new LeaderRound(confirmations, quorum, progress.indexes(), deadlines);
+        indexes = new ReadIndexes(scheduler, confirmations, quorum, timer::soon, this.metrics::asked);
         ReadRound round = new ReadRound(
-                scheduler, node, raftState, followerRound, leaderRound, quorumRound, stopped, config.electionTimeout());
+                scheduler, node, raftState, followerRound, leaderRound, stopped, config.electionTimeout());
         context.leadership().onSuccession(round::leaderReplaced);
         barrier = new ReadBarrier(scheduler, this.metrics.timed(scheduler, round), timer::soon, this::late);
     }
@@ -113,24 +106,9 @@ public final class Reads {
                 : FailureException.late("the leader did not confirm the read within the request's timeout");
     }
 
-    /**
-     * The index that a follower's store must reach for its reads to be linearizable; the leader's side of
-     * {@link FollowerRound}. Where the follower's request does not confirm the leadership, it waits for the leader's
-     * next round, which serves the leader's own reads and other followers too. A removed member also gets an index this
-     * way, and serves the read if its store ever reaches it.
-     *
-     * @return fails as {@link #readBarrier}, and with {@link Failure.Unavailable} when this node does not lead
-     */
+    /** See {@link ReadIndexes#of}. */
     public CompletableFuture<ReadIndex> readIndex(Confirmation follower, Deadline deadline) {
-        if (!node.isLeader()) {
-            return CompletableFuture.failedFuture(FailureException.noLeader("this node does not lead"));
-        }
-        ReadIndex confirmed = confirmations.answer(follower);
-        metrics.asked(confirmed != null);
-        return confirmed != null
-                ? CompletableFuture.completedFuture(confirmed)
-                : readBarrier(deadline, Runnable::run)
-                        .thenApply(done -> confirmations.afterRound(follower, store.appliedIndex()));
+        return indexes.of(follower, deadline);
     }
 
     /** This node's instance and term, as a follower sends them. */

@@ -4,8 +4,8 @@
  * <ol>
  *   <li>{@code Reads} takes it, and {@code ReadBarrier} has it wait with others for the next round.
  *   <li>{@code ReadRound} looks which node leads. A follower asks the leader for the read index: {@code FollowerRound}.
- *   <li>The leader asks one other voter ({@code LeaderRound}) or, if that fails, a majority ({@code QuorumRound}).
- *   <li>{@code Confirmations} decides on the leader whether one voter's question or answer proves that it leads.
+ *   <li>The leader takes the read index, for itself ({@code LeaderRound}) or for a follower ({@code ReadIndexes}).
+ *   <li>{@code QuorumRound} asks other voters until {@code Confirmations} has counted a quorum.
  *   <li>{@code AppliedWaiters} waits until the store has the read index. Then {@code ReadBarrier} lets the reads go on.
  * </ol>
  *

@@ -98,11 +98,6 @@ public class PlayedNode implements RaftNode, RaftLog {
     }
 
     @Override
-    public CompletableFuture<Boolean> confirmLeadership() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public CompletableFuture<Void> addVoter(Address member, int margin) {
         throw new UnsupportedOperationException();
     }

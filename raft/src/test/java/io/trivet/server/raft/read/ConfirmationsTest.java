@@ -3,132 +3,115 @@ package io.trivet.server.raft.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;
+import io.trivet.server.raft.read.Confirmations.Tally;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** What confirms a read index, and what does not. */
+/** What confirms a read index, and what does not. This node is a. */
 class ConfirmationsTest {
+
     private static final long TERM = 5;
-    private static final ReadIndex TOLD = new ReadIndex(70, TERM);
 
     private final PlayedLeader leader = new PlayedLeader(TERM, 70);
-    private final Confirmations confirmations = leader.confirmations;
 
-    @Test
-    void when_aFollowerIsInAnotherTerm_then_aRoundGivesItNoIndex() {
-        Confirmations ofTerm = new PlayedLeader(3, 9).confirmations;
+    private boolean isConfirmedBy(String instances) {
+        Tally tally = leader.confirmations.open();
+        assertEquals(new ReadIndex(70, TERM), tally.index());
+        instances.chars().forEach(voter -> tally.add(new Confirmation(Character.toString(voter), TERM)));
+        return tally.isQuorum();
+    }
 
-        assertEquals(new ReadIndex(8, ReadIndex.UNKNOWN), ofTerm.afterRound(new Confirmation("b", 3), 8));
-        assertThrows(FailureException.class, () -> ofTerm.afterRound(new Confirmation("b", 2), 8));
+    @ParameterizedTest
+    @CsvSource({"a, '', ", "ab, b, ''", "abc, c, ''", "abcd, bd, b", "abcde, ce, e", "abcdefghi, bcde, bcd"})
+    void when_votersConfirm_then_moreThanHalfAreEnough(String voters, String enough, String tooFew) {
+        leader.votes(voters.split(""));
+
+        assertTrue(isConfirmedBy(enough));
+        assertTrue(tooFew == null || !isConfirmedBy(tooFew));
     }
 
     @Test
-    void when_voterOfThisTermAsks_then_itIsTold() {
-        assertEquals(TOLD, confirmations.answer(new Confirmation("b", TERM)));
-        assertEquals(TOLD, confirmations.answer(new Confirmation("c", TERM)));
-        leader.node.voting = PlayedLeader.peers(1, 2);
-        leader.reconciler.run();
-        assertEquals(TOLD, confirmations.answer(new Confirmation("b", TERM)));
+    void when_aVoterConfirmsTwice_orANodeWithoutAVoteDoes_then_thatAddsNothing() {
+        leader.votes("a", "b", "c", "d", "e");
+        leader.members = PlayedLeader.members("a", "b", "c", "d", "e", "o");
+        leader.reconciler.countVoters();
+
+        assertFalse(isConfirmedBy("bb"));
+        assertFalse(isConfirmedBy("ba"), "this node counts already");
+        assertFalse(isConfirmedBy("bo"));
+        assertFalse(isConfirmedBy("bx"));
     }
 
     /** It may have voted for a later leader, which may have committed what this one does not know. */
     @Test
-    void when_followerIsInAnotherTerm_then_roundIsNeeded() {
-        assertNull(confirmations.answer(new Confirmation("b", TERM + 1)));
-        assertNull(confirmations.answer(new Confirmation("b", TERM - 1)));
+    void when_aVoterIsInAnotherTerm_then_itConfirmsNothing() {
+        Tally tally = leader.confirmations.open();
+        tally.add(new Confirmation("b", TERM + 1));
+        tally.add(new Confirmation("c", TERM - 1));
+
+        assertFalse(tally.isQuorum());
     }
 
+    /** The commit index may be what the next leader has sent by then. */
     @Test
-    void when_thisNodeIsInLaterTerm_then_roundIsNeeded() {
-        leader.log.term = TERM + 1;
-        assertNull(confirmations.answer(new Confirmation("b", TERM)));
-    }
-
-    /** The commit index may be what the next leader has told by then: an entry of another term. */
-    @Test
-    void when_leadershipIsLostWhileTheIndexIsRead_then_roundIsNeeded() {
+    void when_thisNodeEntersALaterTerm_then_theIndexIsNotConfirmed() {
+        assertEquals(new Confirmation("a", TERM), leader.confirmations.own());
         leader.log.whenIndexIsRead = () -> leader.log.term = TERM + 1;
-        assertNull(confirmations.answer(new Confirmation("b", TERM)));
+
+        assertFalse(isConfirmedBy("bc"));
     }
 
+    /** Until an entry of its term is applied, it may not know all that is committed. */
     @Test
-    void when_thisNodeDoesNotLead_then_roundIsNeeded() {
+    void when_thisNodeDoesNotLead_orHasNotCountedTheVotersOfItsTerm_then_itHasNoIndex() {
         leader.leadership.stopped(Leadership.End.LOSS, "another leads");
-        assertNull(confirmations.answer(new Confirmation("b", TERM)));
-        assertNull(confirmations.answer(new Confirmation("b", leader.leadership.leadingTerm())));
-    }
+        assertNull(leader.confirmations.open());
+        leader.reconciler.countVoters();
+        assertNull(leader.confirmations.open());
 
-    @Test
-    void when_votersAreNotKnownInThisTerm_then_roundIsNeeded() {
         leader.leadership.started(TERM + 1);
-        leader.log.term = TERM + 1;
-        assertNull(confirmations.answer(new Confirmation("b", TERM + 1)));
-        leader.reconciler.run();
-        assertEquals(new ReadIndex(70, TERM + 1), confirmations.answer(new Confirmation("b", TERM + 1)));
+        assertNull(leader.confirmations.open());
+        leader.reconciler.countVoters();
+        assertEquals(new ReadIndex(70, TERM + 1), leader.confirmations.open().index());
+
+        leader.node.leads = false;
+        leader.reconciler.countVoters();
+        assertNull(leader.confirmations.open());
     }
 
     @Test
-    void when_followerHasNoVote_then_roundIsNeeded() {
-        assertNull(confirmations.answer(new Confirmation("d", TERM)));
-        leader.node.voting = PlayedLeader.peers(1, 3);
-        leader.reconciler.run();
-        assertNull(confirmations.answer(new Confirmation("b", TERM)));
-        assertEquals(TOLD, confirmations.answer(new Confirmation("c", TERM)));
+    void when_aVoterHasLostItsInstance_then_itStillCountsForTheSizeOfTheQuorum() {
+        leader.votes("a", "b", "c", "");
+        Tally tally = leader.confirmations.open();
+        tally.add(new Confirmation("b", TERM));
+        tally.add(new Confirmation("", TERM));
+
+        assertFalse(tally.isQuorum());
+        assertTrue(isConfirmedBy("bc"));
     }
 
-    /** Its place was taken by a node with another data folder. */
+    /** Of four voters that become three, two could otherwise confirm it while the other two elect a leader. */
     @Test
-    void when_followerWasReplaced_then_roundIsNeeded() {
-        leader.members = PlayedLeader.members("a", "b2", "c");
-        leader.reconciler.run();
-        assertNull(confirmations.answer(new Confirmation("b", TERM)));
-        assertEquals(TOLD, confirmations.answer(new Confirmation("b2", TERM)));
-    }
+    void when_thisNodeIsLosingItsVote_then_itDoesNotCount() {
+        leader.votes("a", "b", "c", "d");
+        leader.node.voting = PlayedLeader.peers(2, 3, 4);
+        leader.reconciler.countVoters();
 
-    @Test
-    void when_followerIsThisNode_then_roundIsNeeded() {
-        assertNull(confirmations.answer(new Confirmation("a", TERM)));
-    }
-
-    @Test
-    void when_twoAreNoMajority_then_roundIsNeeded() {
-        leader.node.voting = PlayedLeader.peers(1, 2, 3, 4);
-        leader.members = PlayedLeader.members("a", "b", "c", "d");
-        leader.reconciler.run();
-        assertNull(confirmations.answer(new Confirmation("b", TERM)));
+        assertFalse(isConfirmedBy("ab"));
+        assertTrue(isConfirmedBy("bc"));
     }
 
     @Test
-    void when_voterComesOrGoes_then_roundIsNeeded() {
+    void when_aVoterIsBeingRemoved_then_readsGoOn() {
         leader.members = PlayedLeader.members("a", "b");
-        leader.reconciler.run(); // begins to take the vote of c
-        assertNull(confirmations.answer(new Confirmation("b", TERM)));
-    }
-
-    @Test
-    void when_voterConfirms_then_theIndexIsTheOneFromBefore() {
-        ReadIndex before = confirmations.unconfirmed();
-        assertEquals(TOLD, before);
-        assertTrue(confirmations.isConfirmed(before, new Confirmation("b", TERM)));
-        assertFalse(confirmations.isConfirmed(before, new Confirmation("b", TERM + 1)));
-        leader.log.term = TERM + 1;
-        assertFalse(confirmations.isConfirmed(before, new Confirmation("b", TERM)));
-    }
-
-    /** It led in an earlier term when the reads came, and may not have had what was committed between. */
-    @Test
-    void when_thisNodeLeadsAnotherTermByNow_then_theIndexIsNotConfirmed() {
-        ReadIndex before = confirmations.unconfirmed();
-        leader.leadership.started(TERM + 2);
-        leader.log.term = TERM + 2;
         leader.reconciler.run();
-        assertFalse(confirmations.isConfirmed(before, new Confirmation("b", TERM)));
-        assertFalse(confirmations.isConfirmed(before, new Confirmation("b", TERM + 2)));
+
+        assertTrue(isConfirmedBy("b"));
     }
 }

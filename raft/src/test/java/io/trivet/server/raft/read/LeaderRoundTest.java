@@ -1,249 +1,278 @@
 package io.trivet.server.raft.read;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
-import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.failure.Failure;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;
-import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
+import io.trivet.server.raft.peer.ReadIndex;
 import io.trivet.server.raft.peer.TestMembers;
 import io.trivet.server.raft.read.ReadBarrier.Result;
-import io.trivet.statemachine.Store;
-import io.trivet.statemachine.storage.StoreOptions;
-import java.io.IOException;
-import java.nio.file.Path;
+import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** A leader's questions over real connections; the other members are played. */
+/** A leader's rounds over real connections, for its own reads and those of followers. The other members are played. */
 class LeaderRoundTest {
+
     private static final long TERM = 5;
+    private static final ReadIndex INDEX = new ReadIndex(70, TERM);
     private static final Duration LONG = Duration.ofSeconds(20);
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration PATIENCE = Duration.ofMillis(20);
 
     private final ManualScheduler clock = new ManualScheduler();
     private final PlayedLeader leader = new PlayedLeader(TERM, 70);
     private final AtomicLong applied = new AtomicLong(70);
-    private final AppliedWaiters appliedIndexes = new AppliedWaiters(SystemScheduler.INSTANCE, "index", applied::get);
-    private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
+    private final AppliedWaiters appliedIndexes = new AppliedWaiters(clock, "index", applied::get);
+    private final List<Member> members =
+            new ArrayList<>(PlayedLeader.members("a").members());
+    private final List<Boolean> neededNoRound = new ArrayList<>();
+
+    @AutoClose
     private final TestMembers others = new TestMembers();
-    private final List<Address> addresses = new ArrayList<>();
-    private Store store;
-    private Members members;
-    private final Semaphore askedOfB = new Semaphore(0);
-    private final Semaphore askedOfC = new Semaphore(0);
-    private volatile Supplier<CompletableFuture<PeerResponse>> b = () -> says("b", TERM);
-    private volatile Supplier<CompletableFuture<PeerResponse>> c = () -> says("c", TERM);
 
-    @BeforeEach
-    void connect(@TempDir Path folder) throws Exception {
-        serve(() -> {
-            askedOfB.release();
-            return b.get();
-        });
-        serve(() -> {
-            askedOfC.release();
-            return c.get();
-        });
-        store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
-        members = PlayedLeader.formedWith(addresses, store);
-    }
+    private final QuorumRound quorum =
+            new QuorumRound(clock, others.transport, PATIENCE, () -> Deadline.after(LONG, clock));
+    private final LeaderRound round =
+            new LeaderRound(leader.confirmations, quorum, appliedIndexes, () -> Deadline.after(LONG, clock));
+    private final ReadIndexes indexes = new ReadIndexes(
+            clock,
+            leader.confirmations,
+            quorum,
+            CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS),
+            neededNoRound::add);
+    private final Voter b = new Voter("b");
+    private final Voter c = new Voter("c");
 
-    private void serve(Supplier<CompletableFuture<PeerResponse>> member) throws IOException {
-        Address address = TestMembers.freeAddress();
-        others.serve(address, question -> {
-            assertEquals(PeerRequest.Kind.CONFIRM, question.kind());
-            return member.get();
-        });
-        addresses.add(address);
-    }
+    private final class Voter {
 
-    @AfterEach
-    void disconnect() {
-        others.close();
-        store.close();
-    }
+        private final String instance;
+        private final Semaphore asked = new Semaphore(0);
+        private volatile CompletableFuture<PeerResponse> response;
 
-    private static CompletableFuture<PeerResponse> says(String instance, long term) {
-        return CompletableFuture.completedFuture(PeerResponse.ok(PeerCodec.encode(new Confirmation(instance, term))));
-    }
-
-    private static CompletableFuture<PeerResponse> silence() {
-        return new CompletableFuture<>();
-    }
-
-    private LeaderRound round() {
-        return new LeaderRound(
-                clock,
-                leader.confirmations,
-                members,
-                "n1",
-                others.transport,
-                appliedIndexes,
-                PATIENCE,
-                () -> Deadline.after(LONG, clock));
-    }
-
-    private Result result(LeaderRound round) throws InterruptedException {
-        round.start(results::add);
-        return results.poll(30, TimeUnit.SECONDS);
-    }
-
-    /** Moves the clock once these members were asked. Earlier, it would end the attempt to connect to them. */
-    private Result resultOfSilence(LeaderRound round, Semaphore... asked) throws InterruptedException {
-        round.start(results::add);
-        for (Semaphore member : asked) {
-            assertTrue(member.tryAcquire(30, TimeUnit.SECONDS));
+        Voter(String instance) {
+            this.instance = instance;
+            isIn(TERM);
+            Address address = TestMembers.freeAddress();
+            others.serve(address, question -> {
+                CompletableFuture<PeerResponse> now = response;
+                asked.release();
+                return now;
+            });
+            members.add(new Member(instance, instance, address.toString(), address.toString()));
+            leader.members = new Membership(7, members, List.of());
+            leader.node.voting = members.stream().map(Members::raft).toList();
+            leader.reconciler.countVoters();
         }
-        assertNull(results.poll());
-        clock.advance(PATIENCE);
-        return results.poll(30, TimeUnit.SECONDS);
-    }
 
-    @Test
-    void when_oneConfirms_then_thatIsEnough() throws InterruptedException {
-        c = LeaderRoundTest::silence;
-        assertEquals(Result.CONFIRMED, result(round()));
-        c = () -> says("c", TERM);
-        b = () -> says("b", TERM + 1);
-        assertEquals(Result.CONFIRMED, result(round()));
-        assertNull(results.poll(), "a round reports once");
-    }
-
-    /** But for those in which all are asked, one a second at most. */
-    @Test
-    void when_oneConfirms_then_theOtherIsNotAskedInMostRounds() throws InterruptedException {
-        LeaderRound round = round();
-        b = () -> says("b", TERM + 1);
-        assertEquals(Result.CONFIRMED, result(round));
-        assertTrue(askedOfB.tryAcquire(30, TimeUnit.SECONDS));
-        for (int i = 0; i < 500; i++) {
-            assertEquals(Result.CONFIRMED, result(round));
+        void isIn(long term) {
+            response = CompletableFuture.completedFuture(says(term));
         }
-        assertEquals(501, askedOfC.availablePermits());
-        assertEquals(0, askedOfB.availablePermits());
-        clock.advance(Duration.ofSeconds(1));
-        assertEquals(Result.CONFIRMED, result(round));
-        assertTrue(askedOfB.tryAcquire(30, TimeUnit.SECONDS));
-    }
 
-    @Test
-    void when_theOneToAskFallsSilent_then_theNextRoundAsksTheOther() throws InterruptedException {
-        LeaderRound round = round();
-        b = LeaderRoundTest::silence;
-        assertEquals(Result.CONFIRMED, result(round));
-        b = () -> says("b", TERM);
-        c = LeaderRoundTest::silence;
-        askedOfC.drainPermits();
-        assertEquals(Result.RETRY, resultOfSilence(round, askedOfC));
-        assertEquals(Result.CONFIRMED, result(round));
-    }
+        PeerResponse says(long term) {
+            return PeerResponse.ok(PeerCodec.encode(new Confirmation(instance, term)));
+        }
 
-    /** Or it would be waited for in the next round, and again when it answers that late. */
-    @Test
-    void when_memberConfirmsLate_then_itIsNotTheOneToAsk() throws InterruptedException {
-        LeaderRound round = round();
-        CompletableFuture<PeerResponse> late = new CompletableFuture<>();
-        CountDownLatch asked = new CountDownLatch(1);
-        b = () -> {
-            asked.countDown();
-            return late;
-        };
-        assertEquals(Result.CONFIRMED, result(round), "c confirms, as all are asked in the first round");
-        asked.await();
-        b = LeaderRoundTest::silence;
-        late.complete(says("b", TERM).join());
-        for (int i = 0; i < 200; i++) {
-            assertEquals(Result.CONFIRMED, result(round));
+        void fallsSilent() {
+            asked.drainPermits();
+            response = new CompletableFuture<>();
+        }
+
+        /** The clock may move afterwards. Earlier, it would end the attempt to connect. */
+        void awaitQuestion() throws InterruptedException {
+            assertTrue(asked.tryAcquire(10, TimeUnit.SECONDS));
         }
     }
 
-    @Test
-    void when_nobodyIsInTheTerm_then_roundIsRetried() throws InterruptedException {
-        b = () -> says("b", TERM + 1);
-        c = () -> says("c", TERM - 1);
-        assertEquals(Result.RETRY, result(round()));
+    private CompletableFuture<Result> start() {
+        CompletableFuture<Result> result = new CompletableFuture<>();
+        round.start(result::complete);
+        return result;
+    }
+
+    private Result result() throws Exception {
+        return start().get(10, TimeUnit.SECONDS);
+    }
+
+    private CompletableFuture<ReadIndex> indexFor(String instance, long term) {
+        return indexes.of(new Confirmation(instance, term), Deadline.after(LONG, clock));
+    }
+
+    private static void assertNoLeader(CompletableFuture<ReadIndex> index) {
+        Throwable failure = assertThrows(ExecutionException.class, () -> index.get(10, TimeUnit.SECONDS));
+        assertEquals(Failure.Cause.NO_LEADER, Failure.causeOf(failure.getCause()));
     }
 
     @Test
-    void when_nobodyAnswers_then_roundIsRetried() throws InterruptedException {
-        b = LeaderRoundTest::silence;
-        c = LeaderRoundTest::silence;
-        assertEquals(Result.RETRY, resultOfSilence(round(), askedOfB, askedOfC));
+    void when_theNearestVoterConfirms_then_theOtherIsAskedOnlyOnceASecond() throws Exception {
+        b.fallsSilent();
+        for (int i = 0; i < 50; i++) {
+            assertEquals(Result.CONFIRMED, result());
+        }
+        b.awaitQuestion();
+        clock.advance(Duration.ofMillis(999));
+        assertEquals(Result.CONFIRMED, result());
+        assertEquals(51, c.asked.availablePermits());
+
+        c.fallsSilent();
+        b.isIn(TERM);
+        clock.advance(Duration.ofMillis(1));
+        assertEquals(Result.CONFIRMED, result());
+        assertEquals(1, b.asked.availablePermits());
     }
 
     @Test
-    void when_allVotersAreFarAway_then_theNextRoundWaitsLongEnough_untilOneIsNear() throws InterruptedException {
-        LeaderRound round = round();
-        b = LeaderRoundTest::silence;
-        c = LeaderRoundTest::silence;
-        assertEquals(Result.RETRY, resultOfSilence(round, askedOfB, askedOfC));
+    void when_theNearestFallsSilent_then_allAreAskedSoonAfterItsUsualTime() throws Exception {
+        b.fallsSilent();
+        c.fallsSilent();
+        CompletableFuture<Result> first = start();
+        b.awaitQuestion();
+        c.awaitQuestion();
+        clock.advance(Duration.ofMillis(100));
+        c.response.complete(c.says(TERM));
+        assertEquals(Result.CONFIRMED, first.get(10, TimeUnit.SECONDS));
 
-        CompletableFuture<PeerResponse> far = new CompletableFuture<>();
-        c = () -> far;
-        round.start(results::add);
-        assertTrue(askedOfC.tryAcquire(30, TimeUnit.SECONDS));
-        clock.advance(PATIENCE.plusMillis(100));
-        far.complete(says("c", TERM).join());
-        assertEquals(Result.CONFIRMED, results.poll(30, TimeUnit.SECONDS));
-
-        assertEquals(Result.CONFIRMED, result(round));
-        c = LeaderRoundTest::silence;
-        askedOfC.drainPermits();
-        assertEquals(Result.RETRY, resultOfSilence(round, askedOfC));
+        b.isIn(TERM);
+        c.fallsSilent();
+        CompletableFuture<Result> second = start();
+        c.awaitQuestion();
+        clock.advance(PATIENCE.plusMillis(99));
+        assertThrows(TimeoutException.class, () -> second.get(50, TimeUnit.MILLISECONDS));
+        clock.advance(Duration.ofMillis(1));
+        assertEquals(Result.CONFIRMED, second.get(10, TimeUnit.SECONDS));
     }
 
     @Test
-    void when_answersAreRefusals_then_roundIsRetried() throws InterruptedException {
-        b = () -> CompletableFuture.completedFuture(PeerResponse.refused("another cluster"));
-        c = () -> CompletableFuture.completedFuture(PeerResponse.ok(new byte[] {9}));
-        assertEquals(Result.RETRY, result(round()));
+    void when_aRoundHasMetAFault_then_theNextAsksAll() throws Exception {
+        b.fallsSilent();
+        c.fallsSilent();
+        CompletableFuture<Result> slow = start();
+        b.awaitQuestion();
+        c.awaitQuestion();
+        clock.advance(Duration.ofMillis(250));
+        c.response.complete(c.says(TERM));
+        assertEquals(Result.CONFIRMED, slow.get(10, TimeUnit.SECONDS));
+
+        c.fallsSilent();
+        b.isIn(TERM);
+        assertEquals(Result.CONFIRMED, result());
+    }
+
+    /** JRaft's round could take one such refusal for the success beside it. */
+    @Test
+    void when_oneOfFourOtherVotersConfirms_then_thatIsNeverEnough() throws Exception {
+        Voter d = new Voter("d");
+        List.of(c, d, new Voter("e")).forEach(voter -> voter.isIn(TERM + 1));
+        for (int i = 0; i < 100; i++) {
+            assertEquals(Result.RETRY, result());
+        }
+
+        d.isIn(TERM);
+        assertEquals(Result.CONFIRMED, result());
+        assertEquals(Result.CONFIRMED, result());
     }
 
     @Test
-    void when_nodeDoesNotLead_then_nobodyIsAsked() throws InterruptedException {
+    void when_noVoterResponds_orAllRefuse_then_theRoundIsRetried() throws Exception {
+        b.fallsSilent();
+        c.fallsSilent();
+        CompletableFuture<Result> result = start();
+        b.awaitQuestion();
+        c.awaitQuestion();
+        clock.advance(LONG);
+        assertEquals(Result.RETRY, result.get(10, TimeUnit.SECONDS));
+
+        b.response = CompletableFuture.completedFuture(PeerResponse.refused("another cluster"));
+        c.response = CompletableFuture.completedFuture(PeerResponse.ok(new byte[] {9}));
+        assertEquals(Result.RETRY, result());
+    }
+
+    @Test
+    void when_thereIsNoVoterToAsk_then_theRoundEndsAtOnce() {
+        leader.votes("a");
+        assertEquals(Result.CONFIRMED, start().getNow(null));
+
+        leader.votes("a", "");
+        assertEquals(Result.RETRY, start().getNow(null));
+
         leader.leadership.stopped(Leadership.End.LOSS, "another leads");
-        assertEquals(Result.RETRY, result(round()));
-        assertEquals(0, askedOfB.availablePermits());
+        assertEquals(Result.RETRY, start().getNow(null));
     }
 
     @Test
-    void when_oneMoreVoterIsNotEnough_then_nobodyIsAsked() throws InterruptedException {
-        leader.node.voting = PlayedLeader.peers(1, 2, 3, 4);
-        leader.members = PlayedLeader.members("a", "b", "c", "d");
-        leader.reconciler.run();
-        assertEquals(Result.RETRY, result(round()));
-        assertEquals(0, askedOfB.availablePermits());
-    }
-
-    @Test
-    void when_storeIsBehindTheReadIndex_then_roundWaitsForIt() throws InterruptedException {
+    void when_theStoreIsBehindTheReadIndex_then_theRoundWaitsForIt() {
+        leader.votes("a");
         applied.set(69);
-        round().start(results::add);
-        assertNull(results.poll(300, TimeUnit.MILLISECONDS));
+        CompletableFuture<Result> late = start();
+        clock.advance(LONG);
+        assertEquals(Result.RETRY, late.getNow(null));
+
+        CompletableFuture<Result> result = start();
+        assertFalse(result.isDone());
         applied.set(70);
         appliedIndexes.wake();
-        assertEquals(Result.CONFIRMED, results.poll(30, TimeUnit.SECONDS));
+        assertEquals(Result.CONFIRMED, result.getNow(null));
+    }
+
+    @Test
+    void when_aFollowerAsks_then_itNeedsARoundUnlessItMakesAQuorum_andNeverWaitsForTheLeadersStore() throws Exception {
+        applied.set(0);
+        assertEquals(INDEX, indexFor("b", TERM).getNow(null));
+        assertEquals(INDEX, indexFor("an observer", TERM).get(10, TimeUnit.SECONDS));
+        assertEquals(List.of(true, false), neededNoRound);
+
+        assertNoLeader(indexFor("b", TERM - 1));
+        assertNoLeader(indexFor("b", TERM + 1));
+    }
+
+    @Test
+    void when_noQuorumConfirms_then_aFollowerGetsNoIndex() throws Exception {
+        b.isIn(TERM + 1);
+        c.isIn(TERM + 1);
+        CompletableFuture<ReadIndex> index = indexFor("an observer", TERM);
+        b.awaitQuestion();
+        b.awaitQuestion();
+        assertFalse(index.isDone());
+
+        leader.leadership.stopped(Leadership.End.LOSS, "another leads");
+        assertNoLeader(index);
+        assertNoLeader(indexFor("b", TERM));
+    }
+
+    /** Another leader may have committed entries between the two terms. */
+    @Test
+    void when_aRoundConfirmsALaterTermOfThisNode_then_theEarlierIndexIsNotGivenOut() throws Exception {
+        b.fallsSilent();
+        c.fallsSilent();
+        CompletableFuture<ReadIndex> index = indexFor("an observer", TERM);
+        b.awaitQuestion();
+        c.awaitQuestion();
+
+        leader.leadership.started(TERM + 2);
+        leader.log.term = TERM + 2;
+        leader.reconciler.countVoters();
+        b.response.complete(b.says(TERM + 2));
+        c.response.complete(c.says(TERM + 2));
+
+        assertNoLeader(index);
     }
 }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** What a leader knows of its term, its voters and its commit index.  */
 final class PlayedLeader implements MemberSource {
@@ -58,6 +59,13 @@ final class PlayedLeader implements MemberSource {
         log.commitIndex = commitIndex;
         leadership.started(term);
         reconciler.run();
+    }
+
+    /** Makes members with these instances the voters; the first is this node. */
+    void votes(String... instances) {
+        members = members(instances);
+        node.voting = peers(IntStream.rangeClosed(1, instances.length).toArray());
+        reconciler.countVoters();
     }
 
     @Override
