@@ -431,6 +431,11 @@ public final class AsyncTrivetClient {
                 "PUT", CLUSTER + "/members/" + Json.path(id), Json.object().put("observer", true));
     }
 
+    public CompletableFuture<Void> updateMember(String id, String http) {
+        return change(
+                "PUT", CLUSTER + "/members/" + Json.path(id), Json.object().put("http", http));
+    }
+
     public CompletableFuture<Void> removeMember(String id) {
         return change("DELETE", CLUSTER + "/members/" + Json.path(id), null);
     }

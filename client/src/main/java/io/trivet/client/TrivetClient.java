@@ -329,6 +329,11 @@ public final class TrivetClient implements AutoCloseable {
         write(async.demoteMember(id));
     }
 
+    /** Changes the address at which clients are told to find a node. All members must run 0.9.0 or later. */
+    public void updateMember(String id, String http) {
+        write(async.updateMember(id, http));
+    }
+
     /** Removes a node, which has no vote afterwards. */
     public void removeMember(String id) {
         write(async.removeMember(id));

@@ -209,7 +209,7 @@ class RefusalTest {
                         Reason.OTHER_ADDRESS,
                         4,
                         "the cluster knows it at host9:1",
-                        () -> rules(MEMBER).requireMember(members(moved("i1")))),
+                        () -> rules(MEMBER).requireAddress(members(moved("i1")))),
                 new Row(
                         Reason.REMOVED,
                         7,
@@ -245,12 +245,30 @@ class RefusalTest {
         assertEquals(Decision.GO_ON_UNREPAIRED, repair(MEMBER, false, Kind.STORE, 0, "storage.repair=off"));
         RecoverRules.requireReaches(8, 8);
         RecoverRules.requireSameEntry(new EntryId(8, 2), 2, MEMBER, ROOT);
-        rules(MEMBER).requireMember(members(FOUNDERS.get(0)));
+        rules(MEMBER).requireAddress(members(FOUNDERS.get(0)));
         for (Member known : List.of(FOUNDERS.get(0), moved(""))) {
             JoinRules.Step step = admit(EMPTIED, running(members(known), Level.NEWEST, false));
             assertNull(step.admitted());
             assertTrue(step.doing().startsWith("waits for a quorum"), step::doing);
         }
+    }
+
+    @Test
+    void when_aNodeStaysDown_then_theAdviceFitsItsCluster() throws Exception {
+        RepairRules alone = new RepairRules(MEMBER, config().storage(), ROOT, true);
+        RepairRules among = new RepairRules(MEMBER, config().storage(), ROOT, false);
+        Damage damage = new Damage(Kind.LOG, "it is wrong", NOW);
+        assertTrue(alone.repairIsOff(damage).contains("--salvage"));
+        assertTrue(among.repairIsOff(damage).contains("member replace n1"));
+        assertTrue(among.notDuringTakeover(damage).getMessage().contains("Start all members"));
+        assertTrue(IdentityRules.leftOut(LEFT_OUT, ROOT).getMessage().contains("member add n1"));
+    }
+
+    @Test
+    void when_aMemberIsRemovedAfterATakeover_then_itWasNotLeftOut() throws Exception {
+        NodeIdentity removed =
+                new NodeIdentity("n2", "c", "i2", NodeIdentity.EMPTY, State.REMOVED, LEFT_OUT.formation());
+        assertEquals(removed, IdentityRules.requireUsable(removed, config().members(), ROOT));
     }
 
     private static Member member(int number, String instance) {

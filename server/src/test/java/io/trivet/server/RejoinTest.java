@@ -203,7 +203,7 @@ class RejoinTest extends ChangingCluster {
         start("n2", THREE);
         start("n3", THREE);
         cluster.nodes().values().forEach(node -> node.started().join());
-        await(() -> post("n2", "/v1/cluster/takeover", "{\"lost\":[\"n1\"]}"), response -> response.status() == 200);
+        await(() -> post("n3", "/v1/cluster/takeover", "{\"lost\":[\"n1\"]}"), response -> response.status() == 200);
         write("n2");
     }
 

@@ -431,6 +431,11 @@ public final class Settings {
         return member;
     }
 
+    /** @throws IllegalArgumentException as {@link #member} */
+    public static NodeConfig.Address memberHttp(String http) {
+        return checked(MEMBER_HTTP, http);
+    }
+
     private static <T> T checked(Setting<T> setting, String text) {
         T value = setting.type().parse(text);
         if (value == null) {

@@ -76,7 +76,7 @@ final class MemberMonitor implements Runnable {
             lag.reset();
             snapshots.reset();
             metrics.reset();
-            if (context.placement().mayOutrankLeader() && isFollower()) {
+            if ((context.placement().mayOutrankLeader() || context.status().isCutOff()) && isFollower()) {
                 context.ask(); // for this node's own status
             }
             return;

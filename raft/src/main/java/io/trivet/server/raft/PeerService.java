@@ -26,10 +26,10 @@ import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.OutcomeCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,12 +72,16 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             NodeIdentity identity) {
         /**
          * Introduces this node to one that is not part of the cluster yet, or perhaps not any more. Does not wait for a first
-         * leader: when a cluster has just been formed, the members that ask have to vote for it.
+         * leader: when a cluster has just been formed, the members that ask have to vote for it. Nor does it wait for a
+         * quorum until the deadline, as the sender is to learn that there is none.
          */
         CompletableFuture<Introduction> introduction(Deadline deadline) {
             return context.leadership().term() == 0
                     ? CompletableFuture.completedFuture(introduction(false))
-                    : reads.readBarrier(deadline, Runnable::run)
+                    : reads.readBarrier(
+                                    Deadline.after(
+                                            Duration.ofMillis(deadline.remainingMillis() * 3 / 4), context.scheduler()),
+                                    Runnable::run)
                             .handle((confirmed, failure) -> introduction(failure == null && !isVoterLeaving()));
         }
 
@@ -92,7 +96,8 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                     context.members().current(),
                     context.status().get().clusterLevel(),
                     confirmed,
-                    context.members().appliedTerm());
+                    context.members().appliedTerm(),
+                    Objects.requireNonNullElse(admin.leader(), ""));
         }
     }
 
@@ -179,21 +184,15 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                         .readIndex(follower, deadline)
                         .thenApply(found -> PeerResponse.ok(PeerCodec.encode(found)));
             }
-            case TRANSFER ->
-                parts.admin().transferFromHere(text(body), deadline).thenApply(PeerService::ok);
+            case TRANSFER, ADD_MEMBER, REMOVE_MEMBER, PROMOTE_MEMBER, DEMOTE_MEMBER, UPDATE_MEMBER ->
+                parts.admin().executeBare(request.kind(), body, deadline).thenApply(PeerService::ok);
+            case ADMINISTER ->
+                parts.admin()
+                        .execute(PeerCodec.decodeAdminRequest(body), deadline)
+                        .thenApply(PeerService::ok);
             case INTRODUCE -> parts.introduction(deadline).thenApply(found -> PeerResponse.ok(PeerCodec.encode(found)));
             case JOIN ->
                 parts.rejoins().accept(PeerCodec.decodeNewcomer(body), deadline).thenApply(PeerService::ok);
-            case ADD_MEMBER ->
-                parts.admin()
-                        .addFromHere(PeerCodec.decodeMember(body), deadline)
-                        .thenApply(PeerService::ok);
-            case REMOVE_MEMBER ->
-                parts.admin().removeFromHere(text(body), deadline).thenApply(PeerService::ok);
-            case PROMOTE_MEMBER ->
-                parts.admin().observeFromHere(text(body), false, deadline).thenApply(PeerService::ok);
-            case DEMOTE_MEMBER ->
-                parts.admin().observeFromHere(text(body), true, deadline).thenApply(PeerService::ok);
             case MARKS, REPORT_FOR_REPAIR, READ_LOG, OFFER_SNAPSHOT -> starting(); // these have handlers
             case METRICS -> parts.reports().answer();
             case PRESENCE, REPORT_LOG, TAKE_OVER -> parts.takeovers().answer(request.kind(), body);
@@ -210,10 +209,6 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
 
     private static PeerResponse ok(Object ignored) {
         return PeerResponse.ok(NOTHING);
-    }
-
-    private static String text(byte[] body) {
-        return new String(body, StandardCharsets.UTF_8);
     }
 
     /**

@@ -21,6 +21,7 @@ import io.trivet.server.raft.jraft.LogApplier;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.LagMonitor;
+import io.trivet.server.raft.membership.LeaderAccess;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
@@ -176,7 +177,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 config.limits().maxInflightWrites(),
                 local.memory().transferBytes(),
                 config.raft().electionTimeout());
-        admin = new ClusterAdmin(context, level, sender, memberThread);
+        admin = new ClusterAdmin(context, level, store, sender, memberThread);
         rejoins = Rejoins.of(config, context, level, admin.changes(), audit);
         WriteQueue queue = writes;
         BooleanSupplier stopped = () -> queue.isStopping() || applier.isHalted();
@@ -388,9 +389,12 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         timer.every(MemberMonitor.INTERVAL, new BehindMetrics(context, local.metrics()));
         LagMonitor lag = new LagMonitor(config.raft().lagWarning(), network.transport());
         CheckSchedule checks = new CheckSchedule(scheduler, check::cost, sender);
+        Duration timeout = config.raft().electionTimeout();
+        LeaderAccess access = new LeaderAccess(scheduler, config.nodeId(), timeout);
         Consumer<ClusterStatus> tasks = status -> {
             checks.update(status);
-            admin.placeLeader(status, config.raft().electionTimeout());
+            admin.placeLeader(status, timeout);
+            admin.leaveIfCutOff(access, status, timeout);
         };
         timer.every(
                 MemberMonitor.INTERVAL,

@@ -2,6 +2,7 @@ package io.trivet.server.auth;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
@@ -71,12 +72,32 @@ public final class Authenticator implements AutoCloseable {
         return isConfigured || (service != null && service.known().isOn());
     }
 
-    /** The same, but asks the cluster first. Without an answer it is what this node knows. */
+    /**
+     * Whether clients need tokens, as the cluster confirms. Without a confirmation only a yes is safe to go by: the future fails rather than
+     * complete with false.
+     */
     public CompletableFuture<Boolean> isOnNow(Executor thread) {
         TokenService service = tokens;
-        return isConfigured || service == null
-                ? CompletableFuture.completedFuture(isConfigured)
-                : service.latest(TIMEOUT, thread).handle((all, failure) -> isOn());
+        if (isConfigured) {
+            return CompletableFuture.completedFuture(true);
+        } else if (service == null) {
+            return CompletableFuture.failedFuture(starting());
+        }
+        return service.latest(TIMEOUT, thread).handle((all, failure) -> {
+            if (failure == null || isOn()) {
+                return isOn();
+            }
+            throw FailureException.unavailable(
+                    Objects.requireNonNullElse(Failure.causeOf(failure), Cause.NO_LEADER),
+                    "this node cannot tell whether authentication is on: "
+                            + Threads.unwrap(failure).getMessage());
+        });
+    }
+
+    /** Whether a client has a root token of the configuration, which is known without the store. */
+    public boolean isRoot(Credentials credentials) {
+        Matcher bearer = BEARER.matcher(Objects.requireNonNullElse(credentials.authorization(), ""));
+        return bearer.matches() && roots.contain(Secrets.hash(bearer.group(1)));
     }
 
     public Passwords passwords() {

@@ -34,6 +34,7 @@ import io.trivet.server.http.page.PageHandler;
 import io.trivet.server.http.v1.WatchHandler;
 import io.trivet.server.http.websocket.WebSocketHandshake;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.service.ClusterService;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpServerConnection;
@@ -95,6 +96,7 @@ final class Dispatcher implements HttpHandler {
     private final RequestLoad load;
     private volatile String waitsFor = "has not opened its store and log yet";
     private volatile RouteIndex routes;
+    private volatile @Nullable ClusterService cluster;
     private volatile boolean serves;
     private volatile boolean stopping;
 
@@ -131,6 +133,11 @@ final class Dispatcher implements HttpHandler {
 
     String waitsFor() {
         return waitsFor;
+    }
+
+    /** From now on, requests that depend on the store are refused until it has the cluster's data. */
+    void awaitDataOf(ClusterService node) {
+        cluster = node;
     }
 
     /** Starts to serve these routes. Until then nearly every request is answered with 503. */
@@ -196,8 +203,7 @@ final class Dispatcher implements HttpHandler {
             sendAtOnce(exchange, refusal(exchange, ErrorAnswers.stopping(), route.write()));
             return;
         }
-        CompletableFuture<Authorization> authorized = identify(
-                        exchange, route, route.rule() == Rule.OPERATE || route.rule() == Rule.ADMIN)
+        CompletableFuture<Authorization> authorized = admit(exchange, route, path)
                 .thenApply(caller -> {
                     countForRate(exchange, path, true);
                     return allowed(route, path, caller);
@@ -244,6 +250,25 @@ final class Dispatcher implements HttpHandler {
         if (hasToken == isKnown && !Routes.isForMonitoring(path) && !rate.admits(exchange.getAttachment(CALLER))) {
             throw ErrorAnswers.rateExceeded(limits.rate());
         }
+    }
+
+    /** Finds out which client asks. A store that has never had the cluster's data knows neither its records nor its tokens. */
+    private CompletableFuture<Authorization> admit(HttpServerExchange exchange, Route route, String path) {
+        boolean latest = route.rule() == Rule.OPERATE || route.rule() == Rule.ADMIN;
+        ClusterService node = cluster;
+        return node == null || node.hasData() || !needsStore(exchange, route, path)
+                ? identify(exchange, route, latest)
+                : node.awaitData(exchange.getIoThread())
+                        .thenComposeAsync(arrived -> identify(exchange, route, latest), exchange.getIoThread());
+    }
+
+    private boolean needsStore(HttpServerExchange exchange, Route route, String path) {
+        return Routes.isOfData(path)
+                || switch (route.rule()) {
+                    case OPEN -> false;
+                    case ANY_TOKEN, OPERATE_ALONE -> !authenticator.isRoot(credentials(exchange));
+                    default -> true;
+                };
     }
 
     /**

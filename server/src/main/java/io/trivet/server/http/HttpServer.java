@@ -188,6 +188,7 @@ public final class HttpServer {
         EtcdMethods etcd = new EtcdMethods(answers, memory.budget(), dispatcher.etcdCalls());
         EtcdApi.addTo(etcd, services, authenticator, config);
         routes.addAll(Routes.ofEtcd(services, etcd));
+        dispatcher.awaitDataOf(services.cluster());
         serve(routes);
         probes = Probes.of(services.cluster());
         probeServer.use(probes);

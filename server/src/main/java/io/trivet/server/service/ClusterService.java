@@ -145,13 +145,36 @@ public final class ClusterService {
         return new Health(!lacksVote, lacksVote ? "this node is a learner" : "");
     }
 
-    /** Makes a member the leader, and completes when the cluster has its new leader. */
-    public CompletableFuture<Void> transferLeadership(String to, Duration timeout) {
+    /** Whether the store has had a state of the cluster since this node became a member. It may be stale. */
+    public boolean hasData() {
+        return cluster.hasData() || log.staleness() != null;
+    }
+
+    /** Completes when this node {@link #hasData}. Waits only for as long as the first election of a new cluster may take. */
+    public CompletableFuture<Void> awaitData(Executor thread) {
+        return log.readBarrier(Deadline.after(config.raft().electionTimeout(), scheduler), thread)
+                .exceptionally(failure -> {
+                    if (hasData()) {
+                        return null;
+                    }
+                    throw FailureException.unavailable(
+                            Failure.Cause.STARTING,
+                            "this node does not have the cluster's data yet; it is "
+                                    + readiness().reason());
+                });
+    }
+
+    /**
+     * Makes a member the leader, and completes when the cluster has its new leader.
+     *
+     * @param token the client's, here and in the changes of members; null without one
+     */
+    public CompletableFuture<Void> transferLeadership(String to, @Nullable TokenVersion token, Duration timeout) {
         if (!cluster.hasMember(to)) {
             return CompletableFuture.failedFuture(
                     new FailureException(new Failure.Invalid("unknown_member", "no member has the id " + to)));
         }
-        return onWorker(cluster.transferLeadership(to, Deadline.after(timeout, scheduler)));
+        return onWorker(cluster.transferLeadership(to, token, Deadline.after(timeout, scheduler)));
     }
 
     /**
@@ -159,25 +182,47 @@ public final class ClusterService {
      * it is an observer.
      */
     public CompletableFuture<Void> addMember(
-            String id, String raftAddress, String httpAddress, boolean observer, Duration timeout) {
+            String id,
+            String raftAddress,
+            String httpAddress,
+            boolean observer,
+            @Nullable TokenVersion token,
+            Duration timeout) {
         Member member;
         try {
             member = Settings.member(id, raftAddress, httpAddress);
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(
-                    new FailureException(new Failure.Invalid("invalid_member", String.valueOf(e.getMessage()))));
+            return invalid(e);
         }
-        return onWorker(cluster.addMember(member, observer, Deadline.after(timeout, scheduler)));
+        return onWorker(cluster.addMember(member, observer, token, Deadline.after(timeout, scheduler)));
+    }
+
+    /** Changes the address at which clients are told to find a member. */
+    public CompletableFuture<Void> updateMember(
+            String id, String httpAddress, @Nullable TokenVersion token, Duration timeout) {
+        NodeConfig.Address http;
+        try {
+            http = Settings.memberHttp(httpAddress);
+        } catch (IllegalArgumentException e) {
+            return invalid(e);
+        }
+        return onWorker(cluster.updateMember(id, http, token, Deadline.after(timeout, scheduler)));
+    }
+
+    private static CompletableFuture<Void> invalid(IllegalArgumentException why) {
+        return CompletableFuture.failedFuture(
+                new FailureException(new Failure.Invalid("invalid_member", String.valueOf(why.getMessage()))));
     }
 
     /** Has a member observe from now on, or vote, and completes when it does. */
-    public CompletableFuture<Void> observe(String id, boolean observes, Duration timeout) {
-        return onWorker(cluster.observe(id, observes, Deadline.after(timeout, scheduler)));
+    public CompletableFuture<Void> observe(
+            String id, boolean observes, @Nullable TokenVersion token, Duration timeout) {
+        return onWorker(cluster.observe(id, observes, token, Deadline.after(timeout, scheduler)));
     }
 
     /** Removes a member for ever, and completes when it does not vote any more. */
-    public CompletableFuture<Void> removeMember(String id, Duration timeout) {
-        return onWorker(cluster.removeMember(id, Deadline.after(timeout, scheduler)));
+    public CompletableFuture<Void> removeMember(String id, @Nullable TokenVersion token, Duration timeout) {
+        return onWorker(cluster.removeMember(id, token, Deadline.after(timeout, scheduler)));
     }
 
     /** Has every member read its files and compare its replica now. Completes with the log index of that check, when it has begun. */

@@ -134,7 +134,8 @@ class MonitorTest {
                                     "",
                                     Duration.ZERO,
                                     integrity,
-                                    Candidacy.DEFAULT),
+                                    Candidacy.DEFAULT,
+                                    false),
                     lag);
         }
 

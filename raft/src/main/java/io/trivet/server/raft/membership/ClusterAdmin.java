@@ -8,16 +8,19 @@ import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.peer.AdminRequest;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerCodec;
-import io.trivet.server.raft.peer.PeerRequest;
+import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
+import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
-import java.nio.charset.StandardCharsets;
+import io.trivet.statemachine.command.TokenVersion;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,12 +43,14 @@ public final class ClusterAdmin {
     private final MemberChanges changes;
     private final LeadershipTransfer transfer;
     private final ClusterLevel level;
+    private final Store store;
 
     /** @param thread for calls that JRaft may block */
-    public ClusterAdmin(RaftContext context, ClusterLevel level, Proposer proposer, TimerThread thread) {
+    public ClusterAdmin(RaftContext context, ClusterLevel level, Store store, Proposer proposer, TimerThread thread) {
         this.context = context;
         this.members = context.members();
         this.level = level;
+        this.store = store;
         voters = new VoterReconciler(
                 context.scheduler(),
                 context.node(),
@@ -81,6 +86,11 @@ public final class ClusterAdmin {
     /** The members, as this node knows them. */
     public List<Member> members() {
         return members.list();
+    }
+
+    /** See {@link Members#hasData}. */
+    public boolean hasData() {
+        return members.hasData();
     }
 
     /** Whether a member votes, as far as this node knows. Observers never do, and a member that was added has to join first. */
@@ -126,19 +136,15 @@ public final class ClusterAdmin {
      * Makes a member the leader. It then ignores priorities for {@link LeaderPlacement#HOLD}.
      *
      * @param to the node id of a member
+     * @param token the client's, which the leader checks once more; null without one
      * @return completes when that member leads, or another one in its place; fails with {@link Failure.Unavailable}
      *     when the leadership does not change, and with {@link Failure.Unknown} at the deadline
      */
-    public CompletableFuture<Void> transferLeadership(String to, Deadline deadline) {
-        return byLeader(
-                PeerRequest.Kind.TRANSFER,
-                to.getBytes(StandardCharsets.UTF_8),
-                () -> transferFromHere(to, deadline),
-                deadline);
+    public CompletableFuture<Void> transferLeadership(String to, @Nullable TokenVersion token, Deadline deadline) {
+        return byLeader(AdminRequest.of(Kind.TRANSFER, token, to), deadline);
     }
 
-    /** As {@link #transferLeadership}, but fails when this node does not lead. */
-    public CompletableFuture<Void> transferFromHere(String to, Deadline deadline) {
+    private CompletableFuture<Void> transferFromHere(String to, Deadline deadline) {
         Member member = members.find(to);
         if (member == null) {
             return CompletableFuture.failedFuture(
@@ -154,9 +160,8 @@ public final class ClusterAdmin {
 
     /** Asks a member for a transfer to itself. That has no other effect than its hold, and none unless the member leads. */
     private void hold(Member member) {
-        byte[] id = member.id().getBytes(StandardCharsets.UTF_8);
         Deadline deadline = Deadline.after(LeaderPlacement.FIRST_PROBATION, context.scheduler());
-        context.transport().ask(member.raft(), PeerRequest.Kind.TRANSFER, id, deadline);
+        send(member.raft(), AdminRequest.of(Kind.TRANSFER, TokenVersion.ROOT, member.id()), deadline);
     }
 
     /**
@@ -183,6 +188,16 @@ public final class ClusterAdmin {
         });
     }
 
+    /** Hands over if no quorum can connect to this node. The leader has to call this with each status. */
+    public void leaveIfCutOff(LeaderAccess access, ClusterStatus status, Duration electionTimeout) {
+        Electorate electorate = voters.electorate(context.leadership().leadingTerm());
+        MemberView to = electorate == null ? null : access.successor(status, electorate);
+        if (to != null) {
+            abdicate(
+                    to.member(), electionTimeout, Deadline.after(electionTimeout.multipliedBy(3), context.scheduler()));
+        }
+    }
+
     /**
      * Transfers the leadership to another voter, if this node leads and there are other members.
      *
@@ -196,7 +211,7 @@ public final class ClusterAdmin {
     }
 
     /**
-     * The same for a leader whose disk fails: also while the voters change.
+     * Transfers the leadership of a node that cannot do its work, also while the voters change.
      *
      * @param to null for the best voter that answers
      */
@@ -231,66 +246,38 @@ public final class ClusterAdmin {
      *
      * @param member its id, and the addresses at which it will be reached
      * @param observer whether it never votes
+     * @param token as in {@link #transferLeadership}
      * @return completes when it may join; it is a learner until it has caught up. Fails with
      *     a {@link MemberRefusal} when the cluster refuses, with {@link Failure.Unavailable} when nothing was
      *     changed, and with {@link Failure.Unknown} when the outcome is not known, at the latest at the
      *     deadline
      */
-    public CompletableFuture<Void> addMember(Member member, boolean observer, Deadline deadline) {
-        io.trivet.statemachine.command.Member added = Members.unjoined(member).observing(observer);
-        Supplier<CompletableFuture<Void>> add = () -> change(
-                PeerRequest.Kind.ADD_MEMBER, PeerCodec.encode(added), () -> addFromHere(added, deadline), deadline);
-        return observer ? withObservers(add, deadline) : add.get();
-    }
-
-    /** A leader of an older build would add an observer as a voter, so that is found out before it is asked. */
-    private CompletableFuture<Void> withObservers(Supplier<CompletableFuture<Void>> change, Deadline deadline) {
-        return level.require(Level.THIRD_RELEASE, deadline).thenCompose(understood -> change.get());
-    }
-
-    /**
-     * Has a member observe from now on, or vote.
-     *
-     * @return completes when it does; fails as {@link #addMember}
-     */
-    public CompletableFuture<Void> observe(String id, boolean observes, Deadline deadline) {
-        return withObservers(
-                () -> change(
-                        observes ? PeerRequest.Kind.DEMOTE_MEMBER : PeerRequest.Kind.PROMOTE_MEMBER,
-                        id.getBytes(StandardCharsets.UTF_8),
-                        () -> observeFromHere(id, observes, deadline),
-                        deadline),
-                deadline);
-    }
-
-    /** As {@link #observe}, but fails when this node does not lead. */
-    public CompletableFuture<Void> observeFromHere(String id, boolean observes, Deadline deadline) {
-        return withObservers(() -> changes.observe(id, observes, deadline), deadline);
-    }
-
-    /**
-     * Removes a member for ever.
-     *
-     * @return completes when it does not vote any more; fails as {@link #addMember}
-     */
-    public CompletableFuture<Void> removeMember(String id, Deadline deadline) {
+    public CompletableFuture<Void> addMember(
+            Member member, boolean observer, @Nullable TokenVersion token, Deadline deadline) {
+        byte[] added = PeerCodec.encode(Members.unjoined(member).observing(observer));
         return change(
-                PeerRequest.Kind.REMOVE_MEMBER,
-                id.getBytes(StandardCharsets.UTF_8),
-                () -> changes.remove(id, deadline),
+                new AdminRequest(Kind.ADD_MEMBER, token, added),
+                observer ? Level.THIRD_RELEASE : Level.OLDEST,
                 deadline);
     }
 
-    /** As {@link #addMember}, but fails when this node does not lead. */
-    public CompletableFuture<Void> addFromHere(io.trivet.statemachine.command.Member member, Deadline deadline) {
-        return member.observer()
-                ? withObservers(() -> changes.add(member, deadline), deadline)
-                : changes.add(member, deadline);
+    /** Has a member observe from now on, or vote. Completes when it does; otherwise as {@link #addMember}. */
+    public CompletableFuture<Void> observe(
+            String id, boolean observes, @Nullable TokenVersion token, Deadline deadline) {
+        Kind kind = observes ? Kind.DEMOTE_MEMBER : Kind.PROMOTE_MEMBER;
+        return change(AdminRequest.of(kind, token, id), Level.THIRD_RELEASE, deadline);
     }
 
-    /** As {@link #removeMember}, but fails when this node does not lead. */
-    public CompletableFuture<Void> removeFromHere(String id, Deadline deadline) {
-        return changes.remove(id, deadline);
+    /** Gives a member another address for clients; otherwise as {@link #addMember}. */
+    public CompletableFuture<Void> updateMember(
+            String id, Address http, @Nullable TokenVersion token, Deadline deadline) {
+        byte[] updated = PeerCodec.encode(new io.trivet.statemachine.command.Member(id, "", "", http.toString()));
+        return change(new AdminRequest(Kind.UPDATE_MEMBER, token, updated), Level.NINTH_RELEASE, deadline);
+    }
+
+    /** Removes a member for ever. Completes when it does not vote any more; otherwise as {@link #addMember}. */
+    public CompletableFuture<Void> removeMember(String id, @Nullable TokenVersion token, Deadline deadline) {
+        return change(AdminRequest.of(Kind.REMOVE_MEMBER, token, id), Level.OLDEST, deadline);
     }
 
     /** Changes the members, if this node leads. */
@@ -298,23 +285,83 @@ public final class ClusterAdmin {
         return changes;
     }
 
-    private CompletableFuture<Void> change(
-            PeerRequest.Kind kind, byte[] body, Supplier<CompletableFuture<Void>> here, Deadline deadline) {
-        return deadline.bound(
-                byLeader(kind, body, here, deadline),
-                () -> FailureException.unknown("the deadline passed before the members were changed"));
+    /** @param needed the level; a leader of an older build would add an observer as a voter, so it is not asked without that */
+    private CompletableFuture<Void> change(AdminRequest request, int needed, Deadline deadline) {
+        return withLevel(
+                needed,
+                deadline,
+                () -> deadline.bound(
+                        byLeader(request, deadline),
+                        () -> FailureException.unknown("the deadline passed before the members were changed")));
     }
 
-    /** @param here what to do if this node leads */
-    private CompletableFuture<Void> byLeader(
-            PeerRequest.Kind kind, byte[] body, Supplier<CompletableFuture<Void>> here, Deadline deadline) {
+    private CompletableFuture<Void> withLevel(int needed, Deadline deadline, Supplier<CompletableFuture<Void>> change) {
+        return level.require(needed, deadline).thenCompose(understood -> change.get());
+    }
+
+    private CompletableFuture<Void> byLeader(AdminRequest request, Deadline deadline) {
         Address leader = context.raftState().leader();
         if (leader == null || !members.has(leader)) {
             return CompletableFuture.failedFuture(FailureException.noLeader("the cluster has no leader now"));
         }
         return leader.equals(context.node().self())
-                ? here.get()
-                : context.transport().ask(leader, kind, body, deadline).thenAccept(ClusterAdmin::requireAgreed);
+                ? execute(request, deadline)
+                : send(leader, request, deadline).thenAccept(ClusterAdmin::requireAgreed);
+    }
+
+    /** Older leaders know only the bare request. An update is sent once all members are new, perhaps before the level has risen. */
+    private CompletableFuture<PeerResponse> send(Address to, AdminRequest request, Deadline deadline) {
+        return level.current() >= Level.NINTH_RELEASE || request.kind() == Kind.UPDATE_MEMBER
+                ? context.transport().ask(to, Kind.ADMINISTER, PeerCodec.encode(request), deadline)
+                : context.transport().ask(to, request.kind(), request.body(), deadline);
+    }
+
+    /** Carries out a request that names no token. While older members may run, the sender's check of the client has to do. */
+    public CompletableFuture<Void> executeBare(Kind kind, byte[] body, Deadline deadline) {
+        TokenVersion token = level.current() < Level.NINTH_RELEASE ? TokenVersion.ROOT : null;
+        return execute(new AdminRequest(kind, token, body), deadline);
+    }
+
+    /** Carries out a request of this node's client or of another member. Fails unless this node leads. */
+    public CompletableFuture<Void> execute(AdminRequest request, Deadline deadline) {
+        try {
+            requireToken(request.token());
+            String id = request.memberId();
+            return switch (request.kind()) {
+                case TRANSFER -> transferFromHere(id, deadline);
+                case REMOVE_MEMBER -> changes.remove(id, deadline);
+                case PROMOTE_MEMBER, DEMOTE_MEMBER ->
+                    withLevel(
+                            Level.THIRD_RELEASE,
+                            deadline,
+                            () -> changes.observe(id, request.kind() == Kind.DEMOTE_MEMBER, deadline));
+                case ADD_MEMBER -> {
+                    io.trivet.statemachine.command.Member added = PeerCodec.decodeMember(request.body());
+                    yield withLevel(
+                            added.observer() ? Level.THIRD_RELEASE : Level.OLDEST,
+                            deadline,
+                            () -> changes.add(added, deadline));
+                }
+                case UPDATE_MEMBER -> {
+                    io.trivet.statemachine.command.Member updated = PeerCodec.decodeMember(request.body());
+                    yield changes.update(updated.id(), updated.http(), deadline);
+                }
+                default -> throw new IOException(request.kind() + " changes no member and no leader");
+            };
+        } catch (IOException | FailureException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** The node that has checked the client may be behind. An established leader's store has each change that was acknowledged. */
+    private void requireToken(@Nullable TokenVersion token) {
+        if (TokenVersion.ROOT.equals(token)) {
+            return;
+        } else if (!context.leadership().isEstablished()) {
+            throw FailureException.noLeader("this node does not lead");
+        } else if (!store.accounts().allow(token, store.time())) {
+            throw FailureException.tokenEnded();
+        }
     }
 
     private static void requireAgreed(PeerResponse response) {

@@ -63,7 +63,7 @@ public final class ClusterJoin {
         }
         Formation formation = Objects.requireNonNull(folder.identity().formation());
         Members members = new Members(store, formation, self.instance(), config);
-        rules.requireMember(members.current());
+        rules.requireAddress(members.current());
         MemberCheck.compareLists(config, members);
         return members;
     }

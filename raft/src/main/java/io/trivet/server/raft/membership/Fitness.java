@@ -7,6 +7,7 @@ import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.storage.DiskHealth;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Which followers could take the leader's place now, without a cost to any client. */
@@ -47,8 +48,13 @@ final class Fitness {
      * priority, then the one that has applied the most. Null if none has responded.
      */
     static @Nullable MemberView successor(ClusterStatus cluster) {
+        return successor(cluster, member -> true);
+    }
+
+    /** Chooses as {@link #successor(ClusterStatus)} among some members. */
+    static @Nullable MemberView successor(ClusterStatus cluster, Predicate<MemberView> isEligible) {
         return cluster.members().stream()
-                .filter(member -> member.status().role() == Role.FOLLOWER)
+                .filter(member -> member.status().role() == Role.FOLLOWER && isEligible.test(member))
                 .max(Comparator.comparing((MemberView member) -> member.status().canAcknowledge())
                         .thenComparing(member -> member.status().fault().isEmpty())
                         .thenComparingInt(member -> objection(cluster, member).isEmpty() ? member.priority() : -1)

@@ -103,7 +103,8 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                     + self.nodeId() + " --raft " + config.self().raft() + " --http "
                     + config.self().http() + endpoint(source));
         } else if (!known.instance().isEmpty() && !introduction.confirmed()) {
-            return Step.waiting(withoutQuorum(source));
+            return Step.waiting(
+                    introduction.leader().equals(self.nodeId()) ? stillLeads(source) : withoutQuorum(source));
         } else if (!known.instance().isEmpty() && !rejoins) {
             throw lostItsDisk(source);
         } else if (introduction.membership().index() > 0
@@ -130,7 +131,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
 
     /**
      * Whether a member is this node, with this data directory. When a cluster has just been formed, only its formation has
-     * the data directorys of its members.
+     * the data directories of its members.
      */
     private boolean isThis(@Nullable Member member) {
         return member != null
@@ -144,6 +145,11 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 + " is a member that has data: if data_dir is right, its disk was lost, or its folder was removed, and what it has"
                 + " acknowledged with it. Replace it: " + Installation.command("member replace " + config.nodeId())
                 + endpoint(source) + " --wait 0, and start the node");
+    }
+
+    private String stillLeads(NodeConfig.Member source) {
+        return "waits for another leader: its data directory is empty, and " + source.id()
+                + " follows an earlier process of " + self.nodeId() + ". If this lasts, stop that process";
     }
 
     /** No member can be replaced then. */
@@ -270,11 +276,11 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
     // ------------------------------------------------------------------ being a member
 
     /**
-     * A node whose store has its removal starts too, as its vote may still be needed. {@link RemovalMonitor} ends it.
+     * Refuses a member that has moved. A node whose store has its removal starts, as its vote may still be needed. {@link RemovalMonitor} ends it.
      *
      * @param members as this node's store has them
      */
-    public void requireMember(Membership members) {
+    public void requireAddress(Membership members) {
         Member known = members.member(self.nodeId());
         if (known != null
                 && !members.removed().contains(self.instance())

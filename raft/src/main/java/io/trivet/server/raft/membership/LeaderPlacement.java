@@ -61,8 +61,8 @@ public final class LeaderPlacement {
     }
 
     /** For this node's status. Takes no lock. */
-    Candidacy candidacy() {
-        return new Candidacy(priority, unreachable, deferral);
+    Candidacy candidacy(boolean isCutOff) {
+        return new Candidacy(priority, unreachable, deferral, isCutOff);
     }
 
     /** This node has asked all members for their status. */

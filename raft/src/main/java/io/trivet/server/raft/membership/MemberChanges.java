@@ -96,6 +96,36 @@ public final class MemberChanges {
         }
     }
 
+    private static Member named(String id, Membership now) {
+        Member member = now.member(id);
+        if (member == null) {
+            throw MemberRefusal.UNKNOWN_MEMBER.because("there is no member " + id);
+        }
+        return member;
+    }
+
+    /**
+     * Gives a member another address for clients. No vote changes, so this needs no other change to have ended.
+     *
+     * @return as {@link #add}
+     */
+    public CompletableFuture<Void> update(String id, String http, Deadline deadline) {
+        return decide(now -> {
+            Member member = named(id, now);
+            if (member.http().equals(http)) {
+                return CompletableFuture.completedFuture(null);
+            }
+            for (Member any : now.members()) {
+                if (any.http().equals(http) || any.raft().equals(http)) {
+                    throw MemberRefusal.ADDRESS_TAKEN.because(any.id() + " has this address already");
+                }
+            }
+            List<Member> next = new ArrayList<>(now.members());
+            next.set(next.indexOf(member), new Member(id, member.instance(), member.raft(), http, member.observer()));
+            return change(new Membership(now.index(), next, now.removed()), deadline);
+        });
+    }
+
     /**
      * Removes a member for ever; its data folder cannot come back.
      *
@@ -103,10 +133,7 @@ public final class MemberChanges {
      */
     public CompletableFuture<Void> remove(String id, Deadline deadline) {
         return decide(now -> {
-            Member leaving = now.member(id);
-            if (leaving == null) {
-                throw MemberRefusal.UNKNOWN_MEMBER.because("there is no member " + id);
-            }
+            Member leaving = named(id, now);
             requireNoOtherChange(now, id);
             List<Member> next = new ArrayList<>(now.members());
             next.remove(leaving);
@@ -154,10 +181,7 @@ public final class MemberChanges {
      */
     public CompletableFuture<Void> observe(String id, boolean observes, Deadline deadline) {
         return decide(now -> {
-            Member member = now.member(id);
-            if (member == null) {
-                throw MemberRefusal.UNKNOWN_MEMBER.because("there is no member " + id);
-            }
+            Member member = named(id, now);
             requireNoOtherChange(now, id);
             Address peer = Members.raft(member);
             CompletableFuture<Void> changed = CompletableFuture.completedFuture(null);
@@ -184,10 +208,8 @@ public final class MemberChanges {
         NodeIdentity newcomer = asking.identity();
         return decide(now -> {
             requireLevel(asking);
-            Member member = now.member(newcomer.nodeId());
-            if (member == null) {
-                throw MemberRefusal.UNKNOWN_MEMBER.because("there is no member " + newcomer.nodeId());
-            } else if (member.instance().equals(newcomer.instance())) {
+            Member member = named(newcomer.nodeId(), now);
+            if (member.instance().equals(newcomer.instance())) {
                 return CompletableFuture.completedFuture(null);
             } else if (!member.instance().isEmpty() || now.removed().contains(newcomer.instance())) {
                 throw MemberRefusal.MEMBER_EXISTS.because(newcomer.nodeId() + " is a member with another data folder");

@@ -23,6 +23,7 @@ public final class Members implements Leadership.NodeIds {
     private final Membership first;
     private volatile Addressed last;
     private volatile Membership committed = Membership.NONE;
+    private volatile boolean hasData;
 
     /** @param instance identifies this node's data folder */
     public Members(Store store, Formation formation, String instance, NodeConfig config) {
@@ -53,6 +54,17 @@ public final class Members implements Leadership.NodeIds {
         boolean isOfFormation = store.appliedTerm() >= formation.firstTerm();
         Membership stored = store.membership();
         return isOfFormation && stored.index() > 0 ? stored : first;
+    }
+
+    /**
+     * Whether the store has reached the entry that made this node a member. Before that it is empty, or has a past that the cluster had
+     * left when this node came.
+     */
+    public boolean hasData() {
+        if (!hasData && store.membership().knows(instance)) {
+            hasData = true;
+        }
+        return hasData;
     }
 
     /** The term of the last applied entry. Read after {@link #current}, it is at least that of the list. */

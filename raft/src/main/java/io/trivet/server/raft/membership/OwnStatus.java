@@ -1,9 +1,12 @@
 package io.trivet.server.raft.membership;
 
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.Damage;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.storage.RaftStorage;
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class OwnStatus implements OwnCondition {
     private final RaftNode node;
     private final CachedRaftState raftState;
+    private final PeerTransport transport;
     private final Leadership leadership;
     private final boolean founder;
     private final Store store;
@@ -38,6 +42,7 @@ public final class OwnStatus implements OwnCondition {
     OwnStatus(
             RaftNode node,
             CachedRaftState raftState,
+            PeerTransport transport,
             Leadership leadership,
             boolean founder,
             Store store,
@@ -49,6 +54,7 @@ public final class OwnStatus implements OwnCondition {
             LeaderPlacement placement) {
         this.node = node;
         this.raftState = raftState;
+        this.transport = transport;
         this.leadership = leadership;
         this.founder = founder;
         this.store = store;
@@ -91,6 +97,8 @@ public final class OwnStatus implements OwnCondition {
     }
 
     private MemberStatus status(Map<String, Duration> known) {
+        String hang = storage.health().hang();
+        Damage damage = storage.health().damage();
         return new MemberStatus(
                 role(),
                 leadership.term(),
@@ -106,10 +114,17 @@ public final class OwnStatus implements OwnCondition {
                 shortage(),
                 snapshots.loading(),
                 known,
-                storage.health().fault(),
+                hang.isEmpty() && damage != null ? MemberStatus.DAMAGED + damage.detail() : hang,
                 storage.health().syncTime(),
-                new Integrity(check.get(), storage.health().damage() != null, lastRepair),
-                placement.candidacy());
+                new Integrity(check.get(), damage != null, lastRepair),
+                placement.candidacy(isCutOff()),
+                !hang.isEmpty());
+    }
+
+    /** Whether this node has a leader, and cannot connect to it. */
+    public boolean isCutOff() {
+        Address leader = raftState.leader();
+        return leader != null && transport.isAbsent(leader);
     }
 
     private Role role() {

@@ -69,6 +69,7 @@ public record RaftContext(
         OwnStatus status = new OwnStatus(
                 node,
                 raftState,
+                transport,
                 leadership,
                 founder,
                 store,

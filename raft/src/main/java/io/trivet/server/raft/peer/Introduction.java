@@ -14,8 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param level the level of that cluster
  * @param confirmed whether a quorum has confirmed the membership, and only its members vote; otherwise it may be outdated
  * @param term of the last entry that it has applied, read after the membership; 0 from a node before 0.8.0
+ * @param leader the id of the member that it follows, or its own; empty for none, and from a node before 0.9.0
  */
-public record Introduction(NodeIdentity identity, Membership membership, int level, boolean confirmed, long term) {
+public record Introduction(
+        NodeIdentity identity, Membership membership, int level, boolean confirmed, long term, String leader) {
+
+    /** The introduction of a node that knows no leader. */
+    public Introduction(NodeIdentity identity, Membership membership, int level, boolean confirmed, long term) {
+        this(identity, membership, level, confirmed, term, "");
+    }
 
     public boolean isMember() {
         return identity.state() == NodeIdentity.State.MEMBER;

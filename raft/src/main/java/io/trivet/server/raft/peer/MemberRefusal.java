@@ -19,12 +19,18 @@ public enum MemberRefusal {
     /** Another change has not finished. */
     CHANGE_UNDER_WAY,
     /** Too few of the members that would be left answer, so the cluster could lose its quorum. */
-    QUORUM_AT_RISK;
+    QUORUM_AT_RISK,
+    /** The client's token has ended or was changed, or it has none and needs one. Sent from level 10 on. */
+    TOKEN_CHANGED;
 
     /** The failure of the change, of which nothing has happened. */
     public FailureException because(String detail) {
         String code = name().toLowerCase(Locale.ROOT);
         return new FailureException(
-                this == UNKNOWN_MEMBER ? new Failure.Missing(code, detail) : new Failure.Conflict(code, detail));
+                switch (this) {
+                    case UNKNOWN_MEMBER -> new Failure.Missing(code, detail);
+                    case TOKEN_CHANGED -> new Failure.Unauthenticated(detail);
+                    default -> new Failure.Conflict(code, detail);
+                });
     }
 }

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param syncTime the median time of its log's last syncs; zero when that is not known
  * @param integrity null for a build before 0.6.0, which can neither repair itself nor help another
  * @param candidacy sent only together with {@code integrity}
+ * @param hangs whether the fault keeps it from storing entries. A damaged member still stores them
  */
 public record MemberStatus(
         Role role,
@@ -47,9 +48,10 @@ public record MemberStatus(
         String fault,
         Duration syncTime,
         @Nullable Integrity integrity,
-        Candidacy candidacy) {
+        Candidacy candidacy,
+        boolean hangs) {
 
-    /** How a {@link #fault} begins unless the disk hangs. All releases that report damage send these words. */
+    /** How a {@link #fault} begins unless the disk hangs. Members before 0.9.0 read these words in place of {@link #hangs}. */
     public static final String DAMAGED = "its data is damaged: ";
 
     /** Of a member that receives no snapshot, and tells nothing of its disk or of how far it is behind. */
@@ -80,7 +82,8 @@ public record MemberStatus(
                 "",
                 Duration.ZERO,
                 null,
-                Candidacy.DEFAULT);
+                Candidacy.DEFAULT,
+                false);
     }
 
     /**
@@ -96,7 +99,7 @@ public record MemberStatus(
      * quorum for writes must use this.
      */
     public boolean canAcknowledge() {
-        return role != Role.UNREACHABLE && loading.totalBytes() == 0 && (fault.isEmpty() || fault.startsWith(DAMAGED));
+        return role != Role.UNREACHABLE && loading.totalBytes() == 0 && !hangs;
     }
 
     /**
@@ -127,7 +130,8 @@ public record MemberStatus(
                         fault,
                         syncTime,
                         integrity,
-                        candidacy);
+                        candidacy,
+                        hangs);
     }
 
     /** Whether it has found damage that is not repaired yet. */
@@ -163,7 +167,8 @@ public record MemberStatus(
                 fault,
                 Duration.ZERO,
                 new Integrity(Integrity.Check.NONE, true, null),
-                Candidacy.DEFAULT);
+                Candidacy.DEFAULT,
+                false);
     }
 
     /** The status of a member that did not answer. */
@@ -175,10 +180,12 @@ public record MemberStatus(
      * @param priority its {@code raft.leader_priority}
      * @param unreachable the ids of the members that did not respond when it last asked for their status
      * @param deferral why it leads although a voter has a higher priority; empty otherwise
+     * @param isCutOff whether it cannot connect to the leader that it follows; never so for a build before 0.9.0
      */
-    public record Candidacy(int priority, List<String> unreachable, String deferral) {
+    public record Candidacy(int priority, List<String> unreachable, String deferral, boolean isCutOff) {
         /** Also that of a build before 0.7.0, which sends none. */
-        public static final Candidacy DEFAULT = new Candidacy(NodeConfig.Raft.DEFAULT_LEADER_PRIORITY, List.of(), "");
+        public static final Candidacy DEFAULT =
+                new Candidacy(NodeConfig.Raft.DEFAULT_LEADER_PRIORITY, List.of(), "", false);
 
         void write(DataOutputStream out) throws IOException {
             out.writeInt(priority);
@@ -187,6 +194,7 @@ public record MemberStatus(
                 out.writeUTF(member);
             }
             out.writeUTF(deferral);
+            out.writeBoolean(isCutOff);
         }
 
         static Candidacy read(DataInputStream in) throws IOException {
@@ -195,7 +203,8 @@ public record MemberStatus(
             for (int left = in.readInt(); left > 0; left--) {
                 unreachable.add(in.readUTF());
             }
-            return new Candidacy(priority, List.copyOf(unreachable), in.readUTF());
+            return new Candidacy(
+                    priority, List.copyOf(unreachable), in.readUTF(), in.available() > 0 && in.readBoolean());
         }
     }
 }

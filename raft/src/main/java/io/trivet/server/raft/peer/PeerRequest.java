@@ -38,6 +38,13 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
         PROMOTE_MEMBER,
         /** Make the member named in the body an observer; only for the leader. */
         DEMOTE_MEMBER,
+        /** Give the member in the body its address for clients; only within {@link #ADMINISTER}. */
+        UPDATE_MEMBER,
+        /**
+         * Carry out the {@link AdminRequest} in the body, if its token is valid; only for the leader. From level 10 on, it wraps {@link
+         * #TRANSFER} and the changes of members.
+         */
+        ADMINISTER,
         /** Return the identity of your data folder, and whether you have a leader. */
         PRESENCE,
         /** Report how far your log goes. */

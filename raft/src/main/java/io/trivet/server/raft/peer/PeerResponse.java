@@ -54,6 +54,8 @@ public record PeerResponse(Result result, String reason, String message, byte[] 
             return new PeerResponse(Result.REFUSED, conflict.code().toUpperCase(Locale.ROOT), message, NOTHING);
         } else if (failure instanceof Failure.Missing missing) {
             return new PeerResponse(Result.REFUSED, missing.code().toUpperCase(Locale.ROOT), message, NOTHING);
+        } else if (failure instanceof Failure.Unauthenticated) {
+            return new PeerResponse(Result.REFUSED, MemberRefusal.TOKEN_CHANGED.name(), message, NOTHING);
         }
         return new PeerResponse(Result.UNKNOWN, "", message, NOTHING);
     }

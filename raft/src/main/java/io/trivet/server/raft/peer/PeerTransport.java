@@ -38,6 +38,9 @@ public final class PeerTransport {
         /** Why the last request got no answer, empty when it got one. */
         private volatile String trouble = "";
 
+        /** See {@link PeerTransport#isAbsent}. */
+        private volatile boolean isAbsent;
+
         Peer(PeerConnection connection) {
             this.connection = connection;
         }
@@ -86,11 +89,20 @@ public final class PeerTransport {
     }
 
     /**
+     * Whether the last request to an address has shown that no running member is there: there was no connection, or another node has
+     * responded, or one that is starting. A request without a response shows nothing, as the member may be busy.
+     */
+    public boolean isAbsent(Address at) {
+        Peer peer = members.get(at);
+        return peer != null && peer.isAbsent;
+    }
+
+    /**
      * Sends a request. The future completes with an answer whose result is OK or REFUSED. It fails with
      * {@link Failure.Unavailable} when the request was certainly not carried out, and otherwise with
      * {@link Failure.Unknown}. It fails soon after the deadline, which is postponed, if it may be, while the connection moves
      * data. It usually completes on an I/O thread, which must not be blocked. Only a request for the presence may fail with a
-     * {@link WrongPeerException}: a takeover must know who runs.
+     * {@link WrongPeerException}: a takeover must know which nodes run.
      */
     public CompletableFuture<PeerResponse> ask(Address to, PeerRequest.Kind kind, byte[] body, Deadline deadline) {
         Peer peer = peer(to);
@@ -128,17 +140,25 @@ public final class PeerTransport {
         CompletableFuture<PeerResponse> answer = new CompletableFuture<>();
         peer.connection.ask(MessageCodec.encode(request), deadline, (message, failure) -> {
             peer.setTrouble(failure == null ? "" : String.valueOf(failure.getMessage()));
+            if (failure instanceof UnsentException) {
+                peer.isAbsent = true;
+            }
             if (failure instanceof WrongPeerException && kind == PeerRequest.Kind.PRESENCE) {
                 answer.completeExceptionally(failure);
                 return;
             }
             try {
                 PeerResponse response = answered(message, failure);
-                if (response.result() == PeerResponse.Result.REFUSED
-                        && response.reason().isEmpty()) { // it belongs to another cluster, or cannot read the request
+                boolean isForeign = response.result() == PeerResponse.Result.REFUSED
+                        && response.reason().isEmpty();
+                if (isForeign) { // it belongs to another cluster, or cannot read the request
                     peer.setTrouble(peer.connection + " says: " + response.message());
                 }
-                answer.complete(response);
+                boolean isAbsent = isForeign || response.reason().equals(Cause.STARTING.name());
+                if (peer.isAbsent != isAbsent && !kind.isBeforeAdmission()) { // any node responds to those
+                    peer.isAbsent = isAbsent;
+                }
+                answer.complete(response.orThrow());
             } catch (RuntimeException | Error e) {
                 answer.completeExceptionally(e);
             }
@@ -157,6 +177,6 @@ public final class PeerTransport {
         if (!(MessageCodec.decodeAnswer(message) instanceof PeerResponse response)) {
             throw FailureException.unknown("a member answered with something else");
         }
-        return response.orThrow();
+        return response;
     }
 }

@@ -13,10 +13,13 @@ import io.trivet.server.raft.membership.MemberChanges;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.MemberRefusal;
+import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.Question;
+import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -45,8 +48,12 @@ public final class Rejoins {
         CompletableFuture<NodeIdentity> identify(Address at, Deadline deadline);
     }
 
-    /** Since when this leader has found only a newcomer in the place of an instance. */
-    private record Sighting(String newcomer, long term, long since) {}
+    /**
+     * Since when this leader has found only a newcomer in the place of an instance.
+     *
+     * @param level what the newcomer understands
+     */
+    private record Sighting(String newcomer, int level, long term, long since) {}
 
     private record Rejoin(Member lost, long at) {}
 
@@ -148,37 +155,50 @@ public final class Rejoins {
         } else if (asking.level() < level.current()) {
             throw MemberRefusal.NODE_TOO_OLD.because(
                     "the cluster has level " + level.current() + "; upgrade " + lost.id());
-        } else if (!isSilent(lost, asking.identity().instance())) {
+        } else if (!isSilent(sighted(lost, asking))) {
             throw MemberRefusal.MEMBER_EXISTS.because("the leader waits until the earlier instance is silent");
         } else if (level.current() < Level.EIGHTH_RELEASE) { // an older leader would not take the vote
             return peers.ask().thenAccept(status -> {
-                level.update(without(lost, status));
+                level.update(withNewcomers(status));
                 throw MemberRefusal.NODE_TOO_OLD.because("the cluster has level " + status.level());
             });
         }
         return changes.vacate(lost, () -> record(lost), deadline);
     }
 
-    private boolean isSilent(Member lost, String newcomer) {
-        Sighting now = new Sighting(newcomer, leadership.leadingTerm(), scheduler.nanoTime());
-        Sighting first = sightings.merge(
+    private Sighting sighted(Member lost, Newcomer asking) {
+        Sighting now = new Sighting(
+                asking.identity().instance(), asking.level(), leadership.leadingTerm(), scheduler.nanoTime());
+        return sightings.merge(
                 lost.instance(),
                 now,
-                (old, next) -> old.newcomer().equals(newcomer) && old.term() == next.term() ? old : next);
-        return now.since() - first.since()
-                >= SILENT_TIMEOUTS * config.raft().electionTimeout().toNanos();
+                (old, next) -> old.newcomer().equals(next.newcomer())
+                                && old.level() == next.level()
+                                && old.term() == next.term()
+                        ? old
+                        : next);
     }
 
-    /** An instance that was lost during an upgrade never reports its version. */
-    private static ClusterStatus without(Member lost, ClusterStatus all) {
-        return new ClusterStatus(
-                all.leader(),
-                all.term(),
-                all.revision(),
-                all.level(),
-                all.members().stream()
-                        .filter(view -> !view.member().id().equals(lost.id()))
-                        .toList());
+    private boolean isSilent(Sighting first) {
+        return first.term() == leadership.leadingTerm()
+                && scheduler.nanoTime() - first.since()
+                        >= SILENT_TIMEOUTS * config.raft().electionTimeout().toNanos();
+    }
+
+    /** An instance that was lost during an upgrade never reports its level. That of its newcomer counts in its place. */
+    private ClusterStatus withNewcomers(ClusterStatus all) {
+        List<MemberView> views = all.members().stream().map(this::orNewcomer).toList();
+        return new ClusterStatus(all.leader(), all.term(), all.revision(), all.level(), views);
+    }
+
+    private MemberView orNewcomer(MemberView view) {
+        Member member = members.current().member(view.member().id());
+        Sighting seen = member == null ? null : sightings.get(member.instance());
+        if (seen == null || !isSilent(seen) || view.status().role() != Role.UNREACHABLE) {
+            return view;
+        }
+        MemberStatus status = new MemberStatus(Role.UNREACHABLE, 0, null, 0, 0, 0, "", seen.level(), 0, "");
+        return new MemberView(view.member(), view.observer(), status, 0);
     }
 
     /** Once for each instance, however often its entry is proposed. */

@@ -3,7 +3,6 @@ package io.trivet.server.raft.storage;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.folder.Damage;
 import io.trivet.server.log.RecordSource;
-import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.disk.Shortage;
 import java.io.IOException;
@@ -158,12 +157,5 @@ public final class DiskHealth {
                 ? "its disk hangs or is overloaded, and its store has applied nothing for "
                         + TimeUnit.NANOSECONDS.toSeconds(store) + " s"
                 : "";
-    }
-
-    /** As {@link #hang}, or else the damage. */
-    public String fault() {
-        String hang = hang();
-        Damage found = damage();
-        return hang.isEmpty() && found != null ? MemberStatus.DAMAGED + found.detail() : hang;
     }
 }

@@ -114,7 +114,8 @@ class ClusterProbeTest {
                 "",
                 Duration.ZERO,
                 null,
-                Candidacy.DEFAULT);
+                Candidacy.DEFAULT,
+                false);
     }
 
     private static ClusterStatus combine(MemberStatus... statuses) {

@@ -72,7 +72,8 @@ class LeaderPlacementTest {
                     fault,
                     syncTime,
                     integrity,
-                    new Candidacy(priority, unreachable, ""));
+                    new Candidacy(priority, unreachable, "", false),
+                    false);
         }
     }
 
@@ -231,7 +232,7 @@ class LeaderPlacementTest {
         placement.hold();
         poll(1);
         placement.ledBy("other");
-        assertEquals("", placement.candidacy().deferral());
+        assertEquals("", placement.candidacy(false).deferral());
         placement.ledBy("far");
         assertEquals("best after 10 s", poll(DAY));
     }
@@ -248,9 +249,9 @@ class LeaderPlacementTest {
     @Test
     void when_aMemberHasNotResponded_then_thisNodeReportsThat() {
         placement.probed(statusAfter(() -> other.role = Role.UNREACHABLE));
-        assertEquals(new Candidacy(10, List.of("other"), ""), placement.candidacy());
+        assertEquals(new Candidacy(10, List.of("other"), "", false), placement.candidacy(false));
         placement.probed(statusAfter(() -> other.role = Role.FOLLOWER));
-        assertEquals(List.of(), placement.candidacy().unreachable());
+        assertEquals(List.of(), placement.candidacy(false).unreachable());
     }
 
     @Test
@@ -284,7 +285,7 @@ class LeaderPlacementTest {
     @Test
     void when_aNodeStops_then_noLeaderPrefersIt() {
         placement.withdraw();
-        assertEquals(0, placement.candidacy().priority());
+        assertEquals(0, placement.candidacy(false).priority());
     }
 
     private void lose(String successor) {
@@ -302,7 +303,7 @@ class LeaderPlacementTest {
             }
             clock.advance(Duration.ofSeconds(1));
         }
-        return placement.candidacy().deferral();
+        return placement.candidacy(false).deferral();
     }
 
     private ClusterStatus statusAfter(Runnable change) {

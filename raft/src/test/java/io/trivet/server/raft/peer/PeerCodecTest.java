@@ -13,6 +13,7 @@ import io.trivet.server.folder.Repair;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.command.TokenVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,8 +54,8 @@ class PeerCodecTest {
     void when_introductionIsEncoded_then_itComesBack() throws IOException {
         Member member = new Member("n1", "abc", "h:1", "h:2");
         NodeIdentity identity = NodeIdentity.fresh("n1", "c").admitted(new Formation("f", List.of(member)));
-        Introduction told =
-                new Introduction(identity, new Membership(7, List.of(member, member), List.of("gone")), 3, true, 5);
+        Introduction told = new Introduction(
+                identity, new Membership(7, List.of(member, member), List.of("gone")), 3, true, 5, "n1");
         assertEquals(told, PeerCodec.decodeIntroduction(PeerCodec.encode(told)));
         Newcomer newcomer = new Newcomer(identity, 2, true);
         assertEquals(newcomer, PeerCodec.decodeNewcomer(PeerCodec.encode(newcomer)));
@@ -98,19 +99,49 @@ class PeerCodecTest {
                                 Instant.ofEpochMilli(9),
                                 "did it",
                                 "aside-1")),
-                new Candidacy(90, List.of("node3", "node4"), "node1 has a slow disk"));
+                new Candidacy(90, List.of("node3", "node4"), "node1 has a slow disk", true),
+                true);
         assertEquals(status, PeerCodec.decodeStatus(PeerCodec.encode(status)));
         assertEquals(MemberStatus.UNREACHABLE, PeerCodec.decodeStatus(PeerCodec.encode(MemberStatus.UNREACHABLE)));
+    }
+
+    @Test
+    void when_aMemberHasAFault_then_aFieldSaysWhetherItHangs_andTheWordsDoForOlderMembers() throws IOException {
+        Integrity integrity = new Integrity(Integrity.Check.NONE, true, null);
+        for (String fault : List.of("", "its disk hangs", "its data is damaged: a bit")) {
+            byte[] bytes =
+                    PeerCodec.encode(Statuses.follower(1, "", Loading.NONE, Map.of(), fault, Duration.ZERO, integrity));
+            assertEquals(
+                    !fault.contains("hangs"),
+                    PeerCodec.decodeStatus(without(2, bytes)).canAcknowledge(),
+                    "of 0.8.0");
+
+            for (byte hangs : new byte[] {0, 1}) {
+                bytes[bytes.length - 1] = hangs;
+                assertEquals(hangs == 0, PeerCodec.decodeStatus(bytes).canAcknowledge(), fault);
+            }
+        }
+    }
+
+    @Test
+    void when_aChangeGoesToTheLeader_then_itsBytesAreTheAgreedOnes() throws IOException {
+        TokenVersion token = new TokenVersion("t", 7);
+        byte[] bytes = PeerCodec.encode(AdminRequest.of(PeerRequest.Kind.TRANSFER, token, "n"));
+
+        assertEquals("01" + "00085452414e53464552" + "01" + "000174" + "0000000000000007" + "6e", hex(bytes));
+        assertEquals(token, PeerCodec.decodeAdminRequest(bytes).token());
+        assertEquals("n", PeerCodec.decodeAdminRequest(bytes).memberId());
     }
 
     /** A build of 0.6.0 neither sends nor reads the last bytes. */
     @Test
     void when_aStatusHasNoCandidacy_then_thePriorityIsTheDefault() throws IOException {
-        MemberStatus status = MemberStatus.inRepair("a fault", Loading.NONE);
+        MemberStatus status = MemberStatus.inRepair(MemberStatus.DAMAGED + "a bit", Loading.NONE);
         byte[] bytes = PeerCodec.encode(status);
-        int length = 2 * Integer.BYTES + Short.BYTES;
+        int length = 2 * Integer.BYTES + Short.BYTES + 2;
         assertEquals(
-                "00000032" + "00000000" + "0000", HexFormat.of().formatHex(bytes, bytes.length - length, bytes.length));
+                "00000032" + "00000000" + "0000" + "0000",
+                HexFormat.of().formatHex(bytes, bytes.length - length, bytes.length));
         assertEquals(status, PeerCodec.decodeStatus(without(length, bytes)));
     }
 
@@ -131,8 +162,15 @@ class PeerCodecTest {
         assertEquals(newcomer, PeerCodec.decodeNewcomer(without(Integer.BYTES + 1, PeerCodec.encode(newcomer))));
         assertEquals(newcomer, PeerCodec.decodeNewcomer(without(1, PeerCodec.encode(newcomer))), "of 0.7.0");
         Introduction told = new Introduction(identity, Membership.NONE, 1, false, 0);
-        assertEquals(told, PeerCodec.decodeIntroduction(without(Integer.BYTES + Long.BYTES, PeerCodec.encode(told))));
-        assertEquals(told, PeerCodec.decodeIntroduction(without(Long.BYTES, PeerCodec.encode(told))), "of 0.7.0");
+        assertEquals(
+                told,
+                PeerCodec.decodeIntroduction(
+                        without(Integer.BYTES + Long.BYTES + Short.BYTES, PeerCodec.encode(told))));
+        assertEquals(
+                told,
+                PeerCodec.decodeIntroduction(without(Long.BYTES + Short.BYTES, PeerCodec.encode(told))),
+                "of 0.7.0");
+        assertEquals(told, PeerCodec.decodeIntroduction(without(Short.BYTES, PeerCodec.encode(told))), "of 0.8.0");
     }
 
     private static byte[] without(int last, byte[] bytes) {

@@ -2,14 +2,17 @@ package io.trivet.server.raft.peer;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,7 +24,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +68,36 @@ class PeerTransportTest {
         members.serve(nobody, request -> CompletableFuture.completedFuture(PeerResponse.ok(new byte[0])));
         ask(nobody).get(20, TimeUnit.SECONDS);
         assertEquals("", members.transport.troubles(List.of(nobody)));
+    }
+
+    @Test
+    void when_noRunningMemberIsAtAnAddress_then_itIsAbsent_butNotWhileItIsOnlySlow() throws Exception {
+        Address member = TestMembers.freeAddress();
+        AtomicReference<CompletableFuture<PeerResponse>> response = new AtomicReference<>();
+        BiFunction<PeerRequest.Kind, CompletableFuture<PeerResponse>, Boolean> isAbsentAfter = (kind, next) -> {
+            response.set(next);
+            Deadline deadline =
+                    Deadline.after(Duration.ofMillis(next.isDone() ? 20_000 : 50), SystemScheduler.INSTANCE);
+            members.transport
+                    .ask(member, kind, new byte[0], deadline)
+                    .exceptionally(failure -> null)
+                    .join();
+            return members.transport.isAbsent(member);
+        };
+        CompletableFuture<PeerResponse> ok = CompletableFuture.completedFuture(PeerResponse.ok(new byte[0]));
+        FailureException starting = FailureException.unavailable(Cause.STARTING, "");
+
+        assertFalse(members.transport.isAbsent(member));
+        assertTrue(isAbsentAfter.apply(PeerRequest.Kind.STATUS, ok), "no connection");
+        members.serve(member, request -> response.get());
+        assertTrue(isAbsentAfter.apply(PeerRequest.Kind.PRESENCE, ok), "an empty node responds to that too");
+        assertFalse(isAbsentAfter.apply(PeerRequest.Kind.STATUS, ok));
+        assertFalse(isAbsentAfter.apply(PeerRequest.Kind.STATUS, new CompletableFuture<>()), "slow");
+        assertTrue(isAbsentAfter.apply(PeerRequest.Kind.STATUS, CompletableFuture.failedFuture(starting)));
+        assertFalse(isAbsentAfter.apply(
+                PeerRequest.Kind.STATUS, CompletableFuture.failedFuture(FailureException.noLeader(""))));
+        assertTrue(isAbsentAfter.apply(
+                PeerRequest.Kind.STATUS, CompletableFuture.completedFuture(PeerResponse.refused("other"))));
     }
 
     @Test

@@ -33,7 +33,8 @@ public final class Statuses {
                 fault,
                 syncTime,
                 integrity,
-                MemberStatus.Candidacy.DEFAULT);
+                MemberStatus.Candidacy.DEFAULT,
+                !fault.isEmpty() && !fault.startsWith(MemberStatus.DAMAGED));
     }
 
     /** That of a follower that begins to load a snapshot. */

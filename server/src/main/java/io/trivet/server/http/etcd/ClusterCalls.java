@@ -137,7 +137,7 @@ final class ClusterCalls {
                 .filter(member -> id(member) == asked.getTargetID())
                 .findFirst()
                 .orElseThrow(EtcdErrors.BAD_TRANSFEREE::exception);
-        return cluster.transferLeadership(to, request.timeout())
+        return cluster.transferLeadership(to, request.authorization().token(), request.timeout())
                 .thenApply(done ->
                         MoveLeaderResponse.newBuilder().setHeader(headers.now()).build());
     }

@@ -115,34 +115,46 @@ public final class ClusterHandler {
         String raft = member.requiredText("raft");
         String http = member.requiredText("http");
         boolean observer = member.flag(OBSERVER);
-        return cluster.addMember(id, raft, http, observer, request.timeout()).thenApply(done -> {
-            ObjectNode added = Json.object().put("id", id).put("raft", raft).put("http", http);
-            return Response.json(
-                    201, Map.of("Location", "/v1/cluster/members/" + id), observer ? added.put(OBSERVER, true) : added);
-        });
+        return cluster.addMember(
+                        id, raft, http, observer, request.authorization().token(), request.timeout())
+                .thenApply(done -> {
+                    ObjectNode added =
+                            Json.object().put("id", id).put("raft", raft).put("http", http);
+                    return Response.json(
+                            201,
+                            Map.of("Location", "/v1/cluster/members/" + id),
+                            observer ? added.put(OBSERVER, true) : added);
+                });
     }
 
     public CompletableFuture<Response> changeMember(Request request) {
         String id = request.keyText();
         JsonObject wanted = JsonObject.parse(request.body());
-        wanted.requireOnly(Set.of(OBSERVER));
-        if (!wanted.has(OBSERVER)) {
+        wanted.requireOnly(Set.of(OBSERVER, "http"));
+        if (wanted.has("http") && wanted.has(OBSERVER)) {
+            throw wanted.wrong("http", "needs a request of its own, without observer");
+        } else if (wanted.has("http")) {
+            String http = wanted.requiredText("http");
+            return cluster.updateMember(id, http, request.authorization().token(), request.timeout())
+                    .thenApply(done -> Response.json(Json.object().put("id", id).put("http", http)));
+        } else if (!wanted.has(OBSERVER)) {
             throw wanted.wrong(OBSERVER, "is missing");
         }
         boolean observes = wanted.flag(OBSERVER);
-        return cluster.observe(id, observes, request.timeout())
+        return cluster.observe(id, observes, request.authorization().token(), request.timeout())
                 .thenApply(done -> Response.json(Json.object().put("id", id).put(OBSERVER, observes)));
     }
 
     public CompletableFuture<Response> removeMember(Request request) {
         String id = request.keyText();
-        return cluster.removeMember(id, request.timeout()).thenApply(done -> Response.empty(204, Map.of()));
+        return cluster.removeMember(id, request.authorization().token(), request.timeout())
+                .thenApply(done -> Response.empty(204, Map.of()));
     }
 
     public CompletableFuture<Response> transfer(Request request) {
         String to = JsonFields.parse(request.body(), "to").text("to");
         request.setSubjects(() -> List.of(Subject.ofMember(to)));
-        return cluster.transferLeadership(to, request.timeout())
+        return cluster.transferLeadership(to, request.authorization().token(), request.timeout())
                 .thenApply(done -> Response.json(Json.object().put("leader", to)));
     }
 }

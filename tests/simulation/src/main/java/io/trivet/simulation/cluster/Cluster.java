@@ -12,7 +12,10 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -25,16 +28,24 @@ public final class Cluster {
 
     private static final int MOST_LATENCY_NANOS = (int) Duration.ofMillis(1).toNanos();
 
+    /** A process that runs on, while its name leads to another machine. */
+    private record Orphan(Machine machine, SimulatedNode node, CompletableFuture<Void> end) {}
+
     private final EventLoop loop;
     private final Network network;
     private final Stores stores;
     private final List<RaftMember> members = new ArrayList<>();
     private final List<Machine> machines = new ArrayList<>();
-    private final List<SimulatedLog> logs = new ArrayList<>();
+    private final Map<Integer, SimulatedLog> logs = new HashMap<>();
     private final List<@Nullable SimulatedNode> nodes = new ArrayList<>();
     private final List<CompletableFuture<Void>> ends = new ArrayList<>();
     private final List<Long> successions = new ArrayList<>();
     private final long[] shifts;
+
+    /** The members that use their second store, as an earlier process may still have the first. */
+    private final BitSet secondStores = new BitSet();
+
+    private @Nullable Orphan orphan;
     private int starts;
     private int level = Level.NEWEST;
 
@@ -101,7 +112,7 @@ public final class Cluster {
 
     private SimulatedMembers run(int id, SimulatedScheduler scheduler) {
         RaftMember member = members.get(id);
-        Store store = stores.empty(id);
+        Store store = stores.empty(secondStores.get(id) ? size() + id : id);
         Snapshot snapshot = member.snapshot();
         if (snapshot != null) {
             store.replaceWith(snapshot.folder());
@@ -115,11 +126,7 @@ public final class Cluster {
                 () -> EPOCH_MILLIS + Duration.ofNanos(loop.now()).toMillis() + shifts[id],
                 () -> level,
                 () -> successions.add(loop.now()));
-        if (logs.size() > id) {
-            logs.set(id, log);
-        } else {
-            logs.add(log);
-        }
+        logs.put(id, log);
         nodes.set(id, SimulatedNode.start(scheduler, log, store));
         ends.set(id, new CompletableFuture<>());
         SimulatedMembers guards = new SimulatedMembers(machines.get(id), member, log, store);
@@ -140,6 +147,39 @@ public final class Cluster {
                 int next = (id + 1 + loop.random().nextInt(size() - 1)) % size();
                 loop.after(50 * latency(), () -> members.get(next).campaign());
             }
+        }
+    }
+
+    /**
+     * Gives a running node's name to a machine with an empty volume, as the forced deletion of a pod does. The process lives on with its own
+     * connections and some of its clients, until {@link #endOrphan}. Does nothing while there is such a process.
+     */
+    public void orphan(int id) {
+        SimulatedNode node = nodes.get(id);
+        if (node != null && orphan == null) {
+            loop.trace("n" + id, "loses its name to an empty node, and runs on");
+            orphan = new Orphan(machines.get(id), node, ends.get(id));
+            members.set(id, new RaftMember(loop, network, members, id, size()));
+            machines.set(id, machines.get(id).replacement(members.get(id)));
+            nodes.set(id, null);
+            ends.set(id, new CompletableFuture<>());
+            logs.remove(id);
+            secondStores.flip(id);
+            start(id);
+        }
+    }
+
+    /** The instance of the process that has lost its name; null without one. */
+    public @Nullable String orphanedInstance() {
+        return orphan == null ? null : orphan.machine().identity().instance();
+    }
+
+    public void endOrphan() {
+        if (orphan != null) {
+            orphan.machine().trace("ends its earlier process");
+            orphan.machine().retire();
+            orphan.end().complete(null);
+            orphan = null;
         }
     }
 
@@ -187,6 +227,14 @@ public final class Cluster {
     public void cut(int from, int to) {
         loop.trace("n" + to, "receives nothing from n" + from);
         network.cut(from, to);
+    }
+
+    /** Has the other nodes fail to connect to one, or it to them. Connections in the other direction work. */
+    public void block(int id, boolean isInbound) {
+        loop.trace("n" + id, isInbound ? "accepts no connection" : "opens no connection");
+        for (int other = 0; other < size(); other++) {
+            network.block(isInbound ? other : id, isInbound ? id : other);
+        }
     }
 
     /** Has the name of one node lead to another. */
@@ -265,14 +313,20 @@ public final class Cluster {
     public <T> CompletableFuture<T> call(int id, Function<SimulatedNode, CompletableFuture<T>> call) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         loop.after(latency(), () -> {
-            SimulatedNode node = nodes.get(id);
+            Orphan earlier = orphan != null
+                            && orphan.machine().member().id() == id
+                            && loop.random().nextBoolean()
+                    ? orphan
+                    : null;
+            SimulatedNode node = earlier == null ? nodes.get(id) : earlier.node();
             if (node == null) {
                 answer.completeExceptionally(FailureException.noLeader("the node does not run"));
                 return;
             }
             // Not FailureException.unknown, which a sabotage changes.
             FailureException ended = new FailureException(new Failure.Unknown("the node has ended before it answered"));
-            ends.get(id).thenRun(() -> loop.after(latency(), () -> answer.completeExceptionally(ended)));
+            (earlier == null ? ends.get(id) : earlier.end())
+                    .thenRun(() -> loop.after(latency(), () -> answer.completeExceptionally(ended)));
             node.client()
                     .execute(() -> call.apply(node)
                             .whenComplete((value, failure) -> loop.after(latency(), () -> {

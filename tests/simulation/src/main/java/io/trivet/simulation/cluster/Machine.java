@@ -38,7 +38,7 @@ public final class Machine {
     private DataDirectory directory;
 
     /** The directories that it has lost, and that may return. */
-    private final List<DataDirectory> lost = new ArrayList<>();
+    private List<DataDirectory> lost = new ArrayList<>();
 
     private int instances;
     private @Nullable SimulatedMembers members;
@@ -90,11 +90,33 @@ public final class Machine {
     }
 
     Machine at(Address address) {
-        return all.get(address.port() - 1);
+        return address.equals(member.address()) ? this : all.get(address.port() - 1);
     }
 
     boolean reaches(Machine other) {
         return other.member.id() == member.id() || network.connects(member.id(), other.member.id());
+    }
+
+    /** Whether its node follows a leader to whose process it cannot connect. */
+    boolean isCutOff() {
+        RaftMember leader = member.leader();
+        return leader != null
+                && leader != member
+                && !(network.opens(member.id(), leader.id()) && at(leader.address()).member == leader);
+    }
+
+    /** A machine with an empty volume that takes this one's name. The volumes that were lost there may return to it. */
+    Machine replacement(RaftMember fresh) {
+        Machine next = new Machine(loop, network, all, fresh, config, emptyDirectory());
+        next.lost = lost;
+        next.instances = instances;
+        return next;
+    }
+
+    /** Ends the node of a machine that was replaced, and leaves its volume to the replacement. */
+    void retire() {
+        crash();
+        lost.add(directory);
     }
 
     void trace(String what) {
@@ -176,7 +198,7 @@ public final class Machine {
                     }));
         };
         network.deliver(member.id(), other.member.id(), () -> {
-            if (other.process != null) {
+            if (other.process != null && !network.isBlocked(member.id(), other.member.id())) {
                 other.process.after(0, respond);
             }
         });

@@ -7,6 +7,8 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.identity.IdentityCheck;
+import io.trivet.server.raft.membership.Electorate;
+import io.trivet.server.raft.membership.LeaderAccess;
 import io.trivet.server.raft.membership.LeaderDrain;
 import io.trivet.server.raft.membership.MemberChanges;
 import io.trivet.server.raft.membership.MemberSource;
@@ -14,8 +16,10 @@ import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.Introduction;
+import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.read.Confirmations;
 import io.trivet.server.raft.rejoin.Rejoins;
 import io.trivet.simulation.engine.SimulatedScheduler;
 import io.trivet.simulation.raft.Configuration;
@@ -33,12 +37,14 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The real code with which one process changes the members, and tells their instances apart. */
 public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Peers {
     private static final Duration INTERVAL = Duration.ofMillis(200);
+    private static final Duration STATUS_INTERVAL = Duration.ofMillis(500);
 
     private final Machine machine;
     private final RaftMember member;
@@ -48,6 +54,7 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
     private final IdentityCheck identities;
     private final MemberChanges changes;
     private final Rejoins rejoins;
+    private final Confirmations confirmations;
 
     SimulatedMembers(Machine machine, RaftMember member, SimulatedLog log, Store store) {
         NodeConfig config = machine.config();
@@ -73,7 +80,17 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
             machine.trace("lets " + id + " rejoin");
             return true;
         });
+        confirmations = new Confirmations(identity.instance(), log.leadership(), voters, member.logState());
         thread.every(INTERVAL, voters);
+        log.leadership().onSuccession(() -> thread.execute(voters::countVoters));
+        LeaderAccess access = new LeaderAccess(scheduler, config.nodeId(), RaftMember.ELECTION_TIMEOUT);
+        thread.every(STATUS_INTERVAL, () -> {
+            Electorate electorate = voters.electorate(log.leadership().leadingTerm());
+            ClusterStatus.MemberView successor = electorate == null ? null : access.successor(ask().join(), electorate);
+            if (successor != null) {
+                member.handOver(successor.member().raft());
+            }
+        });
     }
 
     public MemberChanges changes() {
@@ -99,10 +116,33 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
     @Override
     public MemberStatus statusOf(Member listed) {
         Machine other = machine.at(Members.raft(listed));
+        if (!other.member().runs() || !machine.reaches(other) || !connectsTo(other.member())) {
+            return MemberStatus.UNREACHABLE;
+        }
         long applied = other.member().applied();
-        return other.member().runs() && machine.reaches(other) && connectsTo(other.member())
-                ? new MemberStatus(Role.FOLLOWER, 0, null, applied, applied, 0, "", store.level(), store.level(), "")
-                : MemberStatus.UNREACHABLE;
+        RaftMember leader = other.member().leader();
+        List<String> unreachable = machine.config().members().stream()
+                .filter(any -> !other.reaches(other.at(any.raft())))
+                .map(NodeConfig.Member::id)
+                .toList();
+        return new MemberStatus(
+                Role.FOLLOWER,
+                0,
+                leader == null ? null : "n" + leader.id(),
+                applied,
+                applied,
+                0,
+                "",
+                store.level(),
+                store.level(),
+                "",
+                Loading.NONE,
+                Map.of(),
+                "",
+                Duration.ZERO,
+                null,
+                new MemberStatus.Candidacy(0, unreachable, "", other.isCutOff()),
+                false);
     }
 
     @Override
@@ -137,6 +177,11 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
                 || !identities.isReplaced(
                         identities.greeting(other.address()),
                         machine.at(other.address()).greets());
+    }
+
+    @Override
+    public Confirmations confirmations() {
+        return confirmations;
     }
 
     @Override

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Real stores, which one run after the other uses: to open one takes as long as many steps of a run. One thread. */
 public final class Stores implements AutoCloseable {
@@ -17,7 +17,7 @@ public final class Stores implements AutoCloseable {
     private static final int USES_TO_A_FLUSH = 8;
 
     private final Path folder;
-    private final List<Store> stores = new ArrayList<>();
+    private final Map<Integer, Store> stores = new HashMap<>();
     private int snapshots;
     private int uses;
 
@@ -33,12 +33,10 @@ public final class Stores implements AutoCloseable {
         }
     }
 
-    /** The store of a member, without any content. */
-    Store empty(int member) {
-        while (stores.size() <= member) {
-            stores.add(Store.open(folder.resolve("store-" + stores.size()), "simulation", OPTIONS));
-        }
-        Store store = stores.get(member);
+    /** The store with a number, without any content. */
+    Store empty(int number) {
+        Store store = stores.computeIfAbsent(
+                number, absent -> Store.open(folder.resolve("store-" + number), "simulation", OPTIONS));
         store.clear();
         if (uses++ % USES_TO_A_FLUSH == 0) { // until then it has what was deleted in memory, and reads pass over that
             store.flush();
@@ -53,7 +51,7 @@ public final class Stores implements AutoCloseable {
 
     @Override
     public void close() {
-        stores.forEach(Store::close);
+        stores.values().forEach(Store::close);
         try {
             Disk.deleteTree(folder);
         } catch (IOException e) {

@@ -18,6 +18,7 @@ public final class Network {
     private final EventLoop loop;
     private final Random random;
     private final Set<Link> cut = new HashSet<>();
+    private final Set<Link> blocked = new HashSet<>();
     private final Map<Integer, Integer> wrongNames = new HashMap<>();
     private int lostPercent;
 
@@ -26,11 +27,25 @@ public final class Network {
         this.random = loop.random("network");
     }
 
-    /** Has a task run where a message arrives, if it does. No other member takes a message of Raft, or one for the leader. */
+    /** Has a task run where a request arrives, if it does. No other member takes a message of Raft, or one for the leader. */
     public void send(int from, int to, Runnable arrived) {
-        if (resolve(to) == to) {
+        if (opens(from, to)) {
             deliver(from, to, arrived);
         }
+    }
+
+    /** Whether one member can open a connection to another, which may still lose all messages. */
+    public boolean opens(int from, int to) {
+        return resolve(to) == to && !isBlocked(from, to);
+    }
+
+    public boolean isBlocked(int from, int to) {
+        return blocked.contains(new Link(from, to));
+    }
+
+    /** Keeps one member from connecting to another. Connections that the other one opens still carry requests and responses. */
+    public void block(int from, int to) {
+        blocked.add(new Link(from, to));
     }
 
     /** The member to which the name of one leads. */
@@ -40,7 +55,7 @@ public final class Network {
 
     /** Whether a request and its response could pass now. */
     public boolean connects(int from, int to) {
-        return resolve(to) == to && !cut.contains(new Link(from, to)) && !cut.contains(new Link(to, from));
+        return opens(from, to) && !cut.contains(new Link(from, to)) && !cut.contains(new Link(to, from));
     }
 
     /** Has the name of one member lead to another. */
@@ -48,7 +63,7 @@ public final class Network {
         wrongNames.put(name, to);
     }
 
-    /** As {@link #send}, without resolving a name. */
+    /** Carries a message over a connection that is open, as a response. */
     public void deliver(int from, int to, Runnable arrived) {
         if (random.nextInt(100) < lostPercent || cut.contains(new Link(from, to))) {
             return;
@@ -74,6 +89,7 @@ public final class Network {
     /** Connects all members again. */
     public void repair() {
         cut.clear();
+        blocked.clear();
         wrongNames.clear();
         lostPercent = 0;
     }

@@ -1,6 +1,7 @@
 package io.trivet.simulation.raft;
 
 import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.read.Confirmations;
 
 /** What a node adds to Raft, which cannot tell two instances at one address apart. */
 public interface Guards {
@@ -11,6 +12,8 @@ public interface Guards {
 
     /** Whether the node keeps a connection to the one at a member's address. */
     boolean connectsTo(RaftMember other);
+
+    Confirmations confirmations();
 
     /** The member is about to ask for votes. */
     void stands();

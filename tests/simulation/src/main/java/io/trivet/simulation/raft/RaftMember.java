@@ -4,6 +4,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.Fence;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.Voter;
+import io.trivet.server.raft.storage.LogState;
 import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.simulation.engine.EventLoop;
 import io.trivet.simulation.engine.Network;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftMember {
     /** As {@code raft.election_timeout} has it by default. */
-    static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+    public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private static final long HEARTBEAT_NANOS = ELECTION_TIMEOUT.toNanos() / 10;
 
@@ -65,7 +66,7 @@ public final class RaftMember {
         this.members = members;
         this.id = id;
         this.random = loop.random("raft " + id);
-        this.applier = new Applier(this, random, id == 0 ? null : members.get(0).applier);
+        this.applier = new Applier(this, random, members.isEmpty() ? null : members.get(0).applier);
         this.replication = new Replication(this, members, size, applier, loop);
     }
 
@@ -161,6 +162,31 @@ public final class RaftMember {
         return process != null;
     }
 
+    /** What a leader's confirmations know of the log. */
+    public LogState logState() {
+        return new LogState() {
+            @Override
+            public long term() {
+                return term;
+            }
+
+            @Override
+            public long commitIndex() {
+                return replication.committed();
+            }
+
+            @Override
+            public long bytesAfter(long index) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public long writingNanos() {
+                throw new UnsupportedOperationException();
+            }
+        };
+    }
+
     public long applied() {
         return applier.applied();
     }
@@ -189,21 +215,29 @@ public final class RaftMember {
             } else if (loop.now() - heardAt > patience) {
                 leader = null;
                 standWhileLeaving();
-                campaign();
+                if (mayWinPreVote()) {
+                    campaign();
+                }
             }
             tick(of);
         });
+    }
+
+    /** Only a voter that can be asked, and has a leader, is known to refuse. So this member stands more often than JRaft would. */
+    private boolean mayWinPreVote() {
+        return isQuorum(other -> !other.runs() || other.leader == null || !network.connects(id, other.id));
     }
 
     boolean isQuorum(Predicate<RaftMember> some) {
         return configuration().voters().areQuorum(voter -> some.test(at(voter)));
     }
 
+    /** The member to which an address leads. To a member itself, its own does. */
     RaftMember at(Address address) {
-        return members.get(address.port() - 1);
+        return address.equals(address()) ? this : members.get(address.port() - 1);
     }
 
-    private Guards guards() {
+    Guards guards() {
         return Objects.requireNonNull(guards);
     }
 
@@ -219,9 +253,10 @@ public final class RaftMember {
         }
     }
 
+    /** Sends a response, which reaches the process that has asked, wherever its name leads. */
     void send(RaftMember to, Runnable message) {
         SimulatedScheduler sender = process;
-        network.send(id, to.id, () -> {
+        network.deliver(id, to.id, () -> {
             SimulatedScheduler receiver = to.process;
             if (receiver != null && sender != null) {
                 receiver.after(0, message);
@@ -277,11 +312,18 @@ public final class RaftMember {
         long last = log.last();
         long lastTerm = log.termAt(last);
         for (RaftMember other : members) {
-            if (other != this && configuration().votes(other.address())) {
+            if (other.id != id && configuration().votes(other.address())) {
                 ask(other, () -> other.vote(this, asked, last, lastTerm));
             }
         }
         voted(this, guards().identity().instance(), term);
+    }
+
+    /** Tells another voter to begin an election. */
+    public void handOver(Address to) {
+        RaftMember successor = at(to);
+        trace("hands over to n" + successor.id);
+        ask(successor, successor::campaign);
     }
 
     private void vote(RaftMember candidate, long ofTerm, long last, long lastTerm) {
@@ -293,7 +335,7 @@ public final class RaftMember {
         }
         long own = log.termAt(log.last());
         boolean hasAll = lastTerm > own || (lastTerm == own && last >= log.last());
-        if (ofTerm == term && hasAll && (vote == null || vote == candidate)) {
+        if (ofTerm == term && hasAll && (vote == null || vote.id == candidate.id)) {
             vote = candidate;
             heard();
             String instance = guards().identity().instance();

@@ -1,16 +1,16 @@
 package io.trivet.simulation.raft;
 
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.peer.Confirmation;
+import io.trivet.server.raft.read.Confirmations;
 import io.trivet.simulation.engine.EventLoop;
 import io.trivet.simulation.engine.SimulatedScheduler;
 import io.trivet.simulation.engine.SimulatedThread;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Both ends of a member's log replication (section 3.5), and what a leader learns from it. */
@@ -48,6 +48,10 @@ final class Replication {
     /** The last entry that is both committed and synced. */
     long applicable() {
         return Math.min(committed, log().synced());
+    }
+
+    long committed() {
+        return committed;
     }
 
     /** Begins a leader's term. */
@@ -132,7 +136,7 @@ final class Replication {
 
     private void replicate() {
         for (RaftMember other : members) {
-            if (other != self && !isAsked[other.id()] && isReplicatedTo(other)) {
+            if (other.id() != self.id() && !isAsked[other.id()] && isReplicatedTo(other)) {
                 isAsked[other.id()] = true;
                 replicate(other);
             }
@@ -226,38 +230,32 @@ final class Replication {
     }
 
     /**
-     * Finds an index up to which a read has to wait to see all that was committed before (section 6.4).
+     * Finds an index up to which a read has to wait to see all that was committed before (section 6.4), with a node's real count.
      *
-     * @param found gets it once a majority has confirmed that this member leads; or -1 at once if it does not
+     * @param asking this member, or a follower
+     * @return completes once a quorum has confirmed that this member leads; with -1 at once if it does not
      */
-    void readIndex(LongConsumer found) {
-        if (!self.isLeader() || log().termAt(committed) != self.term()) {
-            found.accept(-1);
-            return;
+    CompletableFuture<Long> readIndex(Confirmation asking) {
+        Confirmations.Tally tally = self.guards().confirmations().open();
+        if (tally == null || tally.index().term() != asking.term()) {
+            return CompletableFuture.completedFuture(-1L);
         }
-        long index = committed;
-        long asked = self.term();
-        Set<Integer> confirmed = new HashSet<>();
-        Consumer<RaftMember> confirm = by -> {
-            boolean wasQuorum = self.isQuorum(member -> confirmed.contains(member.id()));
-            confirmed.add(by.id());
-            if (self.isLeader()
-                    && self.term() == asked
-                    && !wasQuorum
-                    && self.isQuorum(member -> confirmed.contains(member.id()))) {
-                found.accept(index);
+        CompletableFuture<Long> found = new CompletableFuture<>();
+        Consumer<Confirmation> count = said -> {
+            tally.add(said);
+            if (tally.isQuorum()) {
+                found.complete(tally.index().index());
             }
         };
-        confirm.accept(self);
-        for (RaftMember other : members) {
-            if (other != self && self.configuration().votes(other.address())) {
-                self.ask(other, () -> {
-                    if (other.term() <= asked && other.fence().admitsLeader(asked)) {
-                        other.send(self, () -> confirm.accept(other));
-                    }
-                });
-            }
+        count.accept(asking);
+        for (Address voter : found.isDone() ? List.<Address>of() : tally.voters()) {
+            RaftMember other = self.at(voter);
+            self.ask(other, () -> {
+                Confirmation said = other.guards().confirmations().own();
+                other.send(self, () -> count.accept(said));
+            });
         }
+        return found;
     }
 
     private RaftLog log() {

@@ -12,6 +12,7 @@ import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Proposer;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.write.ClusterClock;
@@ -28,11 +29,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +53,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     private final SimulatedScheduler scheduler;
     private final Network network;
     private final RaftMember member;
-    private final List<SimulatedLog> logs;
+    private final Map<Integer, SimulatedLog> logs;
     private final Store store;
     private final IntSupplier highestLevel;
     private final Runnable leads;
@@ -66,7 +68,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     private @Nullable Long confirmedAt;
 
     /**
-     * @param logs of the processes that run now, by the ids of their members
+     * @param logs of the processes to which the members' names lead, by their ids
      * @param wallMillis the wall clock of this node, which may be wrong
      * @param highestLevel that all members understand
      * @param leads called when this node begins to lead
@@ -75,7 +77,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
             SimulatedScheduler scheduler,
             Network network,
             RaftMember member,
-            List<SimulatedLog> logs,
+            Map<Integer, SimulatedLog> logs,
             Store store,
             LongSupplier wallMillis,
             IntSupplier highestLevel,
@@ -230,18 +232,20 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                     }
                 });
         RaftMember leader = member.leader();
+        Confirmation own = member.guards().confirmations().own();
         if (leader == member) {
-            member.replication().readIndex(index -> reach(index, round));
+            member.replication().readIndex(own).thenAccept(index -> reach(index, round));
         } else if (leader != null) {
             int to = leader.id();
-            LongConsumer respond =
-                    index -> network.send(to, member.id(), () -> scheduler.after(0, () -> reach(index, round)));
-            network.send(
-                    member.id(),
-                    to,
-                    () -> logs.get(to)
-                            .scheduler
-                            .after(0, () -> leader.replication().readIndex(respond)));
+            Consumer<Long> respond =
+                    index -> network.deliver(to, member.id(), () -> scheduler.after(0, () -> reach(index, round)));
+            network.send(member.id(), to, () -> {
+                SimulatedLog there = logs.get(to);
+                if (there != null) {
+                    there.scheduler.after(
+                            0, () -> there.member.replication().readIndex(own).thenAccept(respond));
+                }
+            });
         }
     }
 

@@ -14,6 +14,7 @@ import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -31,7 +32,7 @@ final class SimulatedSender implements WriteSender {
     private final SimulatedScheduler scheduler;
     private final Network network;
     private final RaftMember member;
-    private final List<SimulatedLog> logs;
+    private final Map<Integer, SimulatedLog> logs;
     private final Store store;
     private final ClusterClock clock;
     private final LongSupplier wallMillis;
@@ -42,7 +43,7 @@ final class SimulatedSender implements WriteSender {
             SimulatedScheduler scheduler,
             Network network,
             RaftMember member,
-            List<SimulatedLog> logs,
+            Map<Integer, SimulatedLog> logs,
             Store store,
             ClusterClock clock,
             LongSupplier wallMillis) {
@@ -96,24 +97,26 @@ final class SimulatedSender implements WriteSender {
     @Override
     public CompletableFuture<List<Outcome>> forward(Address leader, List<Write> writes, Deadline deadline) {
         int to = leader.port() - 1;
-        if (logs.get(to).scheduler().hasEnded()) {
+        SimulatedLog there = logs.get(to);
+        if (there == null || there.scheduler().hasEnded()) {
             return CompletableFuture.failedFuture(FailureException.noLeader("the leader refuses connections"));
         }
         member.trace("sends n" + to + " " + names(writes));
         Duration timeout = Duration.ofMillis(Math.max(1, deadline.remainingMillis()));
         CompletableFuture<List<Outcome>> answer = new CompletableFuture<>();
         network.send(
-                member.id(), to, () -> logs.get(to).scheduler().after(0, () -> receive(to, writes, timeout, answer)));
+                member.id(), to, () -> there.scheduler().after(0, () -> receive(to, there, writes, timeout, answer)));
         return deadline.earlier(Deadline.after(SILENCE, scheduler))
                 .bound(answer, () -> FailureException.unknown("the leader did not answer"));
     }
 
     /** Runs on the member that the message has reached. */
-    private void receive(int at, List<Write> writes, Duration timeout, CompletableFuture<List<Outcome>> answer) {
-        logs.get(at).proposeForwarded(writes, timeout).whenComplete((outcomes, failure) -> {
+    private void receive(
+            int at, SimulatedLog there, List<Write> writes, Duration timeout, CompletableFuture<List<Outcome>> answer) {
+        there.proposeForwarded(writes, timeout).whenComplete((outcomes, failure) -> {
             Runnable answered =
                     failure == null ? () -> answer.complete(outcomes) : () -> answer.completeExceptionally(failure);
-            network.send(at, member.id(), () -> scheduler.after(0, answered));
+            network.deliver(at, member.id(), () -> scheduler.after(0, answered));
         });
     }
 

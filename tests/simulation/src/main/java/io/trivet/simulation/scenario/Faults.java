@@ -45,7 +45,7 @@ public final class Faults implements Scenario {
         int other = (id + 1 + random.nextInt(cluster.size() - 1)) % cluster.size();
         boolean isDeaf = random.nextBoolean();
         Duration time = Duration.ofMillis(random.nextInt(LONGEST_MILLIS));
-        switch (random.nextInt(sparesFiles ? 12 : 14)) {
+        switch (random.nextInt(sparesFiles ? 13 : 15)) {
             case 0, 1 -> {
                 cluster.crash(id);
                 run.loop().after(time.toNanos(), () -> cluster.start(id));
@@ -63,7 +63,8 @@ public final class Faults implements Scenario {
                     cluster.misdirect(id, other);
                     cluster.misdirect(other, id);
                 });
-            case 12 -> restartWithFault(run, id, FAULTS.get(random.nextInt(FAULTS.size())), time);
+            case 12 -> cut(run, time.multipliedBy(3), () -> cluster.block(id, isDeaf));
+            case 13 -> restartWithFault(run, id, FAULTS.get(random.nextInt(FAULTS.size())), time);
             default -> {
                 if (random.nextBoolean()) {
                     loseQuorum(run, random, id, other, time);

@@ -60,13 +60,20 @@ public final class Volumes implements Scenario {
     public void step(Run run, Random random) {
         int size = run.cluster().size();
         int id = random.nextInt(size);
-        switch (random.nextInt(8)) {
+        switch (random.nextInt(9)) {
             case 0, 1 -> {
                 IntStream.range(0, size).forEach(other -> surplus.set(other, other != id && random.nextInt(3) == 0));
             }
             case 2 -> returnVolume(run, id, random);
             case 3 -> sleepThroughRejoin(run, id, random);
             case 4 -> returnBesideLaggard(run, id, random);
+            case 5 ->
+                run.cluster()
+                        .orphan(
+                                random.nextBoolean()
+                                        ? Objects.requireNonNullElse(
+                                                run.cluster().leader(), id)
+                                        : id);
             default -> {
                 loseVolume(run, id);
                 int[] steps = {random.nextInt(8)};
@@ -163,6 +170,10 @@ public final class Volumes implements Scenario {
                 cluster.start(id);
             }
         }
+        String orphan = cluster.orphanedInstance();
+        if (orphan != null && newest.removed().contains(orphan) && random.nextInt(20) == 0) {
+            cluster.endOrphan(); // it has learned of its removal
+        }
         Integer leader = cluster.leader();
         if (leader != null) {
             ledAt = run.now();
@@ -190,6 +201,7 @@ public final class Volumes implements Scenario {
 
     /** Without a quorum, nothing happens until the volumes of the members are back. */
     private void findVolumes(Run run) {
+        run.cluster().endOrphan();
         for (int id = 0; id < run.cluster().size(); id++) {
             Machine machine = run.cluster().machine(id);
             Member listed = newest.member(machine.config().nodeId());

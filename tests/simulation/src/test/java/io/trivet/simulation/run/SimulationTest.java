@@ -2,8 +2,10 @@ package io.trivet.simulation.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.service.ReadOptions;
+import io.trivet.simulation.cluster.Cluster;
 import io.trivet.simulation.engine.Trace;
 import io.trivet.simulation.raft.RaftFiles;
 import io.trivet.simulation.scenario.Faults;
@@ -16,8 +18,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +63,7 @@ class SimulationTest {
     @Test
     @Tag("gate")
     void when_volumesAreLostAndTheClusterScales_then_everyCheckHolds() {
-        Set<String> expected = new HashSet<>(Set.of("lets n", "joins as", "moves its data aside"));
+        Set<String> expected = new HashSet<>(Set.of("lets n", "joins as", "moves its data aside", "loses its name"));
         long first = Seed.ofCommit("SimulationTest").value();
         try (Simulation members = new Simulation(Scenarios.MEMBERS, true)) {
             for (long seed = first; seed < first + Rounds.count(MEMBER_SEEDS); seed++) {
@@ -71,6 +75,41 @@ class SimulationTest {
             }
         }
         assertEquals(Set.of(), expected);
+    }
+
+    @Test
+    void when_theLeadersNameLeadsToAnEmptyNode_then_anotherLeads_andTheNodeRejoinsBesideTheOldProcess() {
+        afterFaultOfLeader(Cluster::orphan, (run, former) -> {
+            assertTrue(Objects.requireNonNull(run.cluster().machine(former).members())
+                    .current()
+                    .removed()
+                    .contains(run.cluster().orphanedInstance()));
+            run.cluster().endOrphan();
+        });
+    }
+
+    @Test
+    void when_noMemberCanConnectToTheLeader_then_anotherLeads() {
+        afterFaultOfLeader((cluster, leader) -> cluster.block(leader, true), (run, former) -> {
+            Integer leader = run.cluster().leader();
+            assertTrue(leader != null && !leader.equals(former), "the leader is " + leader);
+        });
+    }
+
+    /** Each check runs six election timeouts after the fault, while that lasts. */
+    private static void afterFaultOfLeader(BiConsumer<Cluster, Integer> fault, BiConsumer<Run, Integer> check) {
+        Scenario scenario = (run, random) -> {
+            run.loop().runUntil(run.now() + Duration.ofSeconds(1).toNanos());
+            Integer leader = Objects.requireNonNull(run.cluster().leader());
+            fault.accept(run.cluster(), leader);
+            run.loop().runUntil(run.now() + Duration.ofSeconds(6).toNanos());
+            check.accept(run, leader);
+        };
+        try (Simulation one = new Simulation(List.of(new Simulation.Part(1, () -> scenario)), true)) {
+            for (long seed = 1; seed <= 5; seed++) {
+                assertEquals(List.of(), one.run(seed, one.steps(seed).subList(0, 1), Trace.NONE));
+            }
+        }
     }
 
     /** Or the faults of files would prove nothing. */

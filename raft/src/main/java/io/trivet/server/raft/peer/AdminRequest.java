@@ -1,0 +1,24 @@
+package io.trivet.server.raft.peer;
+
+import io.trivet.statemachine.command.TokenVersion;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change of the members or of the leader, on its way to the leader.
+ *
+ * @param kind what is to be done
+ * @param token with which the client has asked; null without one
+ * @param body as for that kind
+ */
+public record AdminRequest(PeerRequest.Kind kind, @Nullable TokenVersion token, byte[] body) {
+
+    public static AdminRequest of(PeerRequest.Kind kind, @Nullable TokenVersion token, String memberId) {
+        return new AdminRequest(kind, token, memberId.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** For the kinds whose body is that. */
+    public String memberId() {
+        return new String(body, StandardCharsets.UTF_8);
+    }
+}
