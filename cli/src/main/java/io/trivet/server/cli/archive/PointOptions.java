@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that name a fixed point of an archive. */
 final class PointOptions {
@@ -23,6 +25,15 @@ final class PointOptions {
             converter = FlagConverter.Revisions.class,
             description = "the last state with this revision, which is the moment before revision N+1")
     private @Nullable Long revision;
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec spec;
+
+    /** The time of {@code --at} if it counts back from now; otherwise null. */
+    @Nullable Instant relativeTime() {
+        return spec.findOption("--at").stringValues().stream().anyMatch(Times::isRelative) ? at : null;
+    }
 
     /** One for each option that is given. */
     List<Goal> goals() {

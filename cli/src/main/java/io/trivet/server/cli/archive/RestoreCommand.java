@@ -13,6 +13,7 @@ import io.trivet.server.cli.options.RestoreOptions;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.NodeConfig;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,6 +63,12 @@ final class RestoreCommand extends ReplayCommand {
         if (ifEmpty && Restore.hasData(node)) {
             print("nothing to do: " + node.dataDir() + " has data");
             return false;
+        }
+        Instant relative = point.relativeTime();
+        if (relative != null && node.members().size() > 1) {
+            throw misuse(
+                    "a time that counts back from now would give each member another point, and they would form no cluster;"
+                            + " give all the same one, such as --at " + relative);
         }
         return true;
     }

@@ -92,13 +92,21 @@ final class Times {
      * @throws IllegalArgumentException with a message for the operator
      */
     static Instant parse(String typed, Instant now) {
-        String text =
-                typed.replaceAll("[\\s\\h\\uFEFF]+", " ").replace('\u2212', '-').strip();
+        String text = tidied(typed);
         try {
             return read(text, now).truncatedTo(ChronoUnit.MILLIS);
         } catch (DateTimeException e) {
             throw new IllegalArgumentException("'" + text + "' is no valid time: " + e.getMessage(), e);
         }
+    }
+
+    /** Whether a valid time counts back from the moment at which it is read. */
+    static boolean isRelative(String typed) {
+        return AGO.matcher(tidied(typed)).matches();
+    }
+
+    private static String tidied(String typed) {
+        return typed.replaceAll("[\\s\\h\\uFEFF]+", " ").replace('\u2212', '-').strip();
     }
 
     private static Instant read(String text, Instant now) {

@@ -67,6 +67,19 @@ class ArchiveRestoreTest extends WithHistory {
     }
 
     @Test
+    void when_aTimeCountsBackFromNow_then_severalMembersRefuseItBeforeTheyWrite() throws Exception {
+        String[] line = {
+            "archive", "restore", "missing", "--config", config("a").toString(), "--at", " 20S  Ago"
+        };
+        trivet(line).expect(2, "would give each member another point", "such as --at 20");
+        assertFalse(Files.exists(node("a").dataDir()));
+
+        Path config = config("a");
+        Files.writeString(config, Files.readString(config).replaceAll(".*id: [bc].*", ""));
+        assertFalse(trivet(line).err().contains("another point"), "a single member may");
+    }
+
+    @Test
     void when_aRestoreWasInterruptedOrANodeOnlyWaited_then_itsDirectoryCountsAsEmpty() throws Exception {
         DataFolder.restore(node("a")).close();
         DataFolder.open(node("b")).close();
