@@ -82,6 +82,8 @@ class MemberSyncCommandTest {
         Path previous = folder.resolve("previous.yaml");
         sync(0, "there is no", "--previous", previous.toString());
         Files.writeString(previous, "of_a_newer_release: 1\nmembers: [{id: a, raft: 'a:1', http: 'a:2'}]");
+        sync(0, "the same members", "--previous", previous.toString(), "--prepare");
+        Files.writeString(previous, config);
         sync(0, "the same members", "--previous", previous.toString());
 
         assertEquals(List.of(), requests);
@@ -97,10 +99,10 @@ class MemberSyncCommandTest {
         assertEquals(List.of(), requests);
     }
 
-    private static Answer status(String others) {
-        String json =
-                "{'cluster_id':'c','leader':'a','level':9,'members':[{'id':'a','raft':'a:1','role':'leader','votes':true,'applied_index':1}"
-                        + others + "]}";
+    private Answer status(String others) {
+        String json = "{'cluster_id':'c','leader':'a','level':9,'members':[{'id':'a','raft':'a:1','http':'"
+                + URI.create(leader).getAuthority() + "','role':'leader','votes':true,'applied_index':1}" + others
+                + "]}";
         return new Answer(200, json.replace('\'', '"'));
     }
 

@@ -11,16 +11,32 @@ import java.util.stream.Collectors;
  *
  * @param voters the members in the configuration
  * @param previous the members in the configuration that it replaces; empty if that is unknown
- * @param isPreparation whether members are only added as observers and demoted, so that their nodes can then start and stop
  */
-record Goal(String clusterId, List<Member> voters, List<Member> previous, boolean isPreparation) {
+record Goal(String clusterId, List<Member> voters, List<Member> previous, Scope scope) {
+
+    /** Which changes may lead there. */
+    enum Scope {
+        /** Every change. */
+        ALL,
+        /** Members are only added as observers and demoted, so that their nodes can then start and stop. */
+        PREPARATION,
+        /** All members stay, and only their votes move. */
+        VOTES
+    }
+
+    boolean isPreparation() {
+        return scope == Scope.PREPARATION;
+    }
+
     Optional<Member> voter(String id) {
         return voters.stream().filter(voter -> voter.id().equals(id)).findAny();
     }
 
-    /** Whether both configurations list the same members. A cluster knows a member by its Raft address. */
+    /** Whether both configurations list the same members. A preparation changes no address for clients, so it ignores these. */
     boolean isUnchanged() {
-        return identities(voters).equals(identities(previous));
+        return isPreparation()
+                ? identities(voters).equals(identities(previous))
+                : Set.copyOf(voters).equals(Set.copyOf(previous));
     }
 
     private static Set<String> identities(List<Member> members) {

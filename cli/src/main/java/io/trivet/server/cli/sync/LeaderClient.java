@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Finds the leader and talks to it, because a follower's list of members may be out of date. One thread. */
-final class LeaderClient implements AutoCloseable {
+final class LeaderClient implements MemberSync.Nodes, AutoCloseable {
     private static final Duration SEARCH = Duration.ofSeconds(10);
 
     private final Endpoints endpoints;
@@ -27,7 +27,8 @@ final class LeaderClient implements AutoCloseable {
     }
 
     /** The leader's own status, or any status of another cluster. Empty while no leader is known. */
-    Optional<ClusterStatus> status() {
+    @Override
+    public Optional<ClusterStatus> status() {
         ClusterStatus hint = anyNode.status();
         if (!hint.clusterId().equals(goal.clusterId())) {
             return Optional.of(hint);
@@ -44,7 +45,8 @@ final class LeaderClient implements AutoCloseable {
     }
 
     /** A client that sends each request once. */
-    TrivetClient at(URI node) {
+    @Override
+    public TrivetClient at(URI node) {
         return nodes.computeIfAbsent(node, endpoints::connectTo);
     }
 

@@ -1,5 +1,6 @@
 package io.trivet.server.cli.sync;
 
+import io.trivet.client.OutcomeUnknownException;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
@@ -9,6 +10,7 @@ import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.text.Text;
 import io.trivet.statemachine.command.Level;
+import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,12 +19,48 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Takes the steps of a {@link SyncPlan}. It plans anew before each one, so an unknown outcome needs no care. One thread, once. */
 final class MemberSync {
-    private static final Duration WITHOUT_PROGRESS = Duration.ofMinutes(10);
+    /** The nodes that are asked. */
+    interface Nodes {
+
+        /** Empty while no leader is known. */
+        Optional<ClusterStatus> status();
+
+        /** A client for the changes that follow from the status of a node. */
+        TrivetClient at(URI node);
+    }
+
+    /** Tells the operator what happens, in the words of one command. */
+    interface Report {
+
+        /** Called once for each step. */
+        default void begins(Step step) {}
+
+        /** @param isConfirmed false if the outcome is unknown */
+        default void taken(Step step, boolean isConfirmed) {}
+
+        default void waits(String reason) {}
+
+        /** @param mayPass whether it is worth running the command again */
+        ClusterException stopped(String reason, boolean mayPass);
+    }
+
+    /**
+     * When a command gives up.
+     *
+     * @param isExtended whether the time begins again after each progress
+     */
+    record Limit(Duration time, boolean isExtended, int failedTransfers) {
+
+        String passed() {
+            long seconds = time.toSeconds();
+            return isExtended
+                    ? "no progress for " + (seconds > 60 ? seconds / 60 + " minutes" : seconds + " s")
+                    : "timed out";
+        }
+    }
 
     /** Each status makes a node probe all members. */
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -37,10 +75,10 @@ final class MemberSync {
     private static final Set<String> TRANSIENT_CODES =
             Set.of("change_under_way", "quorum_at_risk", "member_exists", "unknown_member");
 
-    private final LeaderClient leader;
+    private final Nodes nodes;
     private final Goal goal;
-    private final @Nullable Duration timeout;
-    private final Consumer<String> out;
+    private final Limit limit;
+    private final Report report;
     private final Set<Step> begun = new HashSet<>();
     private final Set<Step> taken = new HashSet<>();
 
@@ -53,21 +91,21 @@ final class MemberSync {
     private final Set<String> shown = new HashSet<>();
 
     private Patience patience;
+    private int failedTransfers;
 
-    /** @param timeout null to wait for as long as there is progress */
-    MemberSync(LeaderClient leader, Goal goal, @Nullable Duration timeout, Consumer<String> out) {
-        this.leader = leader;
+    MemberSync(Nodes nodes, Goal goal, Limit limit, Report report) {
+        this.nodes = nodes;
         this.goal = goal;
-        this.timeout = timeout;
-        this.out = out;
-        this.patience = new Patience(timeout == null ? WITHOUT_PROGRESS : timeout);
+        this.limit = limit;
+        this.report = report;
+        this.patience = new Patience(limit.time());
     }
 
     /** Waits for a leader, and changes nothing. */
     SyncPlan plan() throws ClusterException, InterruptedException {
         while (true) {
             try {
-                Optional<ClusterStatus> status = leader.status();
+                Optional<ClusterStatus> status = nodes.status();
                 if (status.isPresent()) {
                     SyncPlan plan = new SyncPlan(goal, status.get());
                     Optional<String> refusal = plan.refusal();
@@ -97,7 +135,7 @@ final class MemberSync {
                 if (obstacle.isPresent()) {
                     await(obstacle.get());
                 } else if (!steps.isEmpty()) {
-                    take(steps.get(0), leader.at(plan.status().node()));
+                    take(steps.get(0), nodes.at(plan.status().node()));
                 } else if (wasSettled) {
                     return plan;
                 } else {
@@ -116,30 +154,44 @@ final class MemberSync {
      */
     private void requireSettled(ClusterStatus status) {
         if (status.level() >= Level.THIRD_RELEASE) {
-            leader.at(status.node()).promoteMember(Objects.requireNonNull(status.leader()));
+            nodes.at(status.node()).promoteMember(Objects.requireNonNull(status.leader()));
         }
     }
 
     private void take(Step step, TrivetClient client) throws ClusterException, InterruptedException {
         if (begun.add(step)) {
-            out.accept(step.toString());
+            report.begins(step);
             shown.clear();
             extend();
         }
-        switch (step.change()) {
-            case ADD -> {
-                NodeConfig.Member added = goal.voter(step.member()).orElseThrow();
-                client.addObserver(
-                        added.id(), added.raft().toString(), added.http().toString());
-            }
-            case PROMOTE -> client.promoteMember(step.member());
-            case LEAD -> client.transferLeadership(step.member());
-            case DEMOTE -> client.demoteMember(step.member());
-            case REMOVE -> client.removeMember(step.member());
+        try {
+            send(step, client);
+        } catch (OutcomeUnknownException e) {
+            report.taken(step, false);
+            throw e;
         }
+        report.taken(step, true);
         if (!taken.add(step)) {
             await("an election or another command has undone a step");
         }
+    }
+
+    private void send(Step step, TrivetClient client) {
+        String id = step.member();
+        switch (step.change()) {
+            case ADD ->
+                client.addObserver(
+                        id, listed(id).raft().toString(), listed(id).http().toString());
+            case PROMOTE -> client.promoteMember(id);
+            case LEAD -> client.transferLeadership(id);
+            case DEMOTE -> client.demoteMember(id);
+            case REMOVE -> client.removeMember(id);
+            case UPDATE -> client.updateMember(id, listed(id).http().toString());
+        }
+    }
+
+    private NodeConfig.Member listed(String id) {
+        return goal.voter(id).orElseThrow();
     }
 
     private void noteProgress(SyncPlan plan) {
@@ -157,8 +209,8 @@ final class MemberSync {
     }
 
     private void extend() {
-        if (timeout == null) {
-            patience = new Patience(WITHOUT_PROGRESS);
+        if (limit.isExtended()) {
+            patience = new Patience(limit.time());
         }
     }
 
@@ -168,22 +220,23 @@ final class MemberSync {
         }
         await(ClientFailure.detail(failure));
         if (failure.code().equals("transfer_failed")) {
+            if (++failedTransfers == limit.failedTransfers()) {
+                throw report.stopped(Text.line(ClientFailure.detail(failure)), true);
+            }
             Thread.sleep(PAUSE_AFTER_TRANSFER.toMillis());
         }
     }
 
     private void await(String reason) throws ClusterException, InterruptedException {
         if (!patience.pause()) {
-            throw stopped(
-                    (timeout == null ? "no progress for " + WITHOUT_PROGRESS.toMinutes() + " minutes: " : "timed out: ")
-                            + reason + "; run the command again to continue");
+            throw report.stopped(limit.passed() + ": " + Text.line(reason), true);
         } else if (shown.add(reason)) {
-            out.accept("waiting: " + reason);
+            report.waits(reason);
         }
         Thread.sleep(PAUSE.toMillis());
     }
 
-    private static ClusterException stopped(String reason) {
-        return new ClusterException("the members are not in sync: " + Text.line(reason));
+    private ClusterException stopped(String reason) {
+        return report.stopped(Text.line(reason), false);
     }
 }

@@ -7,7 +7,8 @@ record Step(Change change, String member) {
         PROMOTE,
         LEAD,
         DEMOTE,
-        REMOVE
+        REMOVE,
+        UPDATE
     }
 
     @Override
@@ -18,6 +19,7 @@ record Step(Change change, String member) {
             case LEAD -> "transfer leadership to " + member;
             case DEMOTE -> "demote " + member;
             case REMOVE -> "remove " + member;
+            case UPDATE -> "update the http address of " + member;
         };
     }
 }

@@ -2,6 +2,8 @@ package io.trivet.server.cli.sync;
 
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.sync.Goal.Scope;
+import io.trivet.server.cli.sync.MemberSync.Limit;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
@@ -21,10 +23,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "sync",
         description = {
-            "Makes the members in --config the voters of the cluster. It waits for a leader, and then adds, promotes and removes one member at a time. If it is interrupted, run it again.",
+            "Makes the members in --config the voters of the cluster. It waits for a leader, and then adds, promotes and removes one member at a time, and updates their http addresses. If it is interrupted, run it again.",
             "Listed observers are promoted. Unlisted observers stay, unless --previous lists them or they are pods of the same StatefulSet."
         })
 public final class SyncCommand extends ClusterCommand {
+
+    private static final Duration WITHOUT_PROGRESS = Duration.ofMinutes(10);
+
     @Option(
             names = "--prepare",
             description =
@@ -57,7 +62,9 @@ public final class SyncCommand extends ClusterCommand {
             show("nothing to do: " + previous + " lists the same members");
         } else {
             try (LeaderClient leader = new LeaderClient(endpoints, goal)) {
-                MemberSync sync = new MemberSync(leader, goal, timeout, this::show);
+                Limit limit =
+                        new Limit(timeout == null ? WITHOUT_PROGRESS : timeout, timeout == null, Integer.MAX_VALUE);
+                MemberSync sync = new MemberSync(leader, goal, limit, new Lines());
                 report(isDryRun ? sync.plan() : sync.run());
             }
         }
@@ -71,7 +78,10 @@ public final class SyncCommand extends ClusterCommand {
         String clusterId = ConfigLoader.clusterId(config);
         List<Member> voters = ConfigLoader.members(config);
         return new Goal(
-                clusterId, voters, previous == null ? List.of() : ConfigLoader.legibleMembers(previous), isPreparation);
+                clusterId,
+                voters,
+                previous == null ? List.of() : ConfigLoader.legibleMembers(previous),
+                isPreparation ? Scope.PREPARATION : Scope.ALL);
     }
 
     private void report(SyncPlan plan) {
@@ -81,6 +91,11 @@ public final class SyncCommand extends ClusterCommand {
             plan.otherObservers()
                     .forEach(observer -> show("the observer " + observer.id() + " stays; to remove it, run "
                             + Installation.command("member remove " + observer.id())));
+            if (!plan.isUpgraded()) {
+                plan.outdated()
+                        .forEach(member -> show(member.id() + " keeps the http address " + member.http()
+                                + " until all members are upgraded"));
+            }
         }
         if (plan.steps().isEmpty() && plan.obstacle().isEmpty()) {
             String voters = plan.status().members().stream()
@@ -93,5 +108,24 @@ public final class SyncCommand extends ClusterCommand {
 
     private void show(String line) {
         print(Text.line(line));
+    }
+
+    private final class Lines implements MemberSync.Report {
+
+        @Override
+        public void begins(Step step) {
+            show(step.toString());
+        }
+
+        @Override
+        public void waits(String reason) {
+            show("waiting: " + reason);
+        }
+
+        @Override
+        public ClusterException stopped(String reason, boolean mayPass) {
+            return new ClusterException(
+                    "the members are not in sync: " + reason + (mayPass ? "; run the command again to continue" : ""));
+        }
     }
 }

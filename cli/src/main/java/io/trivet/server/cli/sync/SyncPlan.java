@@ -2,11 +2,13 @@ package io.trivet.server.cli.sync;
 
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
+import io.trivet.server.cli.sync.Goal.Scope;
 import io.trivet.server.cli.sync.Step.Change;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.Settings;
+import io.trivet.statemachine.command.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -27,9 +30,10 @@ import java.util.stream.Stream;
  *   <li>They are promoted once all of them have caught up.
  *   <li>The other surplus voters leave while all voters that stay are fit. A leader hands over first.
  *   <li>Surplus observers are removed.
+ *   <li>Members get their listed addresses for clients.
  * </ol>
  *
- * <p>A preparation demotes the voters that leave, and omits steps 3 and 5.
+ * <p>With a narrower {@link Scope}, voters leave by becoming observers, and steps 5 and 6 are omitted. A preparation also omits step 3.
  */
 record SyncPlan(Goal goal, ClusterStatus status) {
     /** Why the goal does not fit this cluster; waiting does not help. */
@@ -41,6 +45,14 @@ record SyncPlan(Goal goal, ClusterStatus status) {
             return Optional.of("the configuration lists none of the cluster's members");
         } else if (goal.isPreparation() && members(this::staysVoter).isEmpty()) {
             return Optional.of("the configuration lists none of the cluster's voters; leave out --prepare");
+        } else if (goal.scope() == Scope.VOTES
+                && members(member -> !isListed(member)).size() > Settings.MAX_OBSERVERS) {
+            return Optional.of(
+                    "there would be " + members(member -> !isListed(member)).size()
+                            + " observers, and a cluster has at most " + Settings.MAX_OBSERVERS);
+        } else if (goal.scope() == Scope.VOTES
+                && members(this::isListed).size() < goal.voters().size()) {
+            return Optional.of("another command has removed a member that is to vote");
         }
         return goal.voters().stream()
                 .flatMap(listed -> status.members().stream().flatMap(member -> conflict(listed, member).stream()))
@@ -69,8 +81,8 @@ record SyncPlan(Goal goal, ClusterStatus status) {
                 .toList();
         missing.forEach(id -> steps.add(new Step(Change.ADD, id)));
 
-        Deque<Member> leaving =
-                new ArrayDeque<>(members(member -> isSurplusVoter(member) && isActive(member) && !leads(member)));
+        Deque<Member> leaving = new ArrayDeque<>(
+                members(member -> isSurplusVoter(member) && !idle().contains(member) && !leads(member)));
         leaving.addAll(members(member -> isSurplusVoter(member) && leads(member)));
         if (!goal.isPreparation()) {
             int staying = members(this::staysVoter).size();
@@ -85,17 +97,37 @@ record SyncPlan(Goal goal, ClusterStatus status) {
             }
         }
         leaving.forEach(member -> steps.addAll(handOverAndLeave(member)));
-        if (!goal.isPreparation()) {
+        if (goal.scope() == Scope.ALL) {
             members(member -> isUnlistedObserver(member) && goal.drops(member.id(), member.raft()))
                     .forEach(member -> steps.add(leave(member)));
+            if (isUpgraded()) {
+                outdated().forEach(member -> steps.add(new Step(Change.UPDATE, member.id())));
+            }
         }
         return steps;
     }
 
-    /** Those that are joining come first. */
+    /** The listed members that have another address for clients. */
+    List<Member> outdated() {
+        return members(member -> goal.voter(member.id())
+                .filter(listed -> !listed.http().toString().equals(member.http()))
+                .isPresent());
+    }
+
+    /** Whether these addresses can be changed. The level follows a moment after the last member's upgrade. */
+    boolean isUpgraded() {
+        return status.level() >= Level.NINTH_RELEASE
+                || members(member -> member.level() < Level.NINTH_RELEASE).isEmpty();
+    }
+
+    /** The surplus voters that leave first: those that are joining, and then those that are down. An observer's place may be needed. */
     private List<Member> idle() {
+        int room = goal.scope() == Scope.ALL
+                ? Integer.MAX_VALUE
+                : Math.max(0, Settings.MAX_OBSERVERS - members(Member::observer).size());
         return members(member -> isSurplusVoter(member) && !isActive(member) && !leads(member)).stream()
                 .sorted(Comparator.comparing(Member::votes))
+                .limit(room)
                 .toList();
     }
 
@@ -104,7 +136,7 @@ record SyncPlan(Goal goal, ClusterStatus status) {
     }
 
     private Step leave(Member member) {
-        return new Step(goal.isPreparation() ? Change.DEMOTE : Change.REMOVE, member.id());
+        return new Step(goal.scope() == Scope.ALL ? Change.REMOVE : Change.DEMOTE, member.id());
     }
 
     private String successor() {
@@ -135,7 +167,7 @@ record SyncPlan(Goal goal, ClusterStatus status) {
             return hasFit ? Optional.empty() : unfit(this::isListed);
         }
         return switch (steps.get(0).change()) {
-            case ADD -> Optional.empty();
+            case ADD, UPDATE -> Optional.empty();
             case PROMOTE -> unfit(this::awaitsPromotion);
             case LEAD, DEMOTE, REMOVE ->
                 members(this::isSurplusVoter).isEmpty()
@@ -144,21 +176,37 @@ record SyncPlan(Goal goal, ClusterStatus status) {
         };
     }
 
+    /** Why a listed member could not vote now, even if it caught up. */
+    Optional<String> defect() {
+        return first(this::isListed, SyncPlan::defect);
+    }
+
     private Optional<String> unfit(Predicate<Member> which) {
+        return first(which, SyncPlan::trouble);
+    }
+
+    private Optional<String> first(Predicate<Member> which, Function<Member, Optional<String>> objection) {
         return members(which).stream()
-                .flatMap(member -> trouble(member).map(words -> member.id() + " " + words).stream())
+                .flatMap(member -> objection.apply(member).map(words -> member.id() + " " + words).stream())
                 .findFirst();
     }
 
-    private static Optional<String> trouble(Member member) {
+    private static Optional<String> defect(Member member) {
         if (!MemberProgress.answers(member)) {
             return Optional.of("does not respond");
         } else if (!member.fault().isEmpty()) {
             return Optional.of("has a fault: " + member.fault());
         } else if (!member.shortage().isEmpty()) {
             return Optional.of("has no space for more data: " + member.shortage());
+        }
+        return member.totalBytes() > 0 ? Optional.of(MemberProgress.of(member)) : Optional.empty();
+    }
+
+    private static Optional<String> trouble(Member member) {
+        if (defect(member).isPresent()) {
+            return defect(member);
         } else if (!MemberProgress.hasCaughtUp(member)) {
-            return Optional.of(member.totalBytes() > 0 ? MemberProgress.of(member) : "is catching up");
+            return Optional.of("is catching up");
         }
         return member.observer() || isActive(member) ? Optional.empty() : Optional.of("has no vote yet");
     }

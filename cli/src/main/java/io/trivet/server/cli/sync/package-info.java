@@ -1,4 +1,4 @@
-/** {@code trivet member sync}: makes the members in a configuration the voters of a running cluster. */
+/** Makes some members the voters of a running cluster, for {@code trivet member sync} and {@code trivet takeover --planned}. */
 @NullMarked
 package io.trivet.server.cli.sync;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Integrity;
+import io.trivet.server.cli.sync.Goal.Scope;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import java.net.URI;
@@ -83,7 +84,7 @@ class SyncPlanTest {
                 cluster,
                 List.of(pod(0), new NodeConfig.Member(id, new Address(raft, 1), new Address(http, 2))),
                 List.of(),
-                false);
+                Scope.ALL);
 
         assertEquals(
                 reason, new SyncPlan(goal, status("LF")).refusal().orElse("").replaceFirst(";.*", ""));
@@ -102,7 +103,35 @@ class SyncPlanTest {
     void when_anObserverIsUnlisted_then_onlyAPodOrAPreviousMemberIsDropped(String id, String raft, boolean isDropped) {
         NodeConfig.Member old = new NodeConfig.Member("old", new Address("old", 1), new Address("old", 2));
 
-        assertEquals(isDropped, new Goal("c", List.of(pod(0)), List.of(old), false).drops(id, raft));
+        assertEquals(isDropped, new Goal("c", List.of(pod(0)), List.of(old), Scope.ALL).drops(id, raft));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            LFFooo    | 345 | PROMOTE 3, PROMOTE 4, PROMOTE 5, DEMOTE 1, DEMOTE 2, LEAD 3, DEMOTE 0 | ''
+            oooLFF    | 345 | ''                                             | ''
+            LFDJo     | 4   | DEMOTE 3, DEMOTE 2, PROMOTE 4, DEMOTE 1, LEAD 4, DEMOTE 0 | ''
+            LFH       | 2   | DEMOTE 1, LEAD 2, DEMOTE 0                     | t-2 has a fault: hangs
+            LFD       | 2   | DEMOTE 1, LEAD 2, DEMOTE 0                     | t-2 does not respond
+            LFb       | 012 | PROMOTE 2                                      | ''
+            LFF       | 03  | ADD 3, PROMOTE 3, DEMOTE 1, DEMOTE 2           | another command has removed a member that is to vote
+            LFDoooooooooooooooooooooooooooooo | 013 | PROMOTE 3, DEMOTE 2    | ''
+            LFFoooooooooooooooooooooooooooooo | 01  | DEMOTE 2 | there would be 31 observers, and a cluster has at most 30
+            """)
+    void when_onlyTheVotesMove_then_allMembersStay(String roles, String listed, String steps, String refusal) {
+        SyncPlan plan = plan(roles, listed, Scope.VOTES);
+        assertEquals(steps, steps(plan));
+        assertEquals(refusal, plan.refusal().or(plan::defect).orElse(""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ALL, 10, UPDATE 1", "ALL, 9, ''", "PREPARATION, 10, ''"})
+    void when_aMemberIsListedWithAnotherHttpAddress_then_anUpgradedClusterGetsIt(Scope scope, int level, String steps) {
+        NodeConfig.Member moved = new NodeConfig.Member("t-1", pod(1).raft(), new Address("t-1.nodes.ns.svc", 2));
+        ClusterStatus status = new ClusterStatus(
+                URI.create("http://node"), "c", "t-0", 1, 1, level, status("LF").members());
+
+        assertEquals(steps, steps(new SyncPlan(new Goal("c", List.of(pod(0), moved), List.of(), scope), status)));
     }
 
     private static String steps(SyncPlan plan) {
@@ -112,8 +141,12 @@ class SyncPlanTest {
     }
 
     private static SyncPlan plan(String roles, String listed, boolean isPreparation) {
+        return plan(roles, listed, isPreparation ? Scope.PREPARATION : Scope.ALL);
+    }
+
+    private static SyncPlan plan(String roles, String listed, Scope scope) {
         return new SyncPlan(
-                new Goal("c", listed.chars().mapToObj(digit -> pod(digit - '0')).toList(), List.of(), isPreparation),
+                new Goal("c", listed.chars().mapToObj(digit -> pod(digit - '0')).toList(), List.of(), scope),
                 status(roles));
     }
 
