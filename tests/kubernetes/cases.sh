@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154  # the variables of run, and those for the page's commands
 # Each case has a namespace of its own, with the restricted pod policy.
 
-cases=(templates install scale mistakes secure tls volumes backup archive adopt migrate argo)
+cases=(templates install scale mistakes unfit down apply secure tls volumes backup archive adopt migrate argo)
 
 # documents CONDITION: those of the input for which awk finds it true.
 documents() { awk -v RS='---\n' -v ORS='---\n' "$1"; }
@@ -19,6 +19,8 @@ case_templates() {
   prints form not render --set config.cluster.form=false
   render --set config=null,podLabels=null,podAnnotations=null > /dev/null
   prints restore.revision not render --set restore.identitySecret=key
+  prints 'another point' not render --set restore.identitySecret=key,restore.url=s3://b --set 'restore.at=20s Ago'
+  render --set restore.identitySecret=key,restore.url=s3://b --set 'restore.at=2026-12-31 14:00 America/Chicago' > /dev/null
   prints archive.url not render --set archive.enabled=true
 }
 
@@ -87,7 +89,7 @@ case_mistakes() {
   say "nodes that cannot start, so an upgrade without a cluster"
   not install_chart --set 'extraEnv[0].name=TRIVET_JAVA_OPTS,extraEnv[0].value=-Xmx1k' --timeout 10s
   not kubectl get configmap trivet-formed
-  not upgrade --set-json 'extraEnv=[]' --timeout 15s
+  not upgrade --set-json 'extraEnv=[]' --timeout 30s
   delete_pods -l app=trivet
   upgrade
   kubectl get configmap trivet-formed
@@ -107,6 +109,50 @@ case_mistakes() {
   page Scale 2
   eventually voters 4
   stop_writer
+}
+
+# Only one pod fits on the machine.
+case_unfit() {
+  not install_chart --timeout 20s --set-json 'affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution=
+    [{"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "trivet"}}}]'
+  upgrade --set replicas=1
+  voters 1
+  kubectl get configmap trivet-formed
+}
+
+# The first chart had no strategy, so Kubernetes has filled it in.
+case_down() {
+  local pods
+  git -C "$root" archive --prefix first/ $first_chart:dist/helm/trivet | tar --extract
+  chart=first install_chart --set "image.tag=$TAG"
+  start_writer
+  upgrade --set 'updateStrategy=OnDelete,extraEnv[0].name=TRIVET_JAVA_OPTS,extraEnv[0].value=-Xmx1k'
+  delete_pods trivet-0
+  pods=$(pod_ids)
+
+  not upgrade --set updateStrategy=RollingUpdate,config.limits.max_value=2MiB --set-json 'extraEnv=[]'
+  prints 'kubectl delete pod trivet-0' kubectl logs job/trivet-prepare
+  same "pods after a refused upgrade" "$pods" "$(pod_ids)"
+
+  CHANGES=(--set config.limits.max_value=2MiB --set-json 'extraEnv=[]')
+  page 'Upgrade while a pod is down'
+  voters 3
+  stop_writer
+
+  say "no quorum, so no smaller cluster"
+  kubectl scale statefulset trivet --replicas 1
+  eventually ready 0
+  not upgrade --set replicas=2
+  prints 'upgrade with replicas=3' kubectl logs job/trivet-prepare
+}
+
+case_apply() {
+  render | kubectl apply -f -
+  eventually prints 'helm template.*no-hooks' kubectl logs trivet-0
+  kubectl delete job,pod -l 'app.kubernetes.io/name=trivet,app!=trivet'
+  kubectl delete configmap trivet-formed
+  delete_pods -l app=trivet
+  eventually voters 3
 }
 
 # With mutual TLS, a root token and an arbitrary user.
@@ -237,6 +283,7 @@ case_adopt() {
   stop_writer
   page 'Without Helm' 2
   prints Bound kubectl get pvc trivet-backups
+  prints '(\.svc:8080.*){3}' client member list
   upgrade --set replicas=4
   lose trivet-1
   eventually voters 4

@@ -17,6 +17,8 @@ fullnameOverride: ""
 clusterId: ""
 # Whether a member with an empty volume rejoins by itself.
 rejoin: true
+# With OnDelete, an upgrade restarts no pod: you delete them in your own order.
+updateStrategy: RollingUpdate
 # How long a hook waits for a leader, or for new members to catch up. Keep Helm's --timeout a minute longer.
 hookTimeoutSeconds: 240
 
@@ -95,7 +97,7 @@ archive:
 
 # Fills the volumes of a new cluster from an archive. It does nothing once the ConfigMap NAME-formed exists.
 restore:
-  # Either of these enables the restore: a revision, or a time such as "2026-12-31 14:00 UTC".
+  # Either of these enables the restore: a revision, or a time with its date, such as "2026-12-31 14:00 UTC".
   revision: ""
   at: ""
   # As "trivet archive list" shows it. Needed if several could be meant.

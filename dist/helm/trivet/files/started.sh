@@ -2,10 +2,17 @@
 # The startup probe. It waits until the node is ready, so that a normal start causes no warning. What it prints otherwise appears in
 # "kubectl describe pod", which an httpGet probe's response would not.
 readyz() { printf 'GET /readyz HTTP/1.0\r\n\r\n' >&3 && timeout 5 cat <&3; } 3<> /dev/tcp/127.0.0.1/8081
+is_new() { grep -qs '"state" *: *"new"' /var/lib/trivet/data/node.json; }
 
 while [ $SECONDS -lt 45 ]; do
   response=$(readyz 2> /dev/null)
   [[ $response != HTTP/1.?\ 200* ]] || exit 0
+  # A node that is in no cluster yet may wait for members that an upgrade has dropped.
+  if is_new && [ -e /tmp/started-with.yaml ] && [ "$(< /tmp/started-with.yaml)" != "$(< /etc/trivet/trivet.yaml)" ]; then
+    echo "The node restarts, as its configuration has changed."
+    rm /tmp/started-with.yaml && kill 1
+    exit 1
+  fi
   sleep 1
 done
 if ! grep -qw "$NODE" /etc/trivet/trivet.yaml; then
@@ -15,15 +22,17 @@ fi
 [ -n "$response" ] || exit 0 # a node that hangs is left to the liveness probe
 
 echo "${response#*$'\r\n\r\n'}"
-if grep -qs '"state" *: *"new"' /var/lib/trivet/data/node.json; then
+if is_new; then
   name=${NODE%-*} kubectl="kubectl -n $NAMESPACE"
-  cat << END
+  [ -e /tmp/advised ] || log=/proc/1/fd/1 # once also for "kubectl logs"
+  tee /tmp/advised ${log:+"$log"} << END
 In Kubernetes (docs/statefulset.md), first get all pods running. If this one still waits:
+- A first install by "helm template", which needs --no-hooks: $kubectl delete configmap $name-formed && $kubectl delete pod -l app=$name
 - A quorum runs, but this pod is no member: $kubectl exec $name-0 -- trivet member sync --config /etc/trivet/trivet.yaml
 - Most volumes are lost, but POD has its data: $kubectl exec -it POD -- trivet takeover && $kubectl exec POD -- trivet member sync --config /etc/trivet/trivet.yaml
   Empty pods may run meanwhile. Clients and configuration need no change afterwards.
 - All are lost: restore a backup, or install again with the restore values. Only to start EMPTY, or if those values are set: $kubectl delete configmap $name-formed && $kubectl delete pod -l app=$name
-  When they are ready, protect the new cluster: $kubectl create configmap $name-formed --from-literal form=false
+After deleting $name-formed, protect the new cluster when it is ready: $kubectl create configmap $name-formed --from-literal form=false
 END
 fi
 exit 1

@@ -102,6 +102,12 @@ volumeMounts:
 {{- end }}
 
 {{/* FORM is "false" once the cluster has formed, and otherwise unset: see hooks.yaml. */}}
+{{- define "trivet.formEnv" -}}
+- name: FORM
+  valueFrom:
+    configMapKeyRef: {name: {{ include "trivet.name" . }}-formed, key: form, optional: true}
+{{- end }}
+
 {{- define "trivet.nodeEnv" -}}
 - name: NODE
   valueFrom:
@@ -109,9 +115,7 @@ volumeMounts:
 - name: NAMESPACE
   valueFrom:
     fieldRef: {fieldPath: metadata.namespace}
-- name: FORM
-  valueFrom:
-    configMapKeyRef: {name: {{ include "trivet.name" . }}-formed, key: form, optional: true}
+{{ include "trivet.formEnv" . }}
 {{- with .Values.extraEnv }}
 {{ toYaml . }}
 {{- end }}

@@ -7,6 +7,7 @@ metadata:
 data:
   trivet.yaml: |
     {{- include "trivet.config" . | nindent 4 }}
+  pods: {{ include "trivet.rollout" . | quote }}
   started.sh: |
     {{- .Files.Get "files/started.sh" | trim | nindent 4 }}
 {{- end }}

@@ -1,7 +1,14 @@
 {{- /*
-Before the pods change, "prepare" demotes surplus voters, and adds new members as observers. Afterwards, "sync" waits for a leader,
-promotes and removes. Both carry their goal in an annotation, as the ConfigMap is still the old one during the first.
+Before the pods change, "prepare" checks that the quorum will last, demotes surplus voters, and adds new members as observers.
+Afterwards, "sync" waits for a leader, promotes and removes. Both carry their goal in an annotation, as the ConfigMap is
+still the old one during the first.
 */}}
+{{- define "trivet.hookEnv" -}}
+- {name: NAME, value: {{ include "trivet.name" . | quote }}}
+- {name: REPLICAS, value: {{ .Values.replicas | quote }}}
+- {name: PODS, value: {{ include "trivet.rollout" . | quote }}}
+{{ include "trivet.formEnv" . }}
+{{- end }}
 {{- if .Values.replicas }}
 {{- $after := "post-install,post-upgrade,post-rollback" }}
 {{- range $role, $events := dict "prepare" "pre-upgrade,pre-rollback" "sync" $after }}
@@ -15,6 +22,11 @@ metadata:
 spec:
   # Retries outlast a new token's way to the nodes. A late one could work against the next upgrade.
   backoffLimit: 3
+  {{- if and (eq $role "prepare") (semverCompare ">=1.26.0-0" $.Capabilities.KubeVersion.Version) }}
+  podFailurePolicy:
+    rules:
+      - {action: FailJob, onExitCodes: {operator: In, values: [3]}}
+  {{- end }}
   activeDeadlineSeconds: {{ add $.Values.hookTimeoutSeconds 30 }}
   template:
     {{- include "trivet.pod" (dict "root" $ "role" $role "annotations" (dict "goal" (include "trivet.config" $))) | nindent 4 }}
@@ -26,6 +38,14 @@ spec:
       restartPolicy: Never
       containers:
         - name: {{ $role }}
+          {{- if eq $role "prepare" }}
+          command:
+            - bash
+            - -c
+            - |
+              {{- $.Files.Get "files/prepare.sh" | trim | replace "$(" "$$(" | nindent 14 }}
+            - prepare.sh
+          {{- end }}
           args:
             - member
             - sync
@@ -35,7 +55,7 @@ spec:
             - --prepare
             - --previous=/etc/trivet/trivet.yaml
             {{- end }}
-          {{- include "trivet.container" (dict "root" $ "resources" $.Values.hookResources) | nindent 10 }}
+          {{- include "trivet.container" (dict "root" $ "resources" $.Values.hookResources "env" (include "trivet.hookEnv" $)) | nindent 10 }}
             - {name: goal, mountPath: /run/trivet/goal}
 ---
 {{- end }}

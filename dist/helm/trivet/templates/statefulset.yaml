@@ -1,6 +1,4 @@
 {{- $name := include "trivet.name" . }}
-{{- $annotations := dict "checksum/settings" (include "trivet.settings" . | sha256sum) "kubectl.kubernetes.io/default-container" "trivet" }}
-{{- $container := include "trivet.container" (dict "root" . "resources" .Values.resources "env" (include "trivet.nodeEnv" .)) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -10,110 +8,16 @@ spec:
   replicas: {{ .Values.replicas }}
   # The first start needs all nodes at the same time.
   podManagementPolicy: Parallel
+  {{- if include "trivet.rollout" . }}
+  # Without a partition, a deleted pod may come back with the old template.
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
+  {{- else }}
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
+  {{- end }}
   selector:
     matchLabels: {app: {{ $name }}}
   template:
-    {{- include "trivet.pod" (dict "root" . "role" "node" "annotations" $annotations) | nindent 4 }}
-      {{- with .Values.restore }}
-      {{- if or .revision .at }}
-      {{- if and .revision .at }}{{ fail "set only one of restore.revision and restore.at" }}{{ end }}
-      {{- $secret := .existingSecret | default $.Values.archive.existingSecret }}
-        # Both Secrets are optional, as pods must still start when they are gone.
-        - name: identity
-          secret: {secretName: {{ required "a restore needs restore.identitySecret" .identitySecret | quote }}, optional: true}
-      initContainers:
-        - name: restore
-          command:
-            - sh
-            - -c
-            - |
-              [ "$FORM" = false ] || exec trivet archive restore "$@"
-              echo "nothing is restored, as the ConfigMap {{ $name }}-formed exists"
-            - restore
-          args:
-            - {{ .url | default $.Values.archive.url | default (and $secret "$(URL)") | required "a restore needs restore.url" | quote }}
-            - --if-empty
-            - --config=/etc/trivet/trivet.yaml
-            - --set=node_id=$(NODE)
-            - --tmp=/tmp
-            - --identity=/run/trivet/identity/key.txt
-            - {{ if .at }}--at={{ .at }}{{ else }}--revision={{ include "trivet.text" .revision }}{{ end }}
-            {{- with .timeline }}
-            - --timeline={{ include "trivet.text" . }}
-            {{- end }}
-            {{- range .extraArgs }}
-            - {{ quote . }}
-            {{- end }}
-          {{- with $secret }}
-          envFrom:
-            - secretRef: {name: {{ quote . }}, optional: true}
-          {{- end }}
-          {{- $container | nindent 10 }}
-            - {name: data, mountPath: /var/lib/trivet}
-            - {name: identity, mountPath: /run/trivet/identity}
-      {{- else if or .identitySecret .url .timeline }}
-      {{- fail "a restore needs restore.revision or restore.at; for no restore, clear restore.identitySecret, restore.url and restore.timeline" }}
-      {{- end }}
-      {{- end }}
-      containers:
-        - name: trivet
-          command: [sh, -c]
-          args:
-            - |
-              trap exit TERM
-              until grep -qw "$NODE" /etc/trivet/trivet.yaml; do sleep 1; done # the startup probe says why
-              exec trivet server --config /etc/trivet/trivet.yaml --set node_id=$NODE \
-                --set cluster.rejoin={{ .Values.rejoin }} --set cluster.form=${FORM:-true}
-          {{- $container | nindent 10 }}
-            - {name: data, mountPath: /var/lib/trivet}
-          ports:
-            - {name: http, containerPort: 8080}
-            - {name: raft, containerPort: 7001}
-            - {name: probes, containerPort: 8081}
-          # A restart would not help a node that waits for a quorum or copies the store.
-          startupProbe:
-            exec: {command: [bash, /etc/trivet/started.sh]}
-            periodSeconds: 2
-            timeoutSeconds: 90
-            failureThreshold: 1000000
-          readinessProbe:
-            httpGet: {path: /readyz, port: probes}
-            periodSeconds: 2
-            timeoutSeconds: 2
-          livenessProbe:
-            httpGet: {path: /livez, port: probes}
-            initialDelaySeconds: 300
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          # Services go on sending requests for a moment when a pod is to stop.
-          lifecycle:
-            preStop:
-              exec: {command: [sleep, "5"]}
-      # That pause, and more than the ten seconds that a node takes.
-      terminationGracePeriodSeconds: 35
-      affinity:
-        {{- with .Values.affinity }}
-        {{- toYaml . | nindent 8 }}
-        {{- else }}
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {app: {{ $name }}}
-        {{- end }}
-      topologySpreadConstraints:
-        {{- with .Values.topologySpreadConstraints }}
-        {{- toYaml . | nindent 8 }}
-        {{- else }}
-        - topologyKey: topology.kubernetes.io/zone
-          maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels: {app: {{ $name }}}
-        {{- end }}
+    {{- include "trivet.node" . | nindent 4 }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
