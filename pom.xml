@@ -531,6 +531,23 @@
       </properties>
     </profile>
     <profile>
+      <!-- See server/pom.xml. PIT runs the tests itself. -->
+      <id>mutants</id>
+      <properties>
+        <excludedGroups/>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Error Prone and NullAway double the time of the build, and need JDK 21 or newer; .mvn/jvm.config opens the compiler to them. -->
       <id>static-analysis</id>
       <properties>

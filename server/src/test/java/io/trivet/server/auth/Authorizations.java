@@ -1,7 +1,10 @@
 package io.trivet.server.auth;
 
 import io.trivet.statemachine.accounts.Permissions;
+import io.trivet.statemachine.command.Permission;
 import java.net.InetAddress;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** For tests of other packages. */
 public final class Authorizations {
@@ -10,4 +13,10 @@ public final class Authorizations {
             Authorization.of(Caller.unknown(InetAddress.getLoopbackAddress()), Permissions.ALL, null, () -> true);
 
     private Authorizations() {}
+
+    /** Returns the authorization of the token {@code t}. */
+    public static Authorization of(BooleanSupplier isCurrent, Permission... allow) {
+        Caller caller = new Caller("t", "", InetAddress.getLoopbackAddress());
+        return Authorization.of(caller, new Permissions(List.of(allow), false), null, isCurrent);
+    }
 }

@@ -3,7 +3,9 @@ package io.trivet.server.auth;
 import static io.trivet.testing.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.accounts.Permissions;
@@ -12,8 +14,10 @@ import io.trivet.statemachine.command.Comparison;
 import io.trivet.statemachine.command.Comparison.Field;
 import io.trivet.statemachine.command.Comparison.Relation;
 import io.trivet.statemachine.command.Condition;
+import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Lifetime;
+import io.trivet.statemachine.command.LockRequest;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Operation.Option;
 import io.trivet.statemachine.command.Permission;
@@ -23,6 +27,7 @@ import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -104,6 +109,75 @@ class CommandAccessTest {
         Command.Transaction within = transaction(List.of(), new Operation.Nested(transaction));
         assertThrows(FailureException.class, () -> require(within));
         assertThrows(FailureException.class, () -> require(transaction(List.of(), new Operation.Nested(within))));
+    }
+
+    @Test
+    void when_aCommandIsOfLocksOrLeases_then_itNeedsToWriteAndNamesItsLease() {
+        Lifetime lease = new Lifetime.OfLease(7);
+        Permission write = new Permission(Access.WRITE, true, bytes("w/"));
+        Permission read = new Permission(Access.READ, KeyRange.ALL);
+        Map<Command, Set<Long>> leases = Map.of(
+                new Command.Put(bytes("w/1"), new byte[0], "", Condition.ALWAYS, lease), Set.of(7L),
+                new Command.Lock(bytes("w/1"), new LockRequest(bytes("id"), new byte[0], "", lease, ""), false),
+                        Set.of(7L),
+                new Command.RenewLock(bytes("w/1"), 1, 1_000, "1s"), Set.of(),
+                new Command.RenewLease(7), Set.of(7L),
+                new Command.EndLease(7), Set.of(7L));
+
+        leases.forEach((command, named) -> {
+            require(command, write);
+            assertThrows(FailureException.class, () -> require(command, read));
+            assertEquals(named, CommandAccess.leases(command));
+        });
+        require(new Command.EndLease(7), new Permission(Access.ADMIN, null));
+    }
+
+    @Test
+    void when_aCommandConcernsAllKeysOrNone_then_aPrefixIsNotEnough() {
+        Permission all = new Permission(Access.WRITE, KeyRange.ALL);
+        Write compact = new Write(new Command.Compact(1));
+        require(compact.command(), all);
+        assertThrows(FailureException.class, () -> require(compact.command(), new Permission(Access.WRITE, WRITABLE)));
+        assertThrows(
+                FailureException.class,
+                () -> Authorizations.of(() -> false, all).require(compact));
+        assertThrows(FailureException.class, () -> require(new Command.DeleteToken("t"), all));
+    }
+
+    @Test
+    void when_permissionsAllowSomethingOnlyTogether_then_aUserMayDoIt_andATokenMayNot() {
+        List<Permission> parts = List.of(
+                new Permission(Access.READ, new KeyRange(bytes("r/"), bytes("s"))),
+                new Permission(Access.READ, new KeyRange(bytes("s"), bytes("x"))),
+                new Permission(Access.WRITE_ONLY, new KeyRange(bytes("w"), bytes("z"))));
+        Permissions user = new Permissions(parts, true);
+
+        assertTrue(user.allow(Access.READ, BOTH) && user.allow(Access.WRITE, WRITABLE));
+        assertFalse(user.allow(Access.WRITE, READABLE) || user.allow(Access.WRITE, KeyRange.ofKey(bytes("y"))));
+        assertFalse(user.allow(Access.READ, KeyRange.ALL) || user.allow(Access.OPERATE, null));
+        assertFalse(new Permissions(parts, false).allow(Access.READ, BOTH));
+        assertTrue(user.include(new Permissions(parts.subList(0, 1), true)));
+        assertFalse(user.include(Permissions.ALL));
+    }
+
+    @Test
+    void when_aWriteNamesALock_then_itMustBeAllowedToReadThat() {
+        Authorization caller = Authorizations.of(() -> true, new Permission(Access.WRITE, WRITABLE));
+        caller.require(new Write(transaction(List.of())));
+        assertTrue(caller.wasChecked());
+        assertTrue(caller.allows(Access.READ, List.of(bytes("w/1"))));
+        assertFalse(caller.allows(Access.READ, List.of(bytes("w/1"), bytes("r/1"))));
+
+        Write locked = new Write(transaction(List.of()), null, null, new HeldLock(bytes("r/1"), 1));
+        assertEquals(
+                "the token 't' lacks read on the key 'r/1'",
+                assertThrows(FailureException.class, () -> caller.require(locked))
+                        .getMessage());
+        assertTrue(assertThrows(FailureException.class, () -> caller.require(Access.ADMIN, null))
+                .getMessage()
+                .endsWith("lacks admin"));
+        assertTrue(caller.mayNotReadLease().getMessage().contains("lacks read on all keys of the lease"));
+        assertTrue(caller.mayNotUseLease().getMessage().contains("lacks write on all keys of the lease"));
     }
 
     @Test

@@ -78,6 +78,15 @@ class OpenAccessTest {
     }
 
     @Test
+    void when_aStreamBeginsDuringARead_then_theNextReadFollowsAtOnce() {
+        stream();
+        stream();
+        barriers.remove().complete(null);
+
+        assertEquals(1, barriers.size());
+    }
+
+    @Test
     void when_streamsBeginWithoutALeader_then_oneReadConfirmsThemAllLater() {
         List<Authorization> streams = List.of(stream(), stream(), stream());
         barriers.remove().completeExceptionally(FailureException.noLeader(""));

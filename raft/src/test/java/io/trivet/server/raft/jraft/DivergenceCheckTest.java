@@ -121,6 +121,28 @@ class DivergenceCheckTest implements DivergenceCheck.Log {
     }
 
     @Test
+    void when_anEntryCannotBeCompared_then_theAppliedTermFitsOnBothSides() {
+        firstIndex = 4;
+        assertTrue(check.accepts(append(4, 2, 2)) && check.accepts(append(4, 7, 2)));
+        assertFalse(check.accepts(append(3, 4, 1)), "the applied entry itself, from a leader of this term");
+    }
+
+    /** JRaft refuses them if the entry before is wrong, and the leader then probes. */
+    @Test
+    void when_theLeaderOnlyAppends_then_nothingIsCompared() {
+        assertTrue(check.accepts(append(4, 5, 1, 4)));
+        assertFalse(
+                check.accepts(new EntryChecksum(5, 3, 1).addTo(append(3, 5, 3, 3), Of.PREVIOUS)),
+                "but its first message is");
+    }
+
+    @Test
+    void when_theLogsHaveMatched_then_thatHoldsForTheTerm() {
+        assertTrue(matchesAfter(append(4, 2, 1, 2, 2)));
+        assertTrue(matchesAfter(append(4, 2, 1)));
+    }
+
+    @Test
     void when_aTermHadTwoLeaders_then_theirWritesTellThemApart() {
         AppendEntriesRequest.Builder resent = append(3, 4, 2, 3).toBuilder();
         resent.getEntriesBuilder(0).setChecksum(1);

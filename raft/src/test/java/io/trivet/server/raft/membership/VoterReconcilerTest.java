@@ -284,6 +284,41 @@ class VoterReconcilerTest implements MemberSource {
         reconciler.ensureRemoved(PEER1).join();
     }
 
+    @Test
+    void when_aChangeOfVotersEnds_then_readsCountTheNewOnesBeforeTheNextBegins() {
+        desired = membership("n1");
+        reconciler.run();
+        reconciler.run();
+        assertEquals(List.of("removeVoter 127.0.0.1:2"), steps);
+        assertEquals(1, reconciler.electorate(1).needed());
+
+        node.voting = List.of(PEER1);
+        end();
+        assertEquals(0, reconciler.electorate(1).needed());
+    }
+
+    @Test
+    void when_aNewVoterCatchesUp_then_raftCountsOnItsAddressAlready() {
+        desired = membership("n1", "n2", "n3");
+        assertFalse(reconciler.countsOn(PEER3));
+        reconciler.run();
+        assertTrue(reconciler.countsOn(PEER3));
+    }
+
+    @Test
+    void when_theLogHasNoMembersYet_then_theyAreProposedOnce() {
+        desired = new Membership(0, desired.members(), List.of());
+        reconciler.run();
+        reconciler.run();
+        assertEquals(List.of(new Command.ChangeMembers(desired)), proposed);
+    }
+
+    @Test
+    void when_leadershipIsLostBeforeAVoteIsGiven_then_theOutcomeIsUnknown() {
+        node.leads = false;
+        assertUnknown(reconciler.ensureVotes(PEER3));
+    }
+
     private static void assertUnknown(CompletableFuture<Void> future) {
         CompletionException failure = assertThrows(CompletionException.class, future::join);
         assertInstanceOf(Failure.Unknown.class, Failure.of(failure.getCause()));

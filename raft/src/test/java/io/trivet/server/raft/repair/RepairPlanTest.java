@@ -116,6 +116,36 @@ class RepairPlanTest {
     }
 
     @Test
+    void when_anotherLogEndsAtTheSameEntry_orBelongsToANodeInRepair_then_itIsNoSource() throws Exception {
+        assertEquals(List.of(OWN), RepairPlan.make(WHOLE, Map.of(C, report(5, WHOLE.last())), A));
+        assertEquals(
+                List.of(OWN),
+                RepairPlan.make(WHOLE, Map.of(C, report(State.IN_REPAIR, 6, new EntryId(12, 6), Mark.NONE)), A));
+    }
+
+    @Test
+    void when_aSourceEndsAtWhatTheNodeHadApplied_then_thatIsEnough() throws Exception {
+        EntryId last = new EntryId(8, 6);
+        assertEquals(
+                last,
+                RepairPlan.make(WHOLE, Map.of(C, report(6, last)), A).get(1).last());
+    }
+
+    @Test
+    void when_theNodeMayHaveVotedInItsNewTerm_then_itVotesForItself() {
+        assertEquals(VOTE, OWN.hardState(WHOLE, 0, A));
+
+        assertEquals(new RaftMeta.Vote(6, "a:1", null), OWN.hardState(WHOLE, 6, A));
+        assertEquals(
+                "a:1", OWN.hardState(new Promises(null, null, APPLIED, 8), 0, A).candidate());
+        assertEquals(
+                "a:1",
+                new RepairPlan(OWN.last(), B, APPLIED, 5, false)
+                        .hardState(WHOLE, 0, A)
+                        .candidate());
+    }
+
+    @Test
     void when_aReportIsSent_then_itArrivesTheSame() {
         DonorReport report = report(State.SUSPECT, 6, new EntryId(12, 6), new Mark(1, 2, 3));
 

@@ -16,6 +16,7 @@ import io.trivet.statemachine.command.Membership;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +33,7 @@ class TakeoverPlanTest {
     private List<String> members = List.of("a1", "a2", "a3", "b1", "b2", "b3");
     private final List<Report> reports = new ArrayList<>();
     private List<String> starting = List.of();
+    private String unjoined = "";
     private List<String> tooOld = List.of();
     private List<String> unwilling = List.of();
 
@@ -62,10 +64,11 @@ class TakeoverPlanTest {
         /** As it arrives from another node. */
         LogReport sent() {
             List<Member> all = known.stream()
-                    .map(name -> new Member(name, "folder of " + name, name + ":7001", name + ":8001"))
+                    .map(name -> new Member(
+                            name, name.equals(unjoined) ? "" : "folder of " + name, name + ":7001", name + ":8001"))
                     .toList();
             Membership membership = new Membership(2, all, List.of("removed before"));
-            return LogReport.decode(new LogReport(
+            byte[] bytes = new LogReport(
                             id,
                             instance,
                             id,
@@ -83,7 +86,9 @@ class TakeoverPlanTest {
                             committed.index() * 100,
                             token,
                             obstacle)
-                    .encode());
+                    .encode();
+            int omitted = token == TokenState.UNKNOWN ? 1 + Integer.BYTES : 0; // by 0.5.0
+            return LogReport.decode(Arrays.copyOf(bytes, bytes.length - omitted));
         }
     }
 
@@ -203,6 +208,45 @@ class TakeoverPlanTest {
         Formation formation = plan(SITE_A);
         assertEquals(List.of("b1"), formation.takeover().voters());
         assertTrue(formation.members().stream().noneMatch(Member::observer));
+    }
+
+    @Test
+    void when_aMemberLacksNoMoreThanTheLimit_then_itVotesAtOnce_unlessItHasNoLog() {
+        upTo("b1", 10_001);
+        upTo("b2", 1);
+        assertEquals(List.of("b1", "b2"), plan(null).takeover().voters());
+
+        reports.clear();
+        upTo("b1", 5);
+        new Report("b2", EntryId.NONE);
+        assertEquals(List.of("b1"), plan(null).takeover().voters());
+    }
+
+    @Test
+    void when_aLostMemberHadNotJoined_then_noInstanceOfItIsRemoved() {
+        unjoined = "a3";
+        siteB();
+        assertEquals(
+                List.of("removed before", "folder of a1", "folder of a2"),
+                plan(SITE_A).takeover().removed());
+    }
+
+    @Test
+    void when_aVoterRespondsWithAReplacedInstance_then_itMakesNoQuorum() {
+        siteB();
+        upTo("a1", 100);
+        upTo("a2", 50).instance = "an earlier folder";
+        assertEquals(List.of("a2", "a3"), plan(null).takeover().lost());
+    }
+
+    @Test
+    void when_aMemberOfAnOldReleaseHasALongerLog_then_theTokenMayHaveEndedThere() {
+        siteB();
+        reports.get(1).token = TokenState.UNKNOWN;
+        assertEquals("b1", plan(SITE_A).takeover().source());
+
+        upTo("a1", 101).token = TokenState.UNKNOWN;
+        assertRefused("no_data: b1 may have missed a change of the token", null);
     }
 
     @Test
