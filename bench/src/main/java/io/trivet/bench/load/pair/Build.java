@@ -28,8 +28,8 @@ sealed interface Build {
      */
     String prepare();
 
-    /** Starts three members below a directory, with these words before their command lines. */
-    GrpcTarget start(Path directory, List<String> wrapper);
+    /** Starts some members below a directory, with these words before their command lines. */
+    GrpcTarget start(Path directory, int members, List<String> wrapper);
 
     /** A counter for each member of a cluster that it has started. */
     List<Allocations> allocations(GrpcTarget cluster);
@@ -61,8 +61,8 @@ sealed interface Build {
         }
 
         @Override
-        public GrpcTarget start(Path directory, List<String> wrapper) {
-            return TrivetCluster.start(directory, root, wrapper);
+        public GrpcTarget start(Path directory, int members, List<String> wrapper) {
+            return TrivetCluster.start(directory, members, root, wrapper);
         }
 
         @Override
@@ -81,8 +81,8 @@ sealed interface Build {
         }
 
         @Override
-        public GrpcTarget start(Path directory, List<String> wrapper) {
-            return EtcdTarget.start(directory, wrapper);
+        public GrpcTarget start(Path directory, int members, List<String> wrapper) {
+            return EtcdTarget.wrapped(directory, members, wrapper);
         }
 
         @Override

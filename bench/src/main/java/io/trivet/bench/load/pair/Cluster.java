@@ -25,9 +25,9 @@ final class Cluster implements AutoCloseable {
     private final Map<Keyspace, Ledger> ledgers = new LinkedHashMap<>();
 
     /** Starts it, and waits until it serves. */
-    Cluster(Build build, Path directory, List<String> wrapper) {
+    Cluster(Build build, Path directory, int members, List<String> wrapper) {
         this.build = build;
-        this.target = build.start(directory, wrapper);
+        this.target = build.start(directory, members, wrapper);
         try {
             target.awaitReady();
             this.allocations = build.allocations(target);

@@ -56,6 +56,9 @@ public final class PairCommand extends Measurement {
     @Option(names = "--clients", paramLabel = "1..256", split = ",", description = "how many requests may be in flight")
     private List<Integer> clients = List.of(1, MANY_CLIENTS);
 
+    @Option(names = "--nodes", paramLabel = "3..7", description = "how many voters each cluster has")
+    private int nodes = 3;
+
     @Option(
             names = "--sync-delay",
             paramLabel = "0..100",
@@ -97,7 +100,7 @@ public final class PairCommand extends Measurement {
         for (int number = 1; number <= rounds; number++) {
             out.printf(Locale.ROOT, "round %d of %d%n", number, rounds);
             try (Round round = new Round()) {
-                round.start(builds, clusters, wrapper);
+                round.start(builds, clusters, nodes, wrapper);
                 if (!measure(round, results)) {
                     round.violations().forEach(violation -> out.println("WRONG: " + violation));
                     return false;
@@ -150,10 +153,11 @@ public final class PairCommand extends Measurement {
     private String describe() {
         return String.format(
                 Locale.ROOT,
-                "lines: %d, rounds: %d, scale: %d %%, sync delay: %d ms",
+                "lines: %d, rounds: %d, scale: %d %%, sync delay: %d ms, nodes: %d",
                 lines().size(),
                 rounds,
                 percent,
-                syncDelayMillis);
+                syncDelayMillis,
+                nodes);
     }
 }

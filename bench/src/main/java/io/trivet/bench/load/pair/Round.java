@@ -34,10 +34,11 @@ final class Round implements AutoCloseable {
     private final Random random = new Random();
 
     /** Starts the clusters at the same time, so that they are equally old. Each has a numbered directory. */
-    void start(List<Build> builds, Path directory, List<String> wrapper) {
+    void start(List<Build> builds, Path directory, int members, List<String> wrapper) {
         atOnce(
                 IntStream.range(0, builds.size()).boxed().toList(),
-                i -> clusters.put(i, new Cluster(builds.get(i), directory.resolve("cluster" + (i + 1)), wrapper)));
+                i -> clusters.put(
+                        i, new Cluster(builds.get(i), directory.resolve("cluster" + (i + 1)), members, wrapper)));
     }
 
     /** Repeats some lines until no cluster's JIT compilers are busy. Returns false if the time is up before that. */

@@ -38,9 +38,9 @@ public final class EtcdTarget extends GrpcTarget {
         return new EtcdTarget(cluster);
     }
 
-    /** Starts three members with these words before their command lines. */
-    public static EtcdTarget start(Path parent, List<String> wrapper) {
-        EtcdCluster cluster = EtcdCluster.layOut(parent, "etcd", 3);
+    /** Starts some members with these words before their command lines. */
+    public static EtcdTarget wrapped(Path parent, int members, List<String> wrapper) {
+        EtcdCluster cluster = EtcdCluster.layOut(parent, "etcd", members);
         cluster.wrap(wrapper);
         cluster.startAll();
         return new EtcdTarget(cluster);

@@ -61,11 +61,11 @@ public final class TrivetCluster extends TrivetEndpoints {
         return start(parent, spec, tls != null, node -> {});
     }
 
-    /** Starts three nodes of any build, with these words before their command lines. */
-    public static TrivetCluster start(Path parent, ProjectRoot build, List<String> wrapper) {
+    /** Starts some nodes of any build, with these words before their command lines. */
+    public static TrivetCluster start(Path parent, int nodes, ProjectRoot build, List<String> wrapper) {
         // The CPU time of a compiler thread that has exited could not be told from that of requests.
         ClusterSpec spec =
-                ClusterSpec.asShipped("trivet", NODES).withJavaOptions("-XX:-UseDynamicNumberOfCompilerThreads");
+                ClusterSpec.asShipped("trivet", nodes).withJavaOptions("-XX:-UseDynamicNumberOfCompilerThreads");
         return start(parent, spec, false, node -> {
             node.install(build);
             node.wrap(wrapper);

@@ -97,6 +97,21 @@ class TortureIT {
                 option);
     }
 
+    /** A read then needs the confirmations of two other voters. */
+    @Test
+    @Tag("release:torture")
+    void when_fiveVotersArePartitioned_then_everyCheckHolds() throws Exception {
+        torture(
+                Seed.ofCommit("TortureIT"),
+                "--nodes",
+                "5",
+                "--seconds",
+                "60",
+                "--faults",
+                "partition,pause,transfer",
+                "--etcd");
+    }
+
     /** With the last release of a lower level. Data is stored in its format, until the level rises under load. */
     @Test
     @Tag("release:upgrades")
