@@ -120,24 +120,26 @@ case_unfit() {
   kubectl get configmap trivet-formed
 }
 
-# The first chart had no strategy, so Kubernetes has filled it in.
+# It begins with the first chart, which has left the strategy to Kubernetes.
 case_down() {
   local pods
-  git -C "$root" archive --prefix first/ $first_chart:dist/helm/trivet | tar --extract
-  chart=first install_chart --set "image.tag=$TAG"
+  git -C "$root" archive --prefix first/ "$first_chart:dist/helm/trivet" | tar --extract
+  secret options --from-literal TRIVET_JAVA_OPTS=
+  chart=first install_chart --set "image.tag=$TAG" --set-json \
+    'extraEnv=[{"name": "TRIVET_JAVA_OPTS", "valueFrom": {"secretKeyRef": {"name": "options", "key": "TRIVET_JAVA_OPTS"}}}]'
   start_writer
-  upgrade --set 'updateStrategy=OnDelete,extraEnv[0].name=TRIVET_JAVA_OPTS,extraEnv[0].value=-Xmx1k'
+  kubectl delete secret options # so no container can be created
   delete_pods trivet-0
   pods=$(pod_ids)
 
-  not upgrade --set updateStrategy=RollingUpdate,config.limits.max_value=2MiB --set-json 'extraEnv=[]'
+  CHANGES=(--set-json 'extraEnv=[]')
+  not upgrade "${CHANGES[@]}"
   prints 'kubectl delete pod trivet-0' kubectl logs job/trivet-prepare
   same "pods after a refused upgrade" "$pods" "$(pod_ids)"
-
-  CHANGES=(--set config.limits.max_value=2MiB --set-json 'extraEnv=[]')
   page 'Upgrade while a pod is down'
   voters 3
   stop_writer
+  upgrade --set updateStrategy=OnDelete # needs no patch any more
 
   say "no quorum, so no smaller cluster"
   kubectl scale statefulset trivet --replicas 1

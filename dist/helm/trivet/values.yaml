@@ -17,7 +17,7 @@ fullnameOverride: ""
 clusterId: ""
 # Whether a member with an empty volume rejoins by itself.
 rejoin: true
-# With OnDelete, an upgrade restarts no pod: you delete them in your own order.
+# With OnDelete, an upgrade restarts no pod: you delete them in your own order. See "Upgrade while a pod is down" in the manual.
 updateStrategy: RollingUpdate
 # How long a hook waits for a leader, or for new members to catch up. Keep Helm's --timeout a minute longer.
 hookTimeoutSeconds: 240
