@@ -125,7 +125,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         String doing = "has an empty data directory, and rejoins the cluster of " + source.id();
         return introduction.level() >= Level.EIGHTH_RELEASE
                 ? doing
-                : doing + " once all members run 0.8.0 without raft.hold_level (or run "
+                : doing + " once the others run 0.8.0 or newer without raft.hold_level (if they cannot, run "
                         + Installation.command("member replace " + config.nodeId()) + endpoint(source) + ")";
     }
 

@@ -110,8 +110,10 @@ public final class RemovalMonitor implements Runnable {
 
     private void end() {
         if (noteRemoved()) {
+            Membership known = members.current();
             fatal.removed(context.self() + " was removed from the cluster, whose members are "
-                    + members.current().members().stream().map(Member::id).toList());
+                    + known.members().stream().map(Member::id).toList()
+                    + (known.member(context.self()) == null ? "" : "; another data directory takes its place"));
         }
     }
 

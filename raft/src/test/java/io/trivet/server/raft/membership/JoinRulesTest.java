@@ -186,7 +186,7 @@ class JoinRulesTest {
         Introduction old = running(5, member(1), Level.EIGHTH_RELEASE - 1, true, "");
         Introduction able = running(5, member(1), Level.EIGHTH_RELEASE, true, "");
         assertTrue(next(old).rejoins());
-        assertTrue(next(old).doing().contains("once all members run 0.8.0"));
+        assertTrue(next(old).doing().contains("once the others run 0.8.0"));
         assertEquals(
                 "has an empty data directory, and rejoins the cluster of n2",
                 next(able).doing());
