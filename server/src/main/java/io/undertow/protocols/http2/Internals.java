@@ -25,6 +25,8 @@ public final class Internals {
     private static final VarHandle RESETS = field(Http2Channel.class, "resetStreamTracker");
     private static final VarHandle RESET_STREAMS = field(RESETS.varType(), "streamHolders");
     private static final VarHandle RESET_TIMES = field(RESETS.varType(), "entries");
+    private static final VarHandle HEADER_COUNT = field(HpackEncoder.class, "entryPositionCounter");
+    private static final VarHandle HEADER_TABLE = field(HpackEncoder.class, "evictionQueue");
     private static final Method HANDLE_UPGRADED = handleUpgraded();
 
     /** Makes something of a frame's header. */
@@ -100,6 +102,22 @@ public final class Internals {
         Object resets = RESETS.get(connection);
         ((Queue<?>) RESET_TIMES.get(resets)).clear();
         ((Map<?, ?>) RESET_STREAMS.get(resets)).clear();
+    }
+
+    /**
+     * Restarts the HPACK encoder's count of table entries once it has used half of its range. Undertow's own restart, at the limit, adds the
+     * static table's length to each index a second time. An index is the sum of an entry's position and the count, so none changes here.
+     * The caller must hold the connection's lock, under which Undertow encodes.
+     */
+    public static void rewindHeaderCount(Http2Channel connection) {
+        HpackEncoder encoder = connection.getEncoder();
+        int count = (int) HEADER_COUNT.get(encoder);
+        if (count > Integer.MAX_VALUE / 2) {
+            for (Object entry : (Deque<?>) HEADER_TABLE.get(encoder)) {
+                ((HpackEncoder.TableEntry) entry).position += count;
+            }
+            HEADER_COUNT.set(encoder, 0);
+        }
     }
 
     /** Handles a request without a body, which has asked for HTTP/2, as the first stream. */

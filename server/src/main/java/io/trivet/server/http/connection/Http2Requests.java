@@ -28,6 +28,7 @@ import org.xnio.channels.StreamSourceChannel;
  * <ul>
  *   <li>{@link Http2Streams} decides which frames Undertow handles.
  *   <li>A reset ends only its stream, and frees all that the stream held.
+ *   <li>Header compression stays correct after 2^31 entries. A GOAWAY before that would fail all open requests of Java 17's HttpClient.
  *   <li>The reader of a body decides when its flow-control window opens.
  *   <li>{@code :authority} is not checked for gRPC, whose clients put there what they were given to find the servers, such as {@code
  *       #initially=[10.0.0.1:8001;10.0.0.2:8001]}.
@@ -111,6 +112,7 @@ public final class Http2Requests extends Http2Channel {
     public synchronized @Nullable AbstractHttp2StreamSourceChannel receive() throws IOException {
         AbstractHttp2StreamSourceChannel received = super.receive();
         if (received instanceof Http2StreamSourceChannel request) {
+            Internals.rewindHeaderCount(this);
             HeaderMap headers = request.getHeaders();
             String type = headers.getFirst(Headers.CONTENT_TYPE);
             if (type != null && type.startsWith(GRPC)) {
