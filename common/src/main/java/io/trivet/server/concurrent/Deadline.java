@@ -80,6 +80,16 @@ public final class Deadline {
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos - scheduler.nanoTime()));
     }
 
+    /** Half of the time that is left. */
+    public Duration halfRemaining() {
+        return Duration.ofMillis(remainingMillis() / 2);
+    }
+
+    /** Returns the deadline for a step whose failure must still be reported in time: three quarters of the time that is left. */
+    public Deadline withTimeToRespond() {
+        return after(Duration.ofMillis(remainingMillis() * 3 / 4), scheduler);
+    }
+
     /** The later one of two deadlines. */
     public Deadline later(Deadline other) {
         return other.nanos - nanos > 0 ? other : this;

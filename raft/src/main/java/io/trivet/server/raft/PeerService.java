@@ -78,10 +78,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         CompletableFuture<Introduction> introduction(Deadline deadline) {
             return context.leadership().term() == 0
                     ? CompletableFuture.completedFuture(introduction(false))
-                    : reads.readBarrier(
-                                    Deadline.after(
-                                            Duration.ofMillis(deadline.remainingMillis() * 3 / 4), context.scheduler()),
-                                    Runnable::run)
+                    : reads.readBarrier(deadline.withTimeToRespond(), Runnable::run)
                             .handle((confirmed, failure) -> introduction(failure == null && !isVoterLeaving()));
         }
 
@@ -121,7 +118,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         handlers.put(kind, body -> done(PeerResponse.ok(handler.apply(body))));
     }
 
-    /** The same for the requests of members that repair themselves. */
+    /** Serves members that repair themselves, also before the node is {@link #ready}. */
     void donate(Donor donor, Executor thread) {
         Stream.of(PeerRequest.Kind.values())
                 .filter(PeerRequest.Kind::isOfRepair)
@@ -184,10 +181,15 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                         .readIndex(follower, deadline)
                         .thenApply(found -> PeerResponse.ok(PeerCodec.encode(found)));
             }
-            case TRANSFER, ADD_MEMBER, REMOVE_MEMBER, PROMOTE_MEMBER, DEMOTE_MEMBER, UPDATE_MEMBER ->
-                parts.admin().executeBare(request.kind(), body, deadline).thenApply(PeerService::ok);
+            case TRANSFER, ADD_MEMBER, REMOVE_MEMBER, PROMOTE_MEMBER, DEMOTE_MEMBER ->
+                parts.admin()
+                        .router()
+                        .executeBare(request.kind(), body, deadline)
+                        .thenApply(PeerService::ok);
+            case UPDATE_MEMBER -> throw new IOException("UPDATE_MEMBER is only valid inside ADMINISTER");
             case ADMINISTER ->
                 parts.admin()
+                        .router()
                         .execute(PeerCodec.decodeAdminRequest(body), deadline)
                         .thenApply(PeerService::ok);
             case INTRODUCE -> parts.introduction(deadline).thenApply(found -> PeerResponse.ok(PeerCodec.encode(found)));

@@ -174,7 +174,7 @@ public final class ClusterService {
             return CompletableFuture.failedFuture(
                     new FailureException(new Failure.Invalid("unknown_member", "no member has the id " + to)));
         }
-        return onWorker(cluster.transferLeadership(to, token, Deadline.after(timeout, scheduler)));
+        return onWorker(cluster.router().transferLeadership(to, token, Deadline.after(timeout, scheduler)));
     }
 
     /**
@@ -194,7 +194,7 @@ public final class ClusterService {
         } catch (IllegalArgumentException e) {
             return invalid(e);
         }
-        return onWorker(cluster.addMember(member, observer, token, Deadline.after(timeout, scheduler)));
+        return onWorker(cluster.router().addMember(member, observer, token, Deadline.after(timeout, scheduler)));
     }
 
     /** Changes the address at which clients are told to find a member. */
@@ -206,7 +206,7 @@ public final class ClusterService {
         } catch (IllegalArgumentException e) {
             return invalid(e);
         }
-        return onWorker(cluster.updateMember(id, http, token, Deadline.after(timeout, scheduler)));
+        return onWorker(cluster.router().updateMember(id, http, token, Deadline.after(timeout, scheduler)));
     }
 
     private static CompletableFuture<Void> invalid(IllegalArgumentException why) {
@@ -217,12 +217,12 @@ public final class ClusterService {
     /** Has a member observe from now on, or vote, and completes when it does. */
     public CompletableFuture<Void> observe(
             String id, boolean observes, @Nullable TokenVersion token, Duration timeout) {
-        return onWorker(cluster.observe(id, observes, token, Deadline.after(timeout, scheduler)));
+        return onWorker(cluster.router().observe(id, observes, token, Deadline.after(timeout, scheduler)));
     }
 
     /** Removes a member for ever, and completes when it does not vote any more. */
     public CompletableFuture<Void> removeMember(String id, @Nullable TokenVersion token, Duration timeout) {
-        return onWorker(cluster.removeMember(id, token, Deadline.after(timeout, scheduler)));
+        return onWorker(cluster.router().removeMember(id, token, Deadline.after(timeout, scheduler)));
     }
 
     /** Has every member read its files and compare its replica now. Completes with the log index of that check, when it has begun. */

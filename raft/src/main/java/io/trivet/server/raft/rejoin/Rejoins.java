@@ -49,7 +49,7 @@ public final class Rejoins {
     }
 
     /**
-     * Since when this leader has found only a newcomer in the place of an instance.
+     * The time since which this leader has found only a newcomer in the place of an instance.
      *
      * @param level what the newcomer understands
      */
@@ -136,17 +136,16 @@ public final class Rejoins {
     }
 
     private CompletableFuture<Void> requireAtAddress(Member member, String newcomer, Deadline deadline) {
-        // The newcomer is to learn the reason before its own deadline.
-        Deadline earlier = Deadline.after(Duration.ofMillis(deadline.remainingMillis() * 3 / 4), scheduler);
-        return peers.identify(Members.raft(member), earlier).handle((found, failure) -> {
-            if (failure == null && found.instance().equals(newcomer)) {
-                return null;
-            }
-            sightings.remove(member.instance());
-            throw MemberRefusal.MEMBER_EXISTS.because(
-                    (failure == null ? "the leader finds another node at " : "the leader does not reach it at ")
-                            + member.raft());
-        });
+        return peers.identify(Members.raft(member), deadline.withTimeToRespond())
+                .handle((found, failure) -> {
+                    if (failure == null && found.instance().equals(newcomer)) {
+                        return null;
+                    }
+                    sightings.remove(member.instance());
+                    throw MemberRefusal.MEMBER_EXISTS.because(
+                            (failure == null ? "the leader finds another node at " : "the leader does not reach it at ")
+                                    + member.raft());
+                });
     }
 
     private CompletableFuture<Void> vacate(Member lost, Newcomer asking, Deadline deadline) {
