@@ -174,7 +174,7 @@ class NewcomerTest extends ChangingCluster {
         settings.add("raft.listen=127.0.0.1:" + behindRelay.get(0));
     }
 
-    /** As etcdctl does. */
+    /** Makes the calls with which etcdctl enables authentication. */
     private void enableAuthentication() throws Exception {
         for (String call : List.of(
                 "user/add {\"name\":\"root\",\"options\":{\"no_password\":true}}",

@@ -96,8 +96,14 @@ public final class Authenticator implements AutoCloseable {
 
     /** Whether a client has a root token of the configuration, which is known without the store. */
     public boolean isRoot(Credentials credentials) {
-        Matcher bearer = BEARER.matcher(Objects.requireNonNullElse(credentials.authorization(), ""));
-        return bearer.matches() && roots.contain(Secrets.hash(bearer.group(1)));
+        String secret = bearerSecret(credentials.authorization());
+        return secret != null && roots.contain(Secrets.hash(secret));
+    }
+
+    /** Returns the secret in an {@code Authorization} header, or null if it has none. */
+    private static @Nullable String bearerSecret(@Nullable String header) {
+        Matcher bearer = BEARER.matcher(Objects.requireNonNullElse(header, ""));
+        return bearer.matches() ? bearer.group(1) : null;
     }
 
     public Passwords passwords() {
@@ -168,11 +174,10 @@ public final class Authenticator implements AutoCloseable {
 
     private CompletableFuture<Authorization> byToken(
             @Nullable String header, InetAddress address, boolean latest, Executor thread) {
-        Matcher bearer = BEARER.matcher(header == null ? "" : header);
-        if (!bearer.matches()) {
+        String secret = bearerSecret(header);
+        if (secret == null) {
             return withoutToken(address, thread);
         }
-        String secret = bearer.group(1);
         byte[] hash = Secrets.hash(secret);
         TokenService service = tokens;
         if (roots.contain(hash)) {

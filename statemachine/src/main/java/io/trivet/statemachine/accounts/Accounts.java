@@ -121,7 +121,18 @@ public record Accounts(
      * @param decided null for a client without a token
      */
     public boolean allow(@Nullable TokenVersion decided, ClusterTime time) {
-        return decided == null ? !isOn : decided.equals(TokenVersion.ROOT) || isCurrent(decided, time);
+        return allow(isOn, tokens, roles, decided, time);
+    }
+
+    static boolean allow(
+            boolean isOn,
+            SortedMap<String, Token> tokens,
+            SortedMap<String, Role> roles,
+            @Nullable TokenVersion decided,
+            ClusterTime time) {
+        return decided == null
+                ? !isOn
+                : decided.equals(TokenVersion.ROOT) || isCurrent(tokens.get(decided.id()), roles, decided, time);
     }
 
     /** As {@link Tokens#isCurrent}. */

@@ -91,11 +91,8 @@ public final class Tokens {
 
     /** Whether a write may still be done: its token is as it was when it was checked, or it needs none. */
     public boolean allow(Write write, ClusterTime time) {
-        TokenVersion token = write.token();
-        if (token == null) {
-            return !isOn || isOfCluster(write.command());
-        }
-        return token.equals(TokenVersion.ROOT) || isCurrent(token, time);
+        return Accounts.allow(isOn, tokens, roles, write.token(), time)
+                || (write.token() == null && isOfCluster(write.command()));
     }
 
     /**

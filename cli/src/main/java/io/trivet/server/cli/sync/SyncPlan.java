@@ -74,15 +74,16 @@ record SyncPlan(Goal goal, ClusterStatus status) {
     /** All that remains, in its order. */
     List<Step> steps() {
         List<Step> steps = new ArrayList<>();
-        idle().forEach(member -> steps.add(leave(member)));
+        List<Member> idle = idle();
+        idle.forEach(member -> steps.add(leave(member)));
         List<String> missing = goal.voters().stream()
                 .map(NodeConfig.Member::id)
                 .filter(id -> members(member -> member.id().equals(id)).isEmpty())
                 .toList();
         missing.forEach(id -> steps.add(new Step(Change.ADD, id)));
 
-        Deque<Member> leaving = new ArrayDeque<>(
-                members(member -> isSurplusVoter(member) && !idle().contains(member) && !leads(member)));
+        Deque<Member> leaving =
+                new ArrayDeque<>(members(member -> isSurplusVoter(member) && !idle.contains(member) && !leads(member)));
         leaving.addAll(members(member -> isSurplusVoter(member) && leads(member)));
         if (!goal.isPreparation()) {
             int staying = members(this::staysVoter).size();
@@ -203,8 +204,9 @@ record SyncPlan(Goal goal, ClusterStatus status) {
     }
 
     private static Optional<String> trouble(Member member) {
-        if (defect(member).isPresent()) {
-            return defect(member);
+        Optional<String> defect = defect(member);
+        if (defect.isPresent()) {
+            return defect;
         } else if (!MemberProgress.hasCaughtUp(member)) {
             return Optional.of("is catching up");
         }

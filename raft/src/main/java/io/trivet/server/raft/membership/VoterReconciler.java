@@ -110,26 +110,32 @@ public final class VoterReconciler implements Runnable {
 
     /** Updates the {@link #electorate}. Has to run on the thread after each election, as reads wait for it. */
     public void countVoters() {
+        readVoters();
+    }
+
+    /** Updates the {@link #electorate} and returns the voters; null unless this node is an established leader. */
+    private @Nullable Set<Address> readVoters() {
         long term = leadership.leadingTerm();
+        Set<Address> voters;
         try {
-            electorate = leadership.isEstablished()
-                    ? Electorate.of(term, node.self(), currentVoters(), source.current())
-                    : null;
+            voters = leadership.isEstablished() ? currentVoters() : null;
         } catch (FailureException e) {
-            electorate = null;
+            voters = null;
         }
+        electorate = voters == null ? null : Electorate.of(term, node.self(), voters, source.current());
+        return voters;
     }
 
     /** Compares JRaft's configuration with the members in the log, and adds or removes one voter if they differ. */
     @Override
     public void run() {
-        countVoters();
-        if (leadership.isEstablished() && !step.isDone()) {
+        Set<Address> voters = readVoters();
+        if (voters != null && !step.isDone()) {
             remind();
-        } else if (leadership.isEstablished()) {
+        } else if (voters != null) {
             try {
                 if (scheduler.nanoTime() - retryAt >= 0) {
-                    CompletableFuture<Void> next = next(source.current(), currentVoters());
+                    CompletableFuture<Void> next = next(source.current(), voters);
                     if (next == null) {
                         lastWarning = "";
                     } else {

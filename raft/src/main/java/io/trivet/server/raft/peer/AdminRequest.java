@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind what is to be done
  * @param token with which the client has asked; null without one
- * @param body as for that kind
+ * @param body a member's id or an encoded member, depending on the kind
  */
 public record AdminRequest(PeerRequest.Kind kind, @Nullable TokenVersion token, byte[] body) {
 
@@ -17,7 +17,7 @@ public record AdminRequest(PeerRequest.Kind kind, @Nullable TokenVersion token, 
         return new AdminRequest(kind, token, memberId.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** For the kinds whose body is that. */
+    /** Decodes a body that is a member's id. */
     public String memberId() {
         return new String(body, StandardCharsets.UTF_8);
     }

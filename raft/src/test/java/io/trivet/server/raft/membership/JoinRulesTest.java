@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -56,7 +57,7 @@ class JoinRulesTest {
 
     private NodeConfig config(int size, String... more) throws Exception {
         String members = IntStream.rangeClosed(1, size)
-                .mapToObj(i -> "{id: n%d, raft: 'host%<d:1', http: 'host%<d:2'}".formatted(i))
+                .mapToObj(i -> String.format(Locale.ROOT, "{id: n%d, raft: 'host%<d:1', http: 'host%<d:2'}", i))
                 .collect(Collectors.joining(", "));
         Path file = Files.writeString(
                 directory.resolve("node.yaml"), "node_id: " + self.nodeId() + "\nmembers: [" + members + "]");

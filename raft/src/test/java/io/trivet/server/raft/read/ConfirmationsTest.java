@@ -96,7 +96,7 @@ class ConfirmationsTest {
         assertTrue(isConfirmedBy("bc"));
     }
 
-    /** Of four voters that become three, two could otherwise confirm it while the other two elect a leader. */
+    /** When four voters become three, two could otherwise confirm a read while the other two elect a leader. */
     @Test
     void when_thisNodeIsLosingItsVote_then_itDoesNotCount() {
         leader.votes("a", "b", "c", "d");

@@ -68,7 +68,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     private @Nullable Long confirmedAt;
 
     /**
-     * @param logs of the processes to which the members' names lead, by their ids
+     * @param logs the logs of the processes to which the members' names lead, by their ids
      * @param wallMillis the wall clock of this node, which may be wrong
      * @param highestLevel that all members understand
      * @param leads called when this node begins to lead
