@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.server.tls.CertificateAuthority;
 import io.trivet.testing.Poll;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -127,5 +131,64 @@ class CertsCommandTest {
         trivet("certs", certs(), "--client", "../me").fails(2);
         trivet("certs", certs()).fails(2);
         assertArrayEquals(authority, Files.readAllBytes(Path.of(cert("ca.crt"))));
+    }
+
+    private Instant writeAuthority(Duration valid) throws Exception {
+        Files.createDirectories(Path.of(certs()));
+        CertificateAuthority.Credential own =
+                CertificateAuthority.create("Old CA", valid).own();
+        own.write(Path.of(cert("ca.crt")), Path.of(cert("ca.key")));
+        return own.certificate().getNotAfter().toInstant();
+    }
+
+    @Test
+    void when_theAuthorityExpiresFirst_then_certificatesExpireWithIt_andTheCommandSaysSo() throws Exception {
+        assertEquals(
+                "",
+                trivet("certs", certs(), "--client=me", "--days=3650")
+                        .succeeds()
+                        .err());
+        Instant end = writeAuthority(Duration.ofDays(30));
+        assertEquals(
+                "",
+                trivet("certs", certs(), "--client=me", "--days=29").succeeds().err());
+        trivet("certs", certs(), "--client=me")
+                .succeeds("valid until " + end)
+                .expect(0, "less than 825 days", "tls.md#replace-a-ca");
+    }
+
+    @Test
+    void when_theAuthorityHasExpired_then_nothingIsIssued() throws Exception {
+        Instant end = writeAuthority(Duration.ofMinutes(-5));
+        trivet("certs", certs(), "--client=me").fails(2, "expired at " + end, "new directory", "tls.md#replace-a-ca");
+        assertTrue(Files.notExists(Path.of(cert("me.crt"))));
+    }
+
+    @Test
+    void when_anExpiredAuthorityIsFirstInTheFile_then_theKeysAuthorityIssues() throws Exception {
+        Path file = Path.of(cert("ca.crt"));
+        writeAuthority(Duration.ofMinutes(-5));
+        String expired = Files.readString(file);
+        writeAuthority(Duration.ofDays(900));
+        Files.writeString(file, expired + Files.readString(file));
+        assertEquals("", trivet("certs", certs(), "--client=me").succeeds().err());
+    }
+
+    @Test
+    void when_theClientsAuthorityHasExpired_then_theCheckNamesIt() throws Exception {
+        Instant end = writeAuthority(Duration.ofMinutes(-5));
+        Duration day = Duration.ofDays(1);
+        CertificateAuthority.create("CA", day)
+                .issue("node", List.of(), day)
+                .write(Path.of(cert("node.crt")), Path.of(cert("node.key")));
+        trivet(
+                        "server",
+                        "--check",
+                        "--set=data_dir=" + folder.resolve("data"),
+                        "--set=http.tls.certificate=" + cert("node.crt"),
+                        "--set=http.tls.key=" + cert("node.key"),
+                        "--set=http.tls.client_ca=" + cert("ca.crt"))
+                .succeeds("the trusted CA CN=Old CA in " + cert("ca.crt") + ", valid until " + end)
+                .expect(0, "trivet: http.tls needs a new certificate");
     }
 }

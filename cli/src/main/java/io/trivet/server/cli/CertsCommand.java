@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +62,8 @@ final class CertsCommand extends ToolCommand {
             names = "--days",
             paramLabel = "DAYS",
             defaultValue = "825",
-            description = "how long the certificates are valid; by default 825, the most that some clients accept")
+            description =
+                    "how long the certificates are valid; by default 825, the most that some clients accept. They expire with their CA at the latest")
     private int days;
 
     @Override
@@ -73,6 +76,7 @@ final class CertsCommand extends ToolCommand {
         List<Member> members = config == null ? List.of() : ConfigLoader.members(config);
         Optional<NodeUser> nodes = config == null ? Optional.empty() : nodeUser(config);
         checkNames(Stream.concat(members.stream().map(Member::id), clients.stream()));
+        Instant wanted = Instant.now().truncatedTo(ChronoUnit.SECONDS).plus(Duration.ofDays(days));
         CertificateAuthority authority = authority();
         for (Member member : members) {
             Set<String> hosts = new LinkedHashSet<>(
@@ -82,6 +86,11 @@ final class CertsCommand extends ToolCommand {
         }
         for (String client : clients) {
             write(client, authority.issueForClient(client, Duration.ofDays(days)), Optional.empty());
+        }
+        if (authority.expiry().isBefore(wanted)) {
+            warn("these certificates last less than " + days + (days == 1 ? " day" : " days")
+                    + ", as their CA expires at " + authority.expiry() + "; before then, "
+                    + CertificateAuthority.replacementAdvice());
         }
     }
 

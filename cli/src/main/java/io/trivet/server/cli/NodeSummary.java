@@ -32,15 +32,15 @@ record NodeSummary(@Nullable Path file, NodeConfig config) {
 
     /** @param changes settings that differ from their defaults, and their texts */
     void print(PrintWriter out, Map<Setting<?>, String> changes) {
-        out.printf(Locale.ROOT, ROW, "configuration", source());
-        out.printf(Locale.ROOT, ROW, "node", config.nodeId());
-        out.printf(Locale.ROOT, ROW, "cluster", config.clusterId());
-        out.printf(Locale.ROOT, ROW, "data folder", dataFolder());
-        out.printf(Locale.ROOT, ROW, "HTTP", http());
-        out.printf(Locale.ROOT, ROW, "Raft", raft());
+        printRow(out, "configuration", source());
+        printRow(out, "node", config.nodeId());
+        printRow(out, "cluster", config.clusterId());
+        printRow(out, "data folder", dataFolder());
+        printRow(out, "HTTP", http());
+        printRow(out, "Raft", raft());
         String title = "members";
         for (Member member : config.members()) {
-            out.printf(Locale.ROOT, ROW, title, member.id() + ", HTTP " + member.http() + ", Raft " + member.raft());
+            printRow(out, title, member.id() + ", HTTP " + member.http() + ", Raft " + member.raft());
             title = "";
         }
         title = "not as default";
@@ -49,13 +49,16 @@ record NodeSummary(@Nullable Path file, NodeConfig config) {
             if (ABOVE.contains(setting.path())) {
                 continue;
             }
-            out.printf(
-                    Locale.ROOT,
-                    ROW,
+            printRow(
+                    out,
                     title,
                     setting.path() + ": " + change.getValue() + " (default " + setting.defaultValue() + ")");
             title = "";
         }
+    }
+
+    static void printRow(PrintWriter out, String title, Object text) {
+        out.printf(Locale.ROOT, ROW, title, text);
         out.flush();
     }
 

@@ -19,11 +19,15 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.DataFolder;
+import io.trivet.server.tls.CertificateExpiry;
 import io.trivet.server.tls.TlsException;
 import io.trivet.server.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -67,10 +71,12 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
         NodeConfig nodeConfig = load();
         NodeSummary summary = new NodeSummary(config, nodeConfig);
         if (check) {
-            checkTls("http.tls", nodeConfig.http().tls());
-            checkTls("raft.tls", nodeConfig.raft().tls());
+            Map<String, CertificateExpiry> expiries = new LinkedHashMap<>();
+            checkTls(expiries, "http.tls", nodeConfig.http().tls());
+            checkTls(expiries, "raft.tls", nodeConfig.raft().tls());
             ConfiguredFiles.checkForNode(nodeConfig);
             summary.print(out(), ConfigLoader.changes(config, overrides));
+            expiries.forEach(this::printExpiry);
             return ExitCode.OK.code();
         }
         return run(nodeConfig, summary, !requiresMembers || ConfigLoader.listsMembers(config, overrides));
@@ -85,9 +91,17 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
         }
     }
 
-    private static void checkTls(String section, NodeConfig.@Nullable Tls tls) throws TlsException {
+    private static void checkTls(Map<String, CertificateExpiry> expiries, String section, NodeConfig.@Nullable Tls tls)
+            throws TlsException {
         if (tls != null) {
-            TlsFiles.check(section, tls);
+            expiries.put(section, TlsFiles.check(section, tls));
+        }
+    }
+
+    private void printExpiry(String section, CertificateExpiry expiry) {
+        NodeSummary.printRow(out(), section, "first to expire is " + expiry);
+        if (expiry.isNear(Instant.now())) {
+            warn(expiry.reminder(section));
         }
     }
 

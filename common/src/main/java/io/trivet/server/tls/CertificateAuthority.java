@@ -1,5 +1,6 @@
 package io.trivet.server.tls;
 
+import io.trivet.server.config.Installation;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -12,6 +13,7 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
@@ -46,6 +48,7 @@ public final class CertificateAuthority {
     private static final int KEY_ID_BYTES = 20;
 
     private final Credential own;
+    private final Instant expiry;
 
     /** A certificate and its key. */
     public record Credential(X509Certificate certificate, PrivateKey key) {
@@ -56,8 +59,9 @@ public final class CertificateAuthority {
         }
     }
 
-    private CertificateAuthority(Credential own) {
+    private CertificateAuthority(Credential own, Instant expiry) {
         this.own = own;
+        this.expiry = expiry;
     }
 
     /** A new authority. */
@@ -65,32 +69,52 @@ public final class CertificateAuthority {
         try {
             KeyPair keys = newKeys();
             X500Principal subject = new X500Principal("CN=" + name);
-            X509Certificate certificate = certificate(subject, keys.getPublic(), valid)
+            X509Certificate certificate = certificate(subject, keys.getPublic(), valid, Instant.MAX)
                     .setIssuerDn(subject)
                     .setSigningKey(keys.getPrivate())
                     .addExtension(new BasicConstraintsExtension(true, true, 0))
                     .addExtension(new KeyUsageExtension(true, KeyUsage.keyCertSign, KeyUsage.cRLSign))
                     .build();
-            return new CertificateAuthority(new Credential(certificate, keys.getPrivate()));
+            return new CertificateAuthority(
+                    new Credential(certificate, keys.getPrivate()),
+                    certificate.getNotAfter().toInstant());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM cannot make certificates", e);
         }
     }
 
-    /** An authority whose files were written before, by this class or by another program. */
+    /** An authority whose files were written before, by this class or by another program. It must not have expired. */
     public static CertificateAuthority read(Path certificateFile, Path keyFile) throws TlsException {
-        X509Certificate certificate =
-                PemFile.read(certificateFile).certificates().get(0);
+        PemFile file = PemFile.read(certificateFile);
+        List<X509Certificate> all = file.certificates();
         PrivateKey key = PemFile.read(keyFile).privateKey();
+        X509Certificate certificate = all.stream()
+                .filter(each -> KeyMaterial.fits(key, each.getPublicKey()))
+                .max(KeyMaterial.byValidity())
+                .orElseThrow(() -> new TlsException(keyFile + " is not the key of " + certificateFile, null));
         if (certificate.getVersion() >= 3 && certificate.getBasicConstraints() < 0) {
             throw new TlsException(certificateFile + " is not the certificate of a CA", null);
-        } else if (!KeyMaterial.fits(key, certificate.getPublicKey())) {
-            throw new TlsException(keyFile + " is not the key of " + certificateFile, null);
+
         } else if (!List.of("RSA", "EC").contains(key.getAlgorithm())) {
             throw new TlsException(
                     keyFile + " is a key for " + key.getAlgorithm() + ", and only RSA and EC keys can sign here", null);
         }
-        return new CertificateAuthority(new Credential(certificate, key));
+        CertificateExpiry first = NeededCertificates.ofAuthority(certificate, file);
+        if (first.time().isBefore(Instant.now())) {
+            throw new TlsException(first.name() + " expired at " + first.time() + "; " + replacementAdvice(), null);
+        }
+        return new CertificateAuthority(new Credential(certificate, key), first.time());
+    }
+
+    /** Tells people what to do about a CA that expires. */
+    public static String replacementAdvice() {
+        return "create another CA by naming a new directory, and switch to it as in " + Installation.file("docs/tls.md")
+                + "#replace-a-ca";
+    }
+
+    /** When this authority or one of its issuers expires. No certificate that it issues lasts longer. */
+    public Instant expiry() {
+        return expiry;
     }
 
     /** The authority's own certificate and key. */
@@ -119,7 +143,8 @@ public final class CertificateAuthority {
             KeyPair keys = newKeys();
             List<GeneralName> names =
                     hosts.stream().map(CertificateAuthority::generalName).toList();
-            X509CertificateBuilder certificate = certificate(new X500Principal("CN=" + name), keys.getPublic(), valid)
+            X509CertificateBuilder certificate = certificate(
+                            new X500Principal("CN=" + name), keys.getPublic(), valid, expiry)
                     .setIssuerDn(own.certificate.getSubjectX500Principal())
                     .setSigningKey(own.key)
                     .setSignatureAlgorithmName(KeyMaterial.signatureAlgorithm(own.key))
@@ -155,15 +180,16 @@ public final class CertificateAuthority {
         return generator.generateKeyPair();
     }
 
-    private static X509CertificateBuilder certificate(X500Principal subject, PublicKey key, Duration valid)
-            throws GeneralSecurityException {
+    private static X509CertificateBuilder certificate(
+            X500Principal subject, PublicKey key, Duration valid, Instant latest) throws GeneralSecurityException {
         ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC).truncatedTo(ChronoUnit.SECONDS);
+        ZonedDateTime wanted = now.plus(valid);
         return new X509CertificateBuilder()
                 .setSubjectDn(subject)
                 .setPublicKey(key)
                 .setSerialNumber(new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(SERIAL_BITS - 1))
                 .setNotValidBefore(now.minus(BACKDATED))
-                .setNotValidAfter(now.plus(valid))
+                .setNotValidAfter(wanted.toInstant().isAfter(latest) ? latest.atZone(ZoneOffset.UTC) : wanted)
                 .setSignatureAlgorithmName("SHA256withECDSA")
                 .addExtension(new SubjectKeyIdentifierExtension(keyId(key)));
     }

@@ -2,6 +2,7 @@ package io.trivet.server.tls;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -42,6 +43,16 @@ final class CertificateCheck {
             throw new CertificateException(TlsProblem.NOT_FOR_SERVERS);
         } else if (bits != null && TLS_BITS.stream().noneMatch(bit -> bits[bit])) {
             throw new CertificateException("its certificate is not for TLS (keyUsage)");
+        }
+    }
+
+    /**
+     * Refuses a chain with an expired intermediate CA. An expired root passes, as the JDK accepts it, and others may have a newer one.
+     */
+    static void requireValidIntermediates(KeyMaterial material) throws TlsException, CertificateException {
+        CertificateExpiry first = new NeededCertificates(material).own();
+        if (first.role() == CertificateExpiry.Role.INTERMEDIATE && first.time().isBefore(Instant.now())) {
+            throw new CertificateException(first.name() + " expired at " + first.time());
         }
     }
 

@@ -8,13 +8,17 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,10 +69,25 @@ public record KeyMaterial(
         }
         List<X509Certificate> chain = certificate.certificates();
         return authorities.certificates().stream()
-                .anyMatch(ca -> chain.stream().anyMatch(issued -> isSigned(issued, ca)));
+                .anyMatch(ca -> chain.stream().anyMatch(issued -> isIssuedBy(issued, ca)));
     }
 
-    private static boolean isSigned(X509Certificate certificate, X509Certificate ca) {
+    /** Whether a CA that the JVM trusts has issued a certificate. */
+    static boolean hasPublicIssuer(X509Certificate certificate) {
+        try {
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init((KeyStore) null);
+            return factory.getTrustManagers()[0] instanceof X509TrustManager jvm
+                    && Stream.of(jvm.getAcceptedIssuers()).anyMatch(ca -> isIssuedBy(certificate, ca));
+        } catch (GeneralSecurityException e) {
+            return false; // a node needs no trust store
+        }
+    }
+
+    static boolean isIssuedBy(X509Certificate certificate, X509Certificate ca) {
+        if (!certificate.getIssuerX500Principal().equals(ca.getSubjectX500Principal())) {
+            return false;
+        }
         try {
             certificate.verify(ca.getPublicKey());
             return true;
@@ -123,7 +142,7 @@ public record KeyMaterial(
         List<X509Certificate> chain = new ArrayList<>();
         X509Certificate next = left.stream()
                 .filter(candidate -> fits(privateKey, candidate.getPublicKey()))
-                .findFirst()
+                .max(byValidity())
                 .orElseThrow(() -> new TlsException(
                         "the key in " + key + " is not that of the certificate in " + certificate, null));
         while (next != null) {
@@ -132,10 +151,19 @@ public record KeyMaterial(
             X509Certificate last = next;
             next = left.stream()
                     .filter(candidate -> candidate.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
-                    .findFirst()
+                    .max(Comparator.comparing((X509Certificate candidate) -> isIssuedBy(last, candidate))
+                            .thenComparing(byValidity()))
                     .orElse(null);
         }
         return chain;
+    }
+
+    /** Orders the versions of a renewed certificate. The greatest is valid already, and lasts longest. */
+    static Comparator<X509Certificate> byValidity() {
+        Instant now = Instant.now();
+        return Comparator.comparing((X509Certificate each) ->
+                        !each.getNotBefore().toInstant().isAfter(now))
+                .thenComparing(each -> each.getNotAfter().toInstant());
     }
 
     /** Whether one verifies what the other has signed. */

@@ -7,7 +7,13 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -28,15 +34,19 @@ public final class TlsFiles {
     /** The files are replaced one after the other. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
-    /** How long before its end a certificate should have been renewed, at most. */
-    private static final Duration REMINDER = Duration.ofDays(14);
+    /** How many peers are examined for their CAs in one {@link #refresh}. */
+    private static final int MAX_NEW_PEERS = 64;
 
     private final String section;
     private final NodeConfig.Tls config;
     private final InstantSource clock;
     private volatile SSLContext context;
     private KeyMaterial current;
-    private volatile X509Certificate certificate;
+    private NeededCertificates needed;
+    private Consumer<CertificateExpiry> observer = expiry -> {};
+
+    /** The chains of peers that have just connected. Finding their CAs takes too long for an I/O thread. */
+    private final BlockingQueue<List<X509Certificate>> newPeers = new ArrayBlockingQueue<>(MAX_NEW_PEERS);
 
     /** Since when the files cannot be used; null while they can. */
     private @Nullable Instant failsSince;
@@ -51,7 +61,7 @@ public final class TlsFiles {
         try {
             this.current = read();
             this.context = current.context();
-            this.certificate = current.ownCertificate();
+            this.needed = new NeededCertificates(current);
         } catch (TlsException e) {
             throw in(section, e);
         }
@@ -81,12 +91,14 @@ public final class TlsFiles {
      * Reads the files, and looks whether others can accept the certificate. A node starts all the same when they cannot, as it may be alone.
      *
      * @param section of the configuration, for messages
+     * @return the earliest expiry, as far as the files tell
      * @throws TlsException when they cannot, or the files cannot be used
      */
-    public static void check(String section, NodeConfig.Tls config) throws TlsException {
+    public static CertificateExpiry check(String section, NodeConfig.Tls config) throws TlsException {
         TlsFiles files = new TlsFiles(section, config, InstantSource.system());
         try {
             files.requireAcceptable();
+            return files.needed.first();
         } catch (TlsException e) {
             throw in(section, e);
         }
@@ -122,9 +134,10 @@ public final class TlsFiles {
     private List<Check> checks() {
         return section.equals(OF_MEMBERS)
                 ? List.of(
+                        CertificateCheck::requireValidIntermediates,
                         CertificateCheck::forMembers,
                         material -> CertificateCheck.requireMember(material.ownCertificate(), config.allowedNames()))
-                : List.of(CertificateCheck::forClients);
+                : List.of(CertificateCheck::requireValidIntermediates, CertificateCheck::forClients);
     }
 
     private void requireAcceptable() throws TlsException {
@@ -139,6 +152,19 @@ public final class TlsFiles {
 
     /** Looks for new content; must be called every second. */
     public synchronized void refresh() {
+        CertificateExpiry before = needed.first();
+        reload();
+        Set<List<X509Certificate>> chains = new HashSet<>();
+        newPeers.drainTo(chains);
+        chains.forEach(needed::addPeer);
+        if (!needed.first().equals(before)) {
+            nextReminder = Instant.EPOCH;
+            observer.accept(needed.first());
+        }
+        remind();
+    }
+
+    private void reload() {
         try {
             KeyMaterial found = read();
             if (!found.equals(current)) {
@@ -149,36 +175,28 @@ public final class TlsFiles {
                         check.require(found);
                     }
                 }
+                NeededCertificates nextNeeded = new NeededCertificates(found);
+                nextNeeded.addPeersOf(needed);
+                String subject =
+                        found.ownCertificate().getSubjectX500Principal().getName();
                 context = next;
                 current = found;
-                certificate = found.ownCertificate();
-                nextReminder = Instant.EPOCH;
-                LOG.info("{} has new files: {}", section, summary());
+                needed = nextNeeded;
+                LOG.info("{} has new files: {}; first to expire is {}", section, subject, needed.first());
             }
             failsSince = null;
             isReported = false;
         } catch (TlsException e) {
             report(e);
         }
-        remind();
-    }
-
-    /** Whose certificate it is and until when it is valid. */
-    private String summary() {
-        return certificate.getSubjectX500Principal().getName() + ", valid until "
-                + certificate.getNotAfter().toInstant();
     }
 
     /** Warns once a day before connections begin to fail. There is no warning where certificates are renewed in time. */
     private void remind() {
         Instant now = clock.instant();
-        Instant end = certificate.getNotAfter().toInstant();
-        Duration lastTenth =
-                Duration.between(certificate.getNotBefore().toInstant(), end).dividedBy(10);
-        Duration before = lastTenth.compareTo(REMINDER) < 0 ? lastTenth : REMINDER;
-        if (now.isAfter(end.minus(before)) && !now.isBefore(nextReminder)) {
+        if (needed.first().isNear(now) && !now.isBefore(nextReminder)) {
             nextReminder = now.plus(Duration.ofDays(1));
-            LOG.warn("{} needs a new certificate, or nobody can connect any more: {}", section, summary());
+            LOG.warn("{}", needed.first().reminder(section));
         }
     }
 
@@ -194,9 +212,10 @@ public final class TlsFiles {
         }
     }
 
-    /** When the certificate in use expires. */
-    public Instant expiry() {
-        return certificate.getNotAfter().toInstant();
+    /** Reports the earliest expiry to one observer: at once, and from {@link #refresh} whenever it changes. */
+    public synchronized void observeExpiry(Consumer<CertificateExpiry> next) {
+        observer = next;
+        next.accept(needed.first());
     }
 
     SSLContext context() {
@@ -238,6 +257,11 @@ public final class TlsFiles {
             } catch (CertificateException e) {
                 throw new IOException(e.getMessage(), e);
             }
+        }
+        if (config.authorities() != null) {
+            newPeers.offer(Stream.of(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList());
         }
     }
 

@@ -76,7 +76,10 @@ class TlsFilesTest {
         Files.move(folder.resolve("later"), key, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         pass(Duration.ofSeconds(60));
         assertNotSame(old, files.context());
-        assertEquals(List.of("INFO http.tls has new files: CN=new, valid until"), logged());
+        assertEquals(
+                List.of(
+                        "INFO http.tls has new files: CN=new; first to expire is the certificate CN=new in tls.crt, valid until"),
+                logged());
     }
 
     @Test
@@ -105,7 +108,8 @@ class TlsFilesTest {
         assertEquals(List.of(), logged());
         now = now.plus(Duration.ofHours(3));
         pass(Duration.ofSeconds(60));
-        String warning = "WARN http.tls needs a new certificate, or nobody can connect any more: CN=old, valid until";
+        String warning =
+                "WARN http.tls needs a new certificate, or nobody can connect any more: the certificate CN=old in tls.crt, valid until";
         assertEquals(List.of(warning), logged());
         now = now.plus(Duration.ofHours(24));
         pass(Duration.ofSeconds(60));

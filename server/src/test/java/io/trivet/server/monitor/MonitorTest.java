@@ -396,7 +396,9 @@ class MonitorTest {
                 "trivet.tls.certificate.expiry.timestamp.seconds",
                 (double) now().plus(ofDays(4)).getEpochSecond(),
                 "listener",
-                "raft");
+                "raft",
+                "certificate",
+                "ca");
         scheduler.advance(ofHours(1).plusMinutes(10));
         assertEquals(Set.of("TrivetCertificateExpires"), firing());
         for (String next : List.of("b", "c", "b", "c")) {
@@ -427,8 +429,12 @@ class MonitorTest {
         }
         assertEquals(
                 AlertRules.ALL.stream().map(AlertRule::name).collect(Collectors.toCollection(TreeSet::new)), firing());
-        assertTrue(
-                alerts().stream().map(Alert::summary).anyMatch("The raft certificate of b expires in 4 days"::equals));
+        assertTrue(alerts().stream()
+                .map(Alert::summary)
+                .anyMatch("The raft certificate of b (ca) expires in 4 days"::equals));
+        assertEquals(
+                "The http certificate of a (leaf) has expired, so new connections fail",
+                alert("TrivetCertificateExpired").summary());
         assertEquals(
                 "b has 1024 MiB free for its data",
                 alert("TrivetDiskNearlyFull").summary());
