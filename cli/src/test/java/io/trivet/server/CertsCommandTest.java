@@ -3,6 +3,7 @@ package io.trivet.server;
 import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -190,5 +192,18 @@ class CertsCommandTest {
                         "--set=http.tls.client_ca=" + cert("ca.crt"))
                 .succeeds("the trusted CA CN=Old CA in " + cert("ca.crt") + ", valid until " + end)
                 .expect(0, "trivet: http.tls needs a new certificate");
+    }
+
+    @Test
+    void when_twoAuthoritiesAreCreated_then_theirNamesDiffer() throws Exception {
+        assertNotEquals(newAuthority(folder.resolve("old")), newAuthority(folder.resolve("new")));
+    }
+
+    private static X500Principal newAuthority(Path directory) throws Exception {
+        trivet("certs", directory.toString(), "--client=me").succeeds();
+        return CertificateAuthority.read(directory.resolve("ca.crt"), directory.resolve("ca.key"))
+                .own()
+                .certificate()
+                .getSubjectX500Principal();
     }
 }

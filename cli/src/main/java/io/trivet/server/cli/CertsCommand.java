@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -115,7 +117,10 @@ final class CertsCommand extends ToolCommand {
         } catch (IOException e) {
             throw misuse("cannot create the directory " + folder);
         }
-        CertificateAuthority created = CertificateAuthority.create("Trivet CA", AUTHORITY_VALID);
+        // A CA and its successor need different names: grpc-java trusts only one CA of each name.
+        String name = "Trivet CA "
+                + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+        CertificateAuthority created = CertificateAuthority.create(name, AUTHORITY_VALID);
         created.own().write(certificate, key);
         print("made a CA: " + certificate + " goes to every node and client, " + key + " stays here");
         return created;
