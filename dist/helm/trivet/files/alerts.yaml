@@ -152,11 +152,11 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "The {{ $labels.listener }} certificate of {{ $labels.instance }} ({{ or $labels.certificate `leaf` }}) expires in {{ $value | humanizeDuration }}"
+          summary: "The {{ $labels.listener }} certificate chain of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook: docs/troubleshooting.md#a-certificate-expires
       - alert: TrivetCertificateExpired
         expr: trivet_tls_certificate_expiry_timestamp_seconds - time() < 0
         labels: {severity: critical}
         annotations:
-          summary: "The {{ $labels.listener }} certificate of {{ $labels.instance }} ({{ or $labels.certificate `leaf` }}) has expired, so new connections fail"
+          summary: "The {{ $labels.listener }} certificate chain of {{ $labels.instance }} has expired, so new connections fail"
           runbook: docs/troubleshooting.md#a-certificate-expires

@@ -55,7 +55,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: a, listener: http}
             exp_annotations:
-              summary: The http certificate of a (leaf) has expired, so new connections fail
+              summary: The http certificate chain of a has expired, so new connections fail
               runbook: docs/troubleshooting.md#a-certificate-expires
 
   - name: no backup is saved any more
@@ -265,7 +265,7 @@ tests:
         values: 1073741824x400
       - series: trivet_store_writes_stopped{instance="b"}
         values: 1x400
-      - series: trivet_tls_certificate_expiry_timestamp_seconds{instance="b", listener="raft", certificate="ca"}
+      - series: trivet_tls_certificate_expiry_timestamp_seconds{instance="b", listener="raft"}
         values: 90000x800
     alert_rule_test:
       - eval_time: 10m
@@ -355,9 +355,9 @@ tests:
       - eval_time: 1h
         alertname: TrivetCertificateExpires
         exp_alerts:
-          - exp_labels: {severity: warning, instance: b, listener: raft, certificate: ca}
+          - exp_labels: {severity: warning, instance: b, listener: raft}
             exp_annotations:
-              summary: The raft certificate of b (ca) expires in 1d 0h 0m 0s
+              summary: The raft certificate chain of b expires in 1d 0h 0m 0s
               runbook: docs/troubleshooting.md#a-certificate-expires
 
   - name: a node that is damaged for ten minutes and has a repair of nearly three days ago, and one that differs

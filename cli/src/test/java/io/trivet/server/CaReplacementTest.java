@@ -11,13 +11,17 @@ import io.trivet.server.tls.KeyMaterial;
 import io.trivet.testing.FreePorts;
 import io.trivet.testing.Poll;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AutoClose;
@@ -29,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("gate:api")
 class CaReplacementTest {
     private static final List<String> IDS = List.of("n0", "n1", "n2");
-    private static final Pattern ROLE = Pattern.compile("expiry_timestamp_seconds\\{certificate=\"(\\w+)\"");
+    private static final Pattern EXPIRY = Pattern.compile("expiry_timestamp_seconds\\{listener=\"\\w+\"} (.+)");
 
     @TempDir
     private Path folder;
@@ -47,7 +51,8 @@ class CaReplacementTest {
     @Test
     void when_theManualIsFollowed_then_noWriteFails_andOnlyTheNewAuthorityIsLeft() throws Exception {
         startWithExpiringAuthority();
-        awaitFirstToExpire("ca");
+        awaitExpiry(id -> "old/" + id); // issued for as long as the CA lasts
+
         new Thread(writer, "writer").start();
         try {
             issue("new");
@@ -64,16 +69,17 @@ class CaReplacementTest {
                 install("new", id);
             }
             client = files("new/me", "both.crt");
-            Poll.until(() -> firstToExpire(leader).equals(List.of("trusted_ca", "trusted_ca")));
             for (String id : IDS) {
-                Poll.until(() -> !firstToExpire(id).contains("ca"));
+                Poll.until(() -> presentsNew(cluster.member(id).http())
+                        && presentsNew(cluster.member(id).raft()));
             }
+            assertTrue(expiresWith(leader, "old/me"), "peers have connected with the old CA, which is still trusted");
             reconnect();
 
             trust("new/ca.crt");
             client = files("new/me", "new/ca.crt");
             awaitAcceptance("old/n0", false);
-            awaitFirstToExpire("leaf");
+            awaitExpiry(id -> "new/" + id);
             reconnect();
         } finally {
             isDone = true;
@@ -178,18 +184,33 @@ class CaReplacementTest {
         }
     }
 
-    private void awaitFirstToExpire(String role) throws Exception {
-        for (String id : IDS) {
-            Poll.until(() -> firstToExpire(id).equals(List.of(role, role)));
+    private boolean presentsNew(NodeConfig.Address listener) throws Exception {
+        try (SSLSocket socket = connect(files("new/n0", "new/ca.crt"), listener)) {
+            socket.startHandshake();
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 
-    /** The roles in a node's metric, one for each listener. */
-    private List<String> firstToExpire(String id) throws Exception {
-        return ROLE.matcher(ask(id, "GET /metrics"))
-                .results()
-                .map(found -> found.group(1))
-                .toList();
+    private void awaitExpiry(UnaryOperator<String> owner) throws Exception {
+        for (String id : IDS) {
+            Poll.until(() -> expiresWith(id, owner.apply(id)));
+        }
+    }
+
+    /** Whether a node's metric has the expiry of a certificate, for both listeners. */
+    private boolean expiresWith(String id, String owner) throws Exception {
+        try (InputStream in = Files.newInputStream(file(owner + ".crt"))) {
+            X509Certificate certificate =
+                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+            long end = certificate.getNotAfter().toInstant().getEpochSecond();
+            return EXPIRY.matcher(ask(id, "GET /metrics"))
+                    .results()
+                    .map(found -> (long) Double.parseDouble(found.group(1)))
+                    .toList()
+                    .equals(List.of(end, end));
+        }
     }
 
     /** Returns the response, which must be a success. */

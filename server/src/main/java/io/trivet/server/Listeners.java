@@ -10,7 +10,6 @@ import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.http.HttpServer;
 import io.trivet.server.http.audit.AuditLog;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.tls.CertificateExpiry;
 import io.trivet.server.tls.TlsException;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
@@ -77,26 +76,17 @@ final class Listeners {
         }
         try {
             TlsConnections connections = parts.add(TlsConnections.open(scheduler, listener + ".tls", tls, threads));
-            connections.observeExpiry(expiry -> publish(listener, expiry));
+            metrics.gauge(
+                    "trivet.tls.certificate.expiry.timestamp.seconds",
+                    "Unix time at which the first certificate expires that connections need",
+                    connections,
+                    known -> known.certificateExpiry().getEpochSecond(),
+                    "listener",
+                    listener);
             return connections;
         } catch (TlsException e) {
             throw Reason.CONFIGURATION.because(String.valueOf(e.getMessage()), e);
         }
-    }
-
-    /** A listener has one series at a time, as the members' reports add up all that it has. */
-    private void publish(String listener, CertificateExpiry expiry) {
-        String name = "trivet.tls.certificate.expiry.timestamp.seconds";
-        metrics.remove(name, "listener", listener);
-        metrics.gauge(
-                name,
-                "Unix time at which the first certificate expires that connections need",
-                expiry,
-                first -> first.time().getEpochSecond(),
-                "listener",
-                listener,
-                "certificate",
-                expiry.role().label());
     }
 
     private void listenForProbes() {

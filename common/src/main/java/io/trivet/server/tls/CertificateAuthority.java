@@ -94,7 +94,6 @@ public final class CertificateAuthority {
                 .orElseThrow(() -> new TlsException(keyFile + " is not the key of " + certificateFile, null));
         if (certificate.getVersion() >= 3 && certificate.getBasicConstraints() < 0) {
             throw new TlsException(certificateFile + " is not the certificate of a CA", null);
-
         } else if (!List.of("RSA", "EC").contains(key.getAlgorithm())) {
             throw new TlsException(
                     keyFile + " is a key for " + key.getAlgorithm() + ", and only RSA and EC keys can sign here", null);

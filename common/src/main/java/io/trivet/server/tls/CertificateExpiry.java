@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Locale;
 
 /** The certificate that expires first, of all that some connections need. */
 public record CertificateExpiry(Role role, X509Certificate certificate, Path file) {
@@ -24,11 +23,6 @@ public record CertificateExpiry(Role role, X509Certificate certificate, Path fil
 
         Role(String words) {
             this.words = words;
-        }
-
-        /** The role's name in metrics and alerts. */
-        public String label() {
-            return name().toLowerCase(Locale.ROOT);
         }
     }
 

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -43,7 +42,7 @@ public final class TlsFiles {
     private volatile SSLContext context;
     private KeyMaterial current;
     private NeededCertificates needed;
-    private Consumer<CertificateExpiry> observer = expiry -> {};
+    private volatile Instant expiry;
 
     /** The chains of peers that have just connected. Finding their CAs takes too long for an I/O thread. */
     private final BlockingQueue<List<X509Certificate>> newPeers = new ArrayBlockingQueue<>(MAX_NEW_PEERS);
@@ -62,6 +61,7 @@ public final class TlsFiles {
             this.current = read();
             this.context = current.context();
             this.needed = new NeededCertificates(current);
+            this.expiry = needed.first().time();
         } catch (TlsException e) {
             throw in(section, e);
         }
@@ -159,7 +159,7 @@ public final class TlsFiles {
         chains.forEach(needed::addPeer);
         if (!needed.first().equals(before)) {
             nextReminder = Instant.EPOCH;
-            observer.accept(needed.first());
+            expiry = needed.first().time();
         }
         remind();
     }
@@ -212,10 +212,9 @@ public final class TlsFiles {
         }
     }
 
-    /** Reports the earliest expiry to one observer: at once, and from {@link #refresh} whenever it changes. */
-    public synchronized void observeExpiry(Consumer<CertificateExpiry> next) {
-        observer = next;
-        next.accept(needed.first());
+    /** The earliest expiry of the certificates that connections need. */
+    public Instant expiry() {
+        return expiry;
     }
 
     SSLContext context() {

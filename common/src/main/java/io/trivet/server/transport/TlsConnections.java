@@ -3,12 +3,11 @@ package io.trivet.server.transport;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.tls.CertificateExpiry;
 import io.trivet.server.tls.TlsException;
 import io.trivet.server.tls.TlsFiles;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.ExecutorService;
-import java.util.function.Consumer;
 import org.xnio.StreamConnection;
 
 /** Puts TLS on the connections of one kind, clients' or members'. Thread-safe. */
@@ -45,9 +44,9 @@ public final class TlsConnections implements AutoCloseable {
         return files.isOptional();
     }
 
-    /** Reports the earliest expiry of the certificates that connections need, now and after each change. */
-    public void observeExpiry(Consumer<CertificateExpiry> observer) {
-        files.observeExpiry(observer);
+    /** See {@link TlsFiles#expiry}. */
+    public Instant certificateExpiry() {
+        return files.expiry();
     }
 
     /**

@@ -16,6 +16,7 @@ import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
@@ -100,7 +101,7 @@ class NeededCertificatesTest {
 
     private String first(NeededCertificates needed) {
         CertificateExpiry first = needed.first();
-        return first.role().label() + " " + CommonName.of(first.certificate()) + " "
+        return first.role().name().toLowerCase(Locale.ROOT) + " " + CommonName.of(first.certificate()) + " "
                 + Duration.between(now.toInstant(), first.time()).toDays();
     }
 

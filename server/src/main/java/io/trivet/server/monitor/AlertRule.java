@@ -45,7 +45,6 @@ record AlertRule(
         return switch (placeholder) {
             case "$labels.instance", "$labels.member" -> label(sample, Quantity.MEMBER);
             case "$labels.listener" -> label(sample, "listener");
-            case "or $labels.certificate `leaf`" -> label(sample, "certificate");
             case "$labels.damage" -> label(sample, "damage");
             case "$value | humanize1024" -> String.format(Locale.ROOT, "%.0f Mi", sample.value() / (1 << 20));
             case "$value | humanizeDuration" -> time(Duration.ofSeconds((long) Math.max(0, sample.value())));

@@ -194,17 +194,17 @@ final class AlertRules {
             new AlertRule(
                     "TrivetCertificateExpires",
                     WARNING,
-                    CertificateLife.SECONDS.below(ofDays(10).toSeconds()),
+                    Quantities.CERTIFICATE_LIFE.below(ofDays(10).toSeconds()),
                     ofHours(1),
                     CERTIFICATE,
-                    "The {{ $labels.listener }} certificate of {{ $labels.instance }} ({{ or $labels.certificate `leaf` }}) expires in {{ $value | humanizeDuration }}"),
+                    "The {{ $labels.listener }} certificate chain of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"),
             new AlertRule(
                     "TrivetCertificateExpired",
                     CRITICAL,
-                    CertificateLife.SECONDS.below(0),
+                    Quantities.CERTIFICATE_LIFE.below(0),
                     ZERO,
                     CERTIFICATE,
-                    "The {{ $labels.listener }} certificate of {{ $labels.instance }} ({{ or $labels.certificate `leaf` }}) has expired, so new connections fail"));
+                    "The {{ $labels.listener }} certificate chain of {{ $labels.instance }} has expired, so new connections fail"));
 
     private AlertRules() {}
 

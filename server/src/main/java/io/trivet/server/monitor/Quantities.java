@@ -1,6 +1,8 @@
 package io.trivet.server.monitor;
 
+import io.trivet.server.metrics.Selector;
 import io.trivet.server.monitor.ArchiveStatus.Gauges;
+import io.trivet.server.monitor.Measure.Kind;
 import io.trivet.server.monitor.Quantity.Sample;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity;
@@ -8,6 +10,8 @@ import io.trivet.server.raft.peer.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -73,6 +77,17 @@ final class Quantities {
                     (now, history) -> archiveAge(now, false))
             .needing(ArchiveStatus.COMPLETE);
 
+    private static final String CERTIFICATE = "trivet.tls.certificate.expiry.timestamp.seconds";
+
+    /** By the name of the listener. */
+    private static final SortedMap<String, Measure> EXPIRIES =
+            new TreeMap<>(Map.of("http", certificateExpiry("http"), "raft", certificateExpiry("raft")));
+
+    static final Quantity CERTIFICATE_LIFE = new Quantity(
+            Selector.of(CERTIFICATE).promql("") + " - time()",
+            List.copyOf(EXPIRIES.values()),
+            (now, history) -> now.status().members().stream().flatMap(member -> certificateLives(now, member)));
+
     private Quantities() {}
 
     /** A term has one leader at most. */
@@ -129,5 +144,17 @@ final class Quantities {
                                 "damage",
                                 repair.damage().kind().apiName()),
                         (double) Duration.between(repair.repaired(), now.time()).toSeconds()));
+    }
+
+    private static Measure certificateExpiry(String listener) {
+        return new Measure(Kind.GAUGE, Selector.of(CERTIFICATE).where("listener", listener), Duration.ZERO);
+    }
+
+    private static Stream<Sample> certificateLives(Observation now, MemberView member) {
+        return EXPIRIES.entrySet().stream()
+                .map(expiry -> new Sample(
+                        Map.of(Quantity.MEMBER, member.member().id(), "listener", expiry.getKey()),
+                        expiry.getValue().of(now.metrics(member), now.nanoTime())
+                                - now.time().getEpochSecond()));
     }
 }

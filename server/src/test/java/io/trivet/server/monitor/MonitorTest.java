@@ -396,9 +396,7 @@ class MonitorTest {
                 "trivet.tls.certificate.expiry.timestamp.seconds",
                 (double) now().plus(ofDays(4)).getEpochSecond(),
                 "listener",
-                "raft",
-                "certificate",
-                "ca");
+                "raft");
         scheduler.advance(ofHours(1).plusMinutes(10));
         assertEquals(Set.of("TrivetCertificateExpires"), firing());
         for (String next : List.of("b", "c", "b", "c")) {
@@ -431,10 +429,7 @@ class MonitorTest {
                 AlertRules.ALL.stream().map(AlertRule::name).collect(Collectors.toCollection(TreeSet::new)), firing());
         assertTrue(alerts().stream()
                 .map(Alert::summary)
-                .anyMatch("The raft certificate of b (ca) expires in 4 days"::equals));
-        assertEquals(
-                "The http certificate of a (leaf) has expired, so new connections fail",
-                alert("TrivetCertificateExpired").summary());
+                .anyMatch("The raft certificate chain of b expires in 4 days"::equals));
         assertEquals(
                 "b has 1024 MiB free for its data",
                 alert("TrivetDiskNearlyFull").summary());
