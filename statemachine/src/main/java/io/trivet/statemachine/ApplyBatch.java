@@ -395,6 +395,13 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         outcomes.keep(batch, key, digest, outcome, ageClock());
     }
 
+    /** Deletes some expired idempotency results. At earlier levels only keyed writes do that. */
+    void expireOutcomes() {
+        if (level >= Level.NINTH_RELEASE) {
+            outcomes.expire(batch, ageClock());
+        }
+    }
+
     private long ageClock() {
         return level >= Level.THIRD_RELEASE ? leases.time().millis() : now;
     }

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Ends leases, and records and tokens whose time is over. The apply thread uses it, once. */
+/** Ends leases, and records, tokens and idempotency results whose time is over. The apply thread uses it, once. */
 final class Expiration {
     /** Once so much was deleted the rest waits for another command, as writes wait meanwhile. */
     private static final long MAX_BYTES = 8 << 20;
@@ -44,6 +44,7 @@ final class Expiration {
     Outcome expire(Command.Expire expire) {
         batch.indexOlderLocks();
         batch.expireTokens();
+        batch.expireOutcomes();
         if (batch.isMigrating()) { // etcd ends its leases, and the migration follows
             return new Outcome.RecordsDeleted(batch.state().revision(), 0);
         }

@@ -13,6 +13,7 @@ import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RowCache;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.statemachine.storage.StoreState;
+import io.trivet.statemachine.storage.TableMerger;
 import java.nio.file.Path;
 
 /** An open database with what reads it and what applies to it: what {@link Store} swaps as a whole. */
@@ -22,7 +23,8 @@ record OpenStore(
         Applier applier,
         Reader reader,
         RangeCounts counts,
-        GarbageCollector collector) {
+        GarbageCollector collector,
+        TableMerger merger) {
 
     /** Makes a store without a key, on disk when this returns. */
     static void create(Path folder, String clusterId, StoreOptions options) {
@@ -75,7 +77,8 @@ record OpenStore(
                 applier,
                 new Reader(database, latest, published),
                 counts,
-                new GarbageCollector(database, options));
+                new GarbageCollector(database, options),
+                new TableMerger(database));
     }
 
     void checkpoint(Path folder) {

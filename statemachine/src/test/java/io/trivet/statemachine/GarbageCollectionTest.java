@@ -144,6 +144,24 @@ class GarbageCollectionTest {
         assertFalse(store.collectGarbage(Urgency.NORMAL));
     }
 
+    @Test
+    @Tag("gate")
+    void when_earlierValuesCompressedWell_then_laterSmallFilesAreStillMerged() throws Exception {
+        for (int key = 0; key < 32; key++) {
+            apply(TestLog.put("text" + key, "x".repeat(VALUE_BYTES)));
+            store.flush();
+        }
+        collect(Urgency.NORMAL);
+        for (int key = 0; key < 40; key++) {
+            put(key);
+            store.flush();
+        }
+
+        collect(Urgency.NORMAL);
+
+        assertTrue(blobFiles().size() < 20, "files: " + blobFiles().size());
+    }
+
     /** The copy takes space until the file is deleted. */
     @Test
     void when_spaceIsShort_then_eachFileIsDeletedBeforeTheNextIsCopied() throws Exception {

@@ -97,7 +97,8 @@ public final class Expiry implements AutoCloseable {
         Due due = due();
         long now = log.clusterMillis();
         boolean isSilent = due.next() < Long.MAX_VALUE && (!hasBegun || now - due.time() >= MAX_SILENCE_MILLIS);
-        return due.isEmpty() && now <= due.next() && !isSilent ? null : new Command.Expire(due.keys(), due.leases());
+        boolean isDue = !due.isEmpty() || now > due.next() || store.hasOverdueOutcomes(now);
+        return isDue || isSilent ? new Command.Expire(due.keys(), due.leases()) : null;
     }
 
     /** Only an entry changes it, so an idle leader does not read its store. */

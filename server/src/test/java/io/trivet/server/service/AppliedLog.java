@@ -61,8 +61,8 @@ public class AppliedLog implements ReplicatedLog {
         return applyWrites(commands.stream().map(Write::new).toList());
     }
 
-    private Outcome applyWrites(List<Write> writes) {
-        ByteBuffer data = ByteBuffer.wrap(ProposalCodec.encode(new Proposal(0, now, writes)));
+    Outcome applyWrites(List<Write> writes) {
+        ByteBuffer data = ByteBuffer.wrap(ProposalCodec.encode(new Proposal(0, now, writes), store.level()));
         Entry entry = new Entry(store.appliedIndex() + 1, term, data);
         return store.apply(List.of(entry)).get(0).get(0);
     }

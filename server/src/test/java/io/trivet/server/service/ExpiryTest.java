@@ -12,8 +12,10 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.ExpiryTime;
+import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
+import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.testing.RecordedLog;
 import java.nio.ByteBuffer;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a leader has ended, and when it writes the time into the log. */
 class ExpiryTest {
+    private static final long DAY = 86_400_000;
+
     @TempDir
     private Path folder;
 
@@ -92,6 +97,43 @@ class ExpiryTest {
 
         expiry.expire().orTimeout(10, TimeUnit.SECONDS).join();
         assertEquals(0, store.keys());
+    }
+
+    @Test
+    void when_idempotencyResultsAreADayOld_then_theyAreDeletedInSteps_withoutAKeyedWrite() {
+        log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
+        List<IdempotencyKey> burst =
+                IntStream.range(0, 3_000).mapToObj(this::keyedWrite).toList();
+        log.now = DAY / 2;
+        IdempotencyKey later = keyedWrite(-1);
+        expireAt(DAY);
+        assertEquals(List.of(), log.proposed, "results alone need no entry each second");
+
+        expireAt(DAY + DAY / 4);
+
+        assertTrue(burst.stream().noneMatch(store::mayHaveOutcome));
+        assertTrue(store.mayHaveOutcome(later));
+        assertEquals(2, log.proposed.size());
+    }
+
+    @Test
+    void when_aMemberMayBeOlder_then_noExpiryDeletesIdempotencyResults() {
+        log.apply(List.of(new Command.RaiseLevel(Level.EIGHTH_RELEASE)));
+        IdempotencyKey key = keyedWrite(1);
+        expireAt(2 * DAY);
+        log.apply(List.of(new Command.Expire(List.of(), List.of())));
+        assertEquals(List.of(), log.proposed);
+        assertTrue(store.mayHaveOutcome(key));
+
+        log.apply(List.of(new Command.RaiseLevel(Level.NINTH_RELEASE)));
+        expireAt(2 * DAY);
+        assertFalse(store.mayHaveOutcome(key));
+    }
+
+    private IdempotencyKey keyedWrite(int number) {
+        IdempotencyKey key = new IdempotencyKey(("key" + number).getBytes(StandardCharsets.UTF_8), new byte[1]);
+        log.applyWrites(List.of(new Write(new Command.Delete(new byte[1], Condition.ALWAYS), null, key, null)));
+        return key;
     }
 
     /** The node stops meanwhile, which is no error to log. */

@@ -71,8 +71,9 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
         MessageDigest whole = Sha256.digest();
         OutputStream digested = new DigestOutputStream(out, whole);
         digested.write(head(manifest));
+        byte[] buffer = new byte[BUFFER_BYTES];
         for (Part part : manifest.parts()) {
-            writePart(checkpoint.resolve(part.name()), part, digested);
+            writePart(checkpoint.resolve(part.name()), part, digested, buffer);
         }
         String digest = HexFormat.of().formatHex(whole.digest());
         out.write((digest + '\n').getBytes(StandardCharsets.US_ASCII));
@@ -80,9 +81,8 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
         return new BackupFile(manifest, length(manifest), digest);
     }
 
-    private static void writePart(Path file, Part part, OutputStream out) throws IOException {
+    private static void writePart(Path file, Part part, OutputStream out, byte[] buffer) throws IOException {
         MessageDigest digest = Sha256.digest();
-        byte[] buffer = new byte[BUFFER_BYTES];
         long left = part.bytes();
         try (InputStream in = new DigestInputStream(open(file), digest)) {
             for (int count = read(in, buffer, file); count >= 0; count = read(in, buffer, file)) {

@@ -28,7 +28,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -249,14 +251,15 @@ public record CheckpointManifest(
     }
 
     private void requireNames(Path folder) throws IOException {
-        List<String> expected = parts.stream().map(Part::name).collect(Collectors.toCollection(ArrayList::new));
+        Set<String> expected = parts.stream().map(Part::name).collect(Collectors.toCollection(LinkedHashSet::new));
         for (Path file : contents(folder)) {
             if (!expected.remove(file.getFileName().toString())) {
                 throw new StoreException("the checkpoint has a file that its manifest does not name: " + file);
             }
         }
         if (!expected.isEmpty()) {
-            throw new StoreException("the checkpoint lacks a file: " + folder.resolve(expected.get(0)));
+            throw new StoreException("the checkpoint lacks a file: "
+                    + folder.resolve(expected.iterator().next()));
         }
     }
 

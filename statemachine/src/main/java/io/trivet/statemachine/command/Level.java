@@ -21,7 +21,7 @@ package io.trivet.statemachine.command;
  *   <li>the eighth release: a {@link MigrationStep.Abort} that deletes records takes a revision, the token of a
  *       {@link Command.Compact} is checked, and a token can have {@link Permission.Access#BACKUP}
  *   <li>the ninth release: a request to the leader for a change of the members or the leader names the client's token, and can change
- *       a member's address for clients
+ *       a member's address for clients; {@link Command.Expire} deletes old idempotency results
  * </ol>
  */
 public final class Level {
@@ -52,7 +52,7 @@ public final class Level {
     /** That of the eighth release. */
     public static final int EIGHTH_RELEASE = 9;
 
-    /** That of the ninth release. */
+    /** The level of the ninth release. */
     public static final int NINTH_RELEASE = 10;
 
     /** That of this build. */

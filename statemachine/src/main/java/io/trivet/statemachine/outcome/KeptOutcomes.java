@@ -26,6 +26,13 @@ import org.jspecify.annotations.Nullable;
 public final class KeptOutcomes {
     static final long MAX_AGE_MILLIS = Duration.ofHours(24).toMillis();
 
+    /** At this age the leader proposes to delete one. The extra minute makes that one entry a minute, and none while keyed writes do it. */
+    public static final long OVERDUE_MILLIS =
+            MAX_AGE_MILLIS + Duration.ofMinutes(1).toMillis();
+
+    /** One command deletes about this much, as other writes wait for it. */
+    private static final long EXPIRED_BYTES = 256 << 10;
+
     /** How many may go with each that comes: more than one, so that there are fewer of them again some day. */
     private static final int GO_AT_ONCE = 4;
 
@@ -161,6 +168,18 @@ public final class KeptOutcomes {
             // one after the other
         }
         putBounds(batch);
+    }
+
+    /** Deletes some of the outcomes that are too old. */
+    public void expire(Batch batch, long now) {
+        long oldest = first;
+        long enough = bytes - EXPIRED_BYTES;
+        while (bytes > enough && letOldestGo(batch, now)) {
+            // one after the other
+        }
+        if (first != oldest) {
+            putBounds(batch);
+        }
     }
 
     private void putBounds(Batch batch) {

@@ -46,6 +46,7 @@ final class BlobFile {
     private final byte[] buffer = new byte[BUFFER_BYTES];
     private final CRC32C checksum = new CRC32C();
     private long position;
+    private long uncompressedBytes;
 
     private BlobFile(Path file, InputStream in) {
         this.file = file;
@@ -59,12 +60,15 @@ final class BlobFile {
     /**
      * Reads a whole file, compares all checksums, and passes the key of each value on.
      *
+     * @return the length of all values before compression
      * @throws DamagedException when anything differs
      */
-    static void read(Path file, Consumer<byte[]> keys) throws IOException {
+    static long read(Path file, Consumer<byte[]> keys) throws IOException {
         try (FileChannel channel = FileChannel.open(file);
                 InputStream in = new BufferedInputStream(Channels.newInputStream(channel), BUFFER_BYTES)) {
-            new BlobFile(file, in).read(channel.size() - FOOTER_BYTES, keys);
+            BlobFile blobs = new BlobFile(file, in);
+            blobs.read(channel.size() - FOOTER_BYTES, keys);
+            return blobs.uncompressedBytes;
         }
     }
 
@@ -104,9 +108,24 @@ final class BlobFile {
             int length = (int) Math.min(left, buffer.length);
             fill(buffer, length);
             checksum.update(buffer, 0, length);
+            if (left == valueBytes) {
+                uncompressedBytes += leadingVarint();
+            }
         }
         require(masked() == header.getInt(RECORD_HEADER_BYTES - Integer.BYTES), "the checksum of a value differs");
         return key;
+    }
+
+    /** A compressed value begins with its original length, as a varint of 32 bits. */
+    private long leadingVarint() {
+        long number = 0;
+        for (int i = 0; i <= Integer.BYTES; i++) {
+            number |= (buffer[i] & 0x7FL) << (7 * i);
+            if (buffer[i] >= 0) {
+                break;
+            }
+        }
+        return number;
     }
 
     /** Whether the checksum at a position is that of the bytes before it. */

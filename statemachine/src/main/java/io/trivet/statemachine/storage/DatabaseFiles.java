@@ -10,13 +10,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.CompactionOptions;
+import org.rocksdb.LevelMetaData;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -37,6 +40,9 @@ public final class DatabaseFiles {
     private final WriteThrottle throttle;
     private final CompactRangeOptions reclaiming;
     private volatile Allowance allowance = new Allowance(Long.MAX_VALUE, 0);
+
+    /** What {@link #immutable} has returned last. Guarded by this. */
+    private @Nullable Set<Path> listed;
 
     /**
      * A blob file. Sizes are those on disk, after compression.
@@ -89,9 +95,15 @@ public final class DatabaseFiles {
         return property(Family.VALUES, "rocksdb.live-blob-file-size");
     }
 
-    /** A number that changes whenever a flush or a compaction changes the files of the long values. */
-    long valuesVersion() {
-        return property(Family.VALUES, "rocksdb.current-super-version-number");
+    /** A number that changes whenever a flush or a compaction changes the files of a family. */
+    long version(Family family) {
+        return property(family, "rocksdb.current-super-version-number");
+    }
+
+    /** A family's tables. Level 0 has the newest first, and the others are in the order of their keys. */
+    List<LevelMetaData> levels(Family family) {
+        return ask("its tables", () -> rocks.getColumnFamilyMetaData(database.family(family)))
+                .levels();
     }
 
     List<Blobs> blobFiles() {
@@ -106,11 +118,18 @@ public final class DatabaseFiles {
     }
 
     /** The table files and blob files that the database consists of now. One that is still being written is not among them. */
-    public List<Path> immutable() {
-        return ask("its files", () -> rocks.getLiveFiles(false)).files.stream()
+    public synchronized List<Path> immutable() {
+        List<Path> files = ask("its files", () -> rocks.getLiveFiles(false)).files.stream()
                 .map(name -> Path.of(database.folder().toString(), name))
                 .filter(ImmutableFiles::isOne)
                 .toList();
+        listed = new HashSet<>(files);
+        return files;
+    }
+
+    /** Whether a file that was listed is still needed. None comes back, so one new list serves all files that a merge has replaced. */
+    private synchronized boolean isStillLive(Path file) {
+        return (listed == null || listed.contains(file)) && immutable().contains(file);
     }
 
     /**
@@ -123,7 +142,7 @@ public final class DatabaseFiles {
             ImmutableFiles.scrub(file);
         } catch (StoreException e) {
             boolean isMissing = Files.notExists(file); // first: RocksDB deletes a file after it has left the list
-            if (immutable().contains(file)) {
+            if (isStillLive(file)) {
                 throw isMissing ? new DamagedException("the store lacks its file " + file.getFileName(), e) : e;
             }
         }
@@ -237,25 +256,29 @@ public final class DatabaseFiles {
      * merged with each other.
      */
     private void mergeNewTables(Family family) {
-        List<SstFileMetaData> newestFirst = rocks.getColumnFamilyMetaData(database.family(family))
-                .levels()
-                .get(0)
-                .files();
-        List<String> names = new ArrayList<>();
+        List<SstFileMetaData> newest = new ArrayList<>();
         long spare = spareBytes();
-        for (SstFileMetaData file : newestFirst) {
+        for (SstFileMetaData file : levels(family).get(0).files()) {
             spare -= file.size();
             if (spare < 0 || file.beingCompacted()) {
                 break;
             }
-            names.add(file.fileName());
+            newest.add(file);
         }
-        if (names.size() >= MERGED_NEW_TABLES) {
-            try (CompactionOptions options = new CompactionOptions()) {
-                rocks.compactFiles(options, database.family(family), names, 0, -1, null);
-            } catch (RocksDBException e) {
-                // Another compaction has taken the files, or the space. A disk that fails shows where data is written.
-            }
+        if (newest.size() >= MERGED_NEW_TABLES) {
+            merge(family, newest, 0);
+        }
+    }
+
+    /** Replaces neighbours in a level with one table. Returns whether it has done that. */
+    boolean merge(Family family, List<SstFileMetaData> tables, int level) {
+        List<String> names = tables.stream().map(SstFileMetaData::fileName).toList();
+        try (CompactionOptions options = new CompactionOptions()) {
+            rocks.compactFiles(options, database.family(family), names, level, -1, null);
+            return true;
+        } catch (RocksDBException e) {
+            // Another compaction has taken the files, or the space. A disk that fails shows where data is written.
+            return false;
         }
     }
 

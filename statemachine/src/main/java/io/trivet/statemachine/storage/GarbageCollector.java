@@ -12,9 +12,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -79,13 +82,8 @@ public final class GarbageCollector {
     /** The keys of the chosen files that are still to be written. */
     private final Deque<byte[]> keys = new ArrayDeque<>();
 
-    /** How many bytes these values take in their files, and how many of them were written, which is before compression. */
-    private long liveBytes;
-
-    private long writtenBytes;
-
-    /** Below this size a file is small. It falls as values turn out to compress, or full files would be merged again and again. */
-    private long smallBytes;
+    /** The length of the values in each short file, before compression. */
+    private final Map<Long, Long> lengths = new HashMap<>();
 
     /** Of the files that were chosen since step 1. */
     private long chosenBytes;
@@ -107,7 +105,6 @@ public final class GarbageCollector {
         this.database = database;
         this.files = database.files();
         this.writeBufferBytes = options.writeBufferBytes();
-        this.smallBytes = writeBufferBytes / SMALL_PART;
     }
 
     /**
@@ -155,16 +152,17 @@ public final class GarbageCollector {
 
     /** Returns whether it has found a file. */
     private boolean choose(Urgency urgency) {
-        Look look = new Look(files.valuesVersion(), urgency);
+        Look look = new Look(files.version(Family.VALUES), urgency);
         if (look.equals(inVain)) {
             return false;
         }
         List<Blobs> all = files.blobFiles();
-        chosen.retainAll(all.stream().map(Blobs::number).collect(Collectors.toSet()));
+        Set<Long> numbers = all.stream().map(Blobs::number).collect(Collectors.toSet());
+        chosen.retainAll(numbers);
+        lengths.keySet().retainAll(numbers);
         List<Blobs> best = best(
                 all.stream().filter(file -> !chosen.contains(file.number())).toList(), urgency);
-        liveBytes = best.stream().mapToLong(Blobs::liveBytes).sum();
-        writtenBytes = 0;
+        long liveBytes = best.stream().mapToLong(Blobs::liveBytes).sum();
         if (best.isEmpty()) {
             inVain = look;
             return false;
@@ -178,24 +176,45 @@ public final class GarbageCollector {
     }
 
     private List<Blobs> best(List<Blobs> candidates, Urgency urgency) {
-        List<Blobs> small = candidates.stream()
-                .filter(file -> file.liveBytes() < smallBytes)
-                .limit(MAX_SMALL_FILES)
-                .toList();
         return candidates.stream()
                 .filter(file -> file.garbageShare() >= urgency.garbageShare)
                 .max(Comparator.comparingDouble(Blobs::garbageShare))
                 .map(List::of)
-                .orElse(small.size() == MAX_SMALL_FILES ? small : List.of());
+                .orElseGet(() -> manySmall(candidates));
+    }
+
+    /** A full file may be short by compression, and merging such files would give as many again. So their values are measured. */
+    private List<Blobs> manySmall(List<Blobs> candidates) {
+        long smallBytes = writeBufferBytes / SMALL_PART;
+        List<Blobs> small = candidates.stream()
+                .filter(file -> file.liveBytes() < smallBytes)
+                .toList();
+        if (small.size() >= MAX_SMALL_FILES) {
+            small = small.stream()
+                    .filter(file -> liveLength(file) < smallBytes)
+                    .limit(MAX_SMALL_FILES)
+                    .toList();
+        }
+        return small.size() == MAX_SMALL_FILES ? small : List.of();
+    }
+
+    private long liveLength(Blobs file) {
+        long length = lengths.computeIfAbsent(file.number(), number -> read(file, key -> {}));
+        return Math.round((1 - file.garbageShare()) * (double) length);
     }
 
     private void begin(Blobs blobs) {
-        Path file = BlobFile.in(database.folder(), blobs.number());
         chosen.add(blobs.number());
+        read(blobs, keys::add);
+    }
+
+    /** See {@link BlobFile#read}. */
+    private long read(Blobs blobs, Consumer<byte[]> eachKey) {
+        Path file = BlobFile.in(database.folder(), blobs.number());
         try {
-            BlobFile.read(file, keys::add);
+            return BlobFile.read(file, eachKey);
         } catch (NoSuchFileException e) {
-            // Its last value was deleted meanwhile.
+            return 0; // its last value was deleted meanwhile
         } catch (IOException e) {
             throw new StoreException("cannot read " + file + ": " + Disk.reason(e), e);
         }
@@ -205,9 +224,6 @@ public final class GarbageCollector {
         long left = Math.max(1, writeBufferBytes / STEP_PART);
         while (left > 0 && !keys.isEmpty() && !files.isFlushing()) {
             left -= rewriteBatch(Math.min(left, BATCH_BYTES));
-        }
-        if (keys.isEmpty() && writtenBytes > liveBytes) {
-            smallBytes = Math.min(smallBytes, writeBufferBytes / SMALL_PART * liveBytes / writtenBytes);
         }
     }
 
@@ -224,9 +240,7 @@ public final class GarbageCollector {
                     live.add(key);
                 }
             }
-            if (database.rewrite(batch, deletedBefore)) {
-                writtenBytes += batch.bytes();
-            } else {
+            if (!database.rewrite(batch, deletedBefore)) {
                 keys.addAll(live);
             }
             return batch.bytes();

@@ -4,6 +4,7 @@ import io.trivet.statemachine.disk.WriteThrottle.Triggers;
 import io.trivet.statemachine.storage.Database.Family;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Properties;
 import java.util.function.Function;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -35,8 +36,11 @@ final class RocksOptions {
     private static final long INFO_LOG_BYTES = 1 << 20;
     private static final int INFO_LOGS = 3;
 
-    /** Each flush extends the manifest, and each checkpoint copies it. RocksDB allows more if the store has very many files. */
-    private static final long MANIFEST_BYTES = 1 << 20;
+    /** Each flush extends the manifest, and each checkpoint copies and replays it. */
+    private static final long MANIFEST_BYTES = 128 << 10;
+
+    /** How far a longer manifest may grow before it is rewritten. With RocksDB's 500, it would list merged tables for years. */
+    private static final String MANIFEST_GROWTH_PERCENT = "1";
 
     /** Normal levels have ten times as much as the one above; so a compaction of a file or two is below this. */
     private static final long MAX_COMPACTION_BYTES = 512L << 20;
@@ -104,7 +108,9 @@ final class RocksOptions {
     }
 
     DBOptions ofDatabase(boolean create) {
-        return natives.keep(new DBOptions())
+        Properties withoutSetter = new Properties();
+        withoutSetter.setProperty("max_manifest_space_amp_pct", MANIFEST_GROWTH_PERCENT);
+        return natives.keep(DBOptions.getDBOptionsFromProps(withoutSetter))
                 .setCreateIfMissing(create)
                 .setErrorIfExists(create)
                 .setCreateMissingColumnFamilies(create)

@@ -33,6 +33,9 @@ public final class SnapshotSchedule implements Runnable {
     /** By which factor the log may exceed its limits while a member catches up. */
     private static final int CATCHING_UP_FACTOR = 10;
 
+    /** Fewer files cost too little for an early snapshot. */
+    private static final int MANY_FILES = 500;
+
     private final Scheduler scheduler;
     private final Consumer<Closure> take;
     private final Store store;
@@ -92,7 +95,8 @@ public final class SnapshotSchedule implements Runnable {
                 && writes < CATCHING_UP_FACTOR * everyEntries
                 && bytes < CATCHING_UP_FACTOR * everyBytes;
         // Without a new entry JRaft takes none, but cuts the log up to the last one, and not to the one before.
-        boolean wanted = isRequested || (due && entries > 0) || space.needsSnapshot(log.bytesAfter(0));
+        boolean wanted =
+                isRequested || (entries > 0 && (due || keepsMergedFiles())) || space.needsSnapshot(log.bytesAfter(0));
         isRequested = false;
         if (!wanted || postponed || running || now - retryAt < 0 || (space.isTight() && !space.canFlush())) {
             return;
@@ -100,6 +104,12 @@ public final class SnapshotSchedule implements Runnable {
         running = true;
         lastStart = now;
         snapshots.flushAndThen(() -> take.accept(this::ended));
+    }
+
+    /** Whether the store has merged most files of the last snapshot, which a new member would still download one by one. */
+    private boolean keepsMergedFiles() {
+        int files = snapshots.lastFiles();
+        return files > MANY_FILES && !space.isMerging() && store.files().size() < files / 2;
     }
 
     /** Called on the leader: checks whether a member that answers, and has space, has not yet reached the last snapshot. */

@@ -56,6 +56,7 @@ public final class Snapshots {
 
     private volatile long lastIndex;
     private volatile long lastRevision;
+    private volatile int lastFiles;
     private volatile boolean started;
     private volatile boolean stopping;
 
@@ -80,6 +81,11 @@ public final class Snapshots {
     /** The revision of the last snapshot that this node saved or loaded, 0 before the first. */
     long lastRevision() {
         return lastRevision;
+    }
+
+    /** The number of files in the last snapshot. */
+    int lastFiles() {
+        return lastFiles;
     }
 
     /** Those of the store's files, for other checkpoints too. */
@@ -147,14 +153,19 @@ public final class Snapshots {
             CheckpointManifest manifest = CheckpointManifest.write(folder, version, Instant.now(), digests);
             manifest.requireIndex(applied);
             addFiles(writer, folder);
-            lastRevision = manifest.revision();
-            lastIndex = manifest.index();
+            remember(manifest);
             saved.record(scheduler.nanoTime() - begun, TimeUnit.NANOSECONDS);
             done.run(Status.OK());
             LOG.info("saved a snapshot at index {}, revision {}", manifest.index(), manifest.revision());
         } catch (IOException | RuntimeException | Error e) {
             done.run(failed(e));
         }
+    }
+
+    private void remember(CheckpointManifest last) {
+        lastFiles = last.parts().size();
+        lastRevision = last.revision();
+        lastIndex = last.index();
     }
 
     /** Tells JRaft the files of a checkpoint that is in its place. */
@@ -203,8 +214,7 @@ public final class Snapshots {
                 LOG.info("loaded the snapshot at index {}, revision {}", index, store.revision());
             }
             digests.learn(folder, manifest);
-            lastRevision = manifest.revision();
-            lastIndex = index;
+            remember(manifest);
             if (started) {
                 release(reader);
             }

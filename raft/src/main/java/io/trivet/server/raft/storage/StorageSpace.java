@@ -54,7 +54,7 @@ public final class StorageSpace implements AutoCloseable {
 
     private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(1);
 
-    /** Between two steps of the garbage collection, which so leaves the disk to others for most of the time. */
+    /** Between two steps of the garbage collection or of merging, which so leave the disk to others for most of the time. */
     private static final Duration COLLECT_PAUSE = Duration.ofMillis(20);
 
     private final Limits limits;
@@ -68,6 +68,7 @@ public final class StorageSpace implements AutoCloseable {
     private volatile boolean tight;
     private volatile long storeBytes;
     private volatile long reserve;
+    private volatile boolean isMerging = true;
     private long flushed; // the reclaimer's
     private boolean closed; // guarded by this
 
@@ -107,6 +108,17 @@ public final class StorageSpace implements AutoCloseable {
     public void startReclaiming(Consumer<DamagedException> damaged) {
         reclaimer.every(RECLAIM_INTERVAL, this::reclaim);
         reclaimer.repeat(RECLAIM_INTERVAL, () -> collectGarbage(damaged) ? COLLECT_PAUSE : RECLAIM_INTERVAL);
+        reclaimer.repeat(RECLAIM_INTERVAL, this::mergeTables);
+    }
+
+    private Duration mergeTables() {
+        isMerging = store.mergeTables();
+        return isMerging ? COLLECT_PAUSE : RECLAIM_INTERVAL;
+    }
+
+    /** Whether the store may still have small table files to merge. */
+    public boolean isMerging() {
+        return isMerging;
     }
 
     void stopReclaiming() {

@@ -1,0 +1,78 @@
+package io.trivet.statemachine.storage;
+
+import io.trivet.statemachine.storage.Database.Family;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.rocksdb.LevelMetaData;
+import org.rocksdb.SstFileMetaData;
+
+/**
+ * Merges small table files, so that their number follows the size of the store and not its age.
+ *
+ * <p>Each flush writes a table. If that overlaps no other, as with revisions and other ascending keys, RocksDB moves it down as it is, and
+ * never merges it. This class merges neighbours within each level, until any {@value #MIN_TABLES} of them exceed {@link #MAX_BYTES}.
+ * That changes no content, so replicas need not agree on it, and a crash loses only work.
+ *
+ * <p>One thread at a time, beside the apply thread.
+ */
+public final class TableMerger {
+    private static final int MIN_TABLES = 8;
+
+    /** A merged table is merged again with the next small ones, until it has this size. */
+    private static final long MAX_BYTES = 8 << 20;
+
+    /** A merge cannot be canceled, and closing the store waits for it. */
+    private static final int MAX_TABLES = 1_000;
+
+    private final DatabaseFiles files;
+
+    /** The version at which each family had nothing to merge. An idle store so lists no files. */
+    private final Map<Family, Long> finished = new EnumMap<>(Family.class);
+
+    public TableMerger(Database database) {
+        this.files = database.files();
+    }
+
+    /** Merges some tables, if the disk has space for that. Returns whether it has. */
+    public boolean step() {
+        return Arrays.stream(Family.values()).anyMatch(this::step);
+    }
+
+    private boolean step(Family family) {
+        Long version = files.version(family);
+        if (version.equals(finished.get(family))) {
+            return false;
+        }
+        List<LevelMetaData> levels = files.levels(family);
+        for (LevelMetaData level : levels.subList(1, levels.size())) { // RocksDB empties level 0 by itself
+            List<SstFileMetaData> run = smallRun(level.files());
+            if (!run.isEmpty()) {
+                long bytes = run.stream().mapToLong(SstFileMetaData::size).sum();
+                return bytes < files.spareBytes() && files.merge(family, run, level.level());
+            }
+        }
+        finished.put(family, version);
+        return false;
+    }
+
+    /** Finds the first neighbours that fit into one table; none if too few do. */
+    private static List<SstFileMetaData> smallRun(List<SstFileMetaData> tables) {
+        for (int first = 0; first < tables.size(); first++) {
+            int limit = Math.min(tables.size(), first + MAX_TABLES);
+            int end = first;
+            for (long left = MAX_BYTES; end < limit && fits(tables.get(end), left); end++) {
+                left -= tables.get(end).size();
+            }
+            if (end - first >= MIN_TABLES) {
+                return tables.subList(first, end);
+            }
+        }
+        return List.of();
+    }
+
+    private static boolean fits(SstFileMetaData table, long bytes) {
+        return table.size() <= bytes && !table.beingCompacted();
+    }
+}
