@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +23,7 @@ public final class Offers {
     private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.raft.storage.Offers");
 
     private final DiskHealth health;
-    private final Map<Long, SnapshotReader> byReaderId = new ConcurrentHashMap<>();
+    private final Map<Long, Offer> byReaderId = new ConcurrentHashMap<>();
 
     Offers(DiskHealth health) {
         this.health = health;
@@ -30,11 +31,11 @@ public final class Offers {
 
     /** @param uri as JRaft makes it for the snapshot, such as {@code remote://10.0.0.1:7001/42} */
     void add(String uri, SnapshotReader snapshot) {
-        byReaderId.put(Long.parseLong(uri.substring(uri.lastIndexOf('/') + 1)), snapshot);
+        byReaderId.put(Long.parseLong(uri.substring(uri.lastIndexOf('/') + 1)), new Offer(snapshot));
     }
 
     void remove(SnapshotReader snapshot) {
-        byReaderId.values().remove(snapshot);
+        byReaderId.values().removeIf(offer -> offer.snapshot.equals(snapshot));
     }
 
     /**
@@ -42,28 +43,43 @@ public final class Offers {
      * also finds damage that came later.
      */
     public boolean maySend(GetFileRequest request) {
-        SnapshotReader snapshot = byReaderId.get(request.getReaderId());
-        if (snapshot == null || request.getOffset() > 0) {
+        Offer offer = byReaderId.get(request.getReaderId());
+        if (offer == null || request.getOffset() > 0) {
             return true; // JRaft refuses a reader that it does not know
         }
         try {
-            verify(snapshot, request.getFilename());
+            offer.verify(request.getFilename());
             return true;
         } catch (DamagedException e) {
             health.damaged(Damage.of(Damage.Kind.SNAPSHOT, e.getMessage()));
         } catch (IOException | StoreException e) {
             if (byReaderId.containsKey(request.getReaderId())) { // otherwise it was deleted meanwhile
-                LOG.error("cannot send the snapshot in {}: {}", snapshot.getPath(), e.getMessage());
+                LOG.error("cannot send the snapshot in {}: {}", offer.snapshot.getPath(), e.getMessage());
             }
         }
         return false;
     }
 
-    private static void verify(SnapshotReader snapshot, String name) throws IOException {
-        SnapshotChecksum.verify(snapshot);
-        Path checkpoint = Path.of(snapshot.getPath(), DataFiles.STORE);
-        for (Part part : CheckpointManifest.read(checkpoint).parts()) {
-            if (name.equals(DataFiles.STORE + "/" + part.name())) {
+    private static final class Offer {
+        private final SnapshotReader snapshot;
+
+        /** The parts of the manifest, by the names that members ask for. */
+        private volatile Map<String, Part> parts = Map.of();
+
+        Offer(SnapshotReader snapshot) {
+            this.snapshot = snapshot;
+        }
+
+        /** The manifest is read when it or JRaft's description is sent, and not for each of its parts. */
+        void verify(String name) throws IOException {
+            Path checkpoint = Path.of(snapshot.getPath(), DataFiles.STORE);
+            if (!parts.containsKey(name)) {
+                SnapshotChecksum.verify(snapshot);
+                parts = CheckpointManifest.read(checkpoint).parts().stream()
+                        .collect(Collectors.toMap(part -> DataFiles.STORE + "/" + part.name(), part -> part));
+            }
+            Part part = parts.get(name);
+            if (part != null) {
                 part.verify(checkpoint.resolve(part.name()));
             }
         }

@@ -193,6 +193,28 @@ class SnapshotDownloadTest {
         }
     }
 
+    /** Reading it for each file would take hours with a year's files. */
+    @Test
+    void when_theManifestWasSent_then_theLeaderDoesNotReadItForEachFile() throws Exception {
+        try (Leader leader = new Leader("n1")) {
+            leader.write(1);
+            SnapshotReader snapshot = leader.save();
+            maySend = leader.owner.offers()::maySend;
+            whileSending = () -> {
+                if (sent > 0) {
+                    checkpoint(snapshot)
+                            .resolve(CheckpointManifest.FILE_NAME)
+                            .toFile()
+                            .delete();
+                }
+            };
+
+            SnapshotCopier copier = copy(snapshot);
+
+            assertTrue(copier.isOk(), copier::toString);
+        }
+    }
+
     /** JRaft ends the node for EIO. */
     @Test
     void when_aWriteFails_then_theNodeEndsUnlessTheDiskIsFull() throws Exception {
