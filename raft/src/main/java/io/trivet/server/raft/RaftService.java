@@ -77,7 +77,9 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     private static final Duration VOTER_CHECK_INTERVAL = Duration.ofMillis(200);
     private static final Duration REMOVAL_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
-    private static final int RPC_THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
+
+    /** These threads send snapshots, and each keeps a direct buffer of 1 MiB. Their number must not follow the processors. */
+    private static final int RPC_THREADS = 4;
 
     private final LocalNode local;
     private final Admission admitted;
