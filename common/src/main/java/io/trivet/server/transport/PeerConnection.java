@@ -74,6 +74,7 @@ public final class PeerConnection implements AutoCloseable {
     private volatile @Nullable Session current;
     private volatile @Nullable Deadline pause;
     private boolean closed;
+    private boolean isUsed = true;
     private volatile boolean isPlainReported;
 
     /**
@@ -188,7 +189,17 @@ public final class PeerConnection implements AutoCloseable {
         }
     }
 
+    /** Closes it for good if it has been neither open nor asked for since the last call. Returns whether it has done that. */
+    synchronized boolean closeIfUnused() {
+        boolean isActive = isOpen() || !opening.isDone();
+        boolean isUnused = !closed && !isUsed && !isActive;
+        closed |= isUnused;
+        isUsed = isActive;
+        return isUnused;
+    }
+
     private synchronized CompletableFuture<Session> open() {
+        isUsed = true;
         if (closed) {
             return CompletableFuture.failedFuture(unreachable("this node is stopping"));
         }

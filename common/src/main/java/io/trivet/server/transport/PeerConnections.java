@@ -1,7 +1,7 @@
 package io.trivet.server.transport;
 
 import io.trivet.server.concurrent.Scheduler;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,9 @@ public final class PeerConnections implements AutoCloseable {
     private final @Nullable TlsConnections tls;
     private final Handshake.@Nullable Source handshakes;
     private final ExecutorService connectors;
-    private final Set<PeerConnection> made = ConcurrentHashMap.newKeySet();
+
+    /** Each connection, with what makes its owner drop it. */
+    private final Map<PeerConnection, Runnable> made = new ConcurrentHashMap<>();
 
     /**
      * @param threads receive the answers
@@ -42,11 +44,13 @@ public final class PeerConnections implements AutoCloseable {
      * Creates a connection; nothing is opened yet.
      *
      * @param connected runs each time that it has been opened; must not block
+     * @param dropped runs once it has been disconnected and unused for ten seconds, as after the removal of a member. The next
+     *     message needs a new connection
      */
-    public PeerConnection to(String host, int port, Runnable connected) {
+    public PeerConnection to(String host, int port, Runnable connected, Runnable dropped) {
         PeerConnection connection =
                 new PeerConnection(scheduler, threads, connectors, tls, handshakes, host, port, connected);
-        made.add(connection);
+        made.put(connection, dropped);
         return connection;
     }
 
@@ -55,12 +59,19 @@ public final class PeerConnections implements AutoCloseable {
      * its other end may be dead.
      */
     public void keepAlive() {
-        made.forEach(PeerConnection::keepAlive);
+        made.forEach((connection, dropped) -> {
+            if (connection.closeIfUnused()) {
+                made.remove(connection);
+                dropped.run();
+            } else {
+                connection.keepAlive();
+            }
+        });
     }
 
     @Override
     public void close() {
         connectors.shutdown();
-        made.forEach(PeerConnection::close);
+        made.keySet().forEach(PeerConnection::close);
     }
 }

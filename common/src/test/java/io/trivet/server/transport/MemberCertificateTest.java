@@ -58,7 +58,7 @@ class MemberCertificateTest {
                         to.accept(message);
                     });
             try (listener) {
-                PeerConnection connection = connections.to("127.0.0.1", port, () -> {});
+                PeerConnection connection = connections.to("127.0.0.1", port, () -> {}, () -> {});
                 String[] result = {""};
                 Poll.until(() -> {
                     result[0] = ask(connection);

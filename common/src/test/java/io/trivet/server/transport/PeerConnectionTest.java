@@ -68,7 +68,7 @@ class PeerConnectionTest {
     void listen() throws IOException {
         port = FreePorts.one();
         listener = echo();
-        connection = connections.to("127.0.0.1", port, connected::incrementAndGet);
+        connection = connections.to("127.0.0.1", port, connected::incrementAndGet, () -> {});
     }
 
     private Listener echo() throws IOException {
@@ -206,7 +206,7 @@ class PeerConnectionTest {
         ManualScheduler clock = new ManualScheduler();
         try (ServerSocket silent = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
                 PeerConnections others = new PeerConnections(clock, threads, null, null)) {
-            connection = others.to("127.0.0.1", port, () -> {});
+            connection = others.to("127.0.0.1", port, () -> {}, () -> {});
             CompletableFuture<Message> first = ask(new Message(1, new byte[1]), Duration.ofSeconds(1));
             clock.advance(Duration.ofSeconds(1));
             assertInstanceOf(UnansweredException.class, failure(first));
@@ -227,7 +227,7 @@ class PeerConnectionTest {
         ManualScheduler clock = new ManualScheduler();
         try (ServerSocket slow = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
                 PeerConnections others = new PeerConnections(clock, threads, null, null)) {
-            connection = others.to("127.0.0.1", port, () -> {});
+            connection = others.to("127.0.0.1", port, () -> {}, () -> {});
             CompletableFuture<Message> response = ask(new Message(1, new byte[100]), LONG);
             try (Socket accepted = slow.accept()) {
                 int header = FrameConnection.greeting(1).length / 2;
@@ -254,7 +254,7 @@ class PeerConnectionTest {
         AtomicBoolean isBusy = new AtomicBoolean(true);
         try (ServerSocket member = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
                 PeerConnections others = new PeerConnections(clock, threads, null, null)) {
-            connection = others.to("127.0.0.1", port, () -> {});
+            connection = others.to("127.0.0.1", port, () -> {}, () -> {});
             CompletableFuture<Message> response = ask(Message.HELLO, LONG);
             try (Socket accepted = member.accept()) {
                 CompletableFuture<Message> probe = ask(Message.HELLO, Duration.ofSeconds(4));
@@ -280,7 +280,7 @@ class PeerConnectionTest {
         AtomicBoolean isBusy = new AtomicBoolean(true);
         try (ServerSocket member = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
                 PeerConnections others = new PeerConnections(clock, threads, null, null)) {
-            connection = others.to("127.0.0.1", port, () -> {});
+            connection = others.to("127.0.0.1", port, () -> {}, () -> {});
             Deadline deadline = Deadline.after(Duration.ofSeconds(1), QueueTimeout.of(LONG), clock);
             CompletableFuture<Message> response = new CompletableFuture<>();
             connection.ask(Message.HELLO, deadline, completing(response));

@@ -60,7 +60,7 @@ class TlsPeerConnectionTest extends PeerConnectionTest {
     private void assertConnects(TlsConnections client, boolean expected) throws Exception {
         try (client;
                 PeerConnections others = new PeerConnections(SystemScheduler.INSTANCE, threads, client, null)) {
-            connection = others.to("127.0.0.1", port, () -> {});
+            connection = others.to("127.0.0.1", port, () -> {}, () -> {});
             if (expected) {
                 connect();
             } else {

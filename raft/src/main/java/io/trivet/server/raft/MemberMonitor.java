@@ -67,6 +67,7 @@ final class MemberMonitor implements Runnable {
     @Override
     public void run() {
         runs++;
+        metrics.retain(context.members().current());
         // A leader that is not established yet may not know every member, and could raise the level too far.
         boolean isEstablished = context.leadership().isEstablished();
         if (!isEstablished) {

@@ -12,6 +12,7 @@ import io.trivet.server.raft.snapshot.Snapshots;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Membership;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,6 +26,9 @@ import java.util.stream.Stream;
 
 /** Metrics of the leadership, the log and the members' lag. Thread-safe. */
 final class RaftMetrics {
+    private static final String LAG = "trivet.raft.lag";
+    private static final String MEMBER = "member";
+
     private final Metrics metrics;
     private final Map<String, Double> lags = new ConcurrentHashMap<>();
 
@@ -106,7 +110,6 @@ final class RaftMetrics {
 
     /** Updates the members' lag, on the leader. */
     void update(ClusterStatus cluster) {
-        reset(); // a removed member has no lag
         cluster.members().forEach(view -> {
             boolean answered = view.status().role() != Role.UNREACHABLE;
             if (lags.put(view.member().id(), answered ? view.lag() : Double.NaN) == null) {
@@ -117,12 +120,22 @@ final class RaftMetrics {
 
     private void addLag(String member) {
         metrics.gauge(
-                "trivet.raft.lag",
+                LAG,
                 "Log entries that a member has yet to apply, as reported to the leader; NaN when it did not answer, and elsewhere",
                 lags,
                 known -> known.getOrDefault(member, Double.NaN),
-                "member",
+                MEMBER,
                 member);
+    }
+
+    /** Removes the series of those that are no longer members. */
+    void retain(Membership members) {
+        for (String id : lags.keySet()) {
+            if (members.member(id) == null) {
+                lags.remove(id);
+                metrics.remove(LAG, MEMBER, id);
+            }
+        }
     }
 
     /** Forgets the members' lag, as this node does not lead. */

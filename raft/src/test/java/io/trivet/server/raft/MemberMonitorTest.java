@@ -1,6 +1,7 @@
 package io.trivet.server.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.ManualScheduler;
@@ -32,6 +33,7 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.storage.StoreOptions;
@@ -47,6 +49,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader's look at one other member, over a real connection. JRaft and that member are played. */
 class MemberMonitorTest {
@@ -63,6 +67,7 @@ class MemberMonitorTest {
     private final BlockingQueue<Runnable> forLag = new LinkedBlockingQueue<>();
     private volatile String shortage = "";
     private final PlayedNode node = new PlayedNode(SELF);
+    private final Metrics metrics = new Metrics();
     private Store store;
     private RaftContext context;
     private MemberMonitor monitor;
@@ -85,7 +90,7 @@ class MemberMonitorTest {
                         new Member(config.nodeId(), "one", SELF.toString(), "127.0.0.1:2"),
                         new Member("n2", "two", other.toString(), "127.0.0.1:3")));
         Members members = new Members(store, formation, "one", config);
-        Metrics metrics = new Metrics();
+
         StorageSpace space = new StorageSpace(clock, config.limits(), store, folder, new LogDisk.OfFolder(folder));
         RaftStorage storage = new RaftStorage(clock, space, folder, store, new DiskHealth(clock), metrics);
         RaftSnapshots snapshots = new RaftSnapshots(clock, storage, store, "test", metrics);
@@ -164,6 +169,27 @@ class MemberMonitorTest {
         next(forLag).run();
         assertEquals("", context.space().shortage());
         assertEquals(List.of(), List.copyOf(proposed));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void when_aMemberIsRemoved_then_itsLagHasNoSeries(boolean stillLeads) throws InterruptedException {
+        for (int i = 0; i < 4; i++) {
+            monitor.run();
+        }
+        next(forLag).run();
+        String series = "trivet_raft_lag{member=\"n2\"}";
+        node.leads = stillLeads;
+        monitor.run();
+        assertTrue(metrics.scrape().contains(series));
+
+        Membership alone =
+                new Membership(0, context.members().current().members().subList(0, 1), List.of("two"));
+        byte[] removal = ProposalCodec.encode(new Proposal(1, new Command.ChangeMembers(alone)));
+        store.apply(List.of(new Entry(2, 1, ByteBuffer.wrap(removal))));
+        monitor.run();
+
+        assertFalse(metrics.scrape().contains(series));
     }
 
     private void awaitProposal(Command command) throws InterruptedException {

@@ -64,7 +64,9 @@ public final class CommitNotices {
 
     private void sendIfCommitted(Address member, Notice notice) {
         EntryId last = Objects.requireNonNull(committed.get());
-        if (notice.entry().term() == last.term()
+        if (notice.entry().term() < last.term()) {
+            unsent.remove(member, notice); // it is never sent, and the member may be gone
+        } else if (notice.entry().term() == last.term()
                 && notice.entry().index() <= last.index()
                 && unsent.remove(member, notice)) {
             notice.send();

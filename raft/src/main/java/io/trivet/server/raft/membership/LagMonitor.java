@@ -35,6 +35,10 @@ public final class LagMonitor {
 
     /** Compares the members' status with the previous one. */
     public synchronized void update(ClusterStatus cluster) {
+        states.keySet()
+                .retainAll(cluster.members().stream()
+                        .map(view -> view.member().id())
+                        .toList());
         cluster.members().forEach(this::update);
     }
 

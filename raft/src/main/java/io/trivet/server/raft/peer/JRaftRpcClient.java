@@ -69,7 +69,16 @@ public final class JRaftRpcClient implements RpcClient {
                 to,
                 member -> Objects.requireNonNull(source)
                         .connections()
-                        .to(PeerIds.address(member).host(), member.getPort(), () -> connected(member)));
+                        .to(
+                                PeerIds.address(member).host(),
+                                member.getPort(),
+                                () -> connected(member),
+                                () -> forget(member)));
+    }
+
+    private void forget(Endpoint member) {
+        connections.remove(member);
+        acceptedIn.remove(member);
     }
 
     /**

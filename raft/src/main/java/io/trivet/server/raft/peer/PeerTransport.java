@@ -117,7 +117,10 @@ public final class PeerTransport {
     }
 
     private Peer peer(Address at) {
-        return members.computeIfAbsent(at, member -> new Peer(connections.to(member.host(), member.port(), () -> {})));
+        return members.computeIfAbsent(
+                at,
+                member ->
+                        new Peer(connections.to(member.host(), member.port(), () -> {}, () -> members.remove(member))));
     }
 
     /** Asks for a part of a snapshot as JRaft does, for a node whose Raft does not run. */

@@ -87,7 +87,7 @@ class MemberHandshakeTest {
         serve(TestMembers.identity("c"), ELSEWHERE);
         try (RecordedLog log = new RecordedLog(IdentityCheck.class)) {
             assertUnsent("the address leads to c, whose address is " + ELSEWHERE);
-            send(members.connections.to(address.host(), address.port(), () -> {}), vote("any", address));
+            send(members.connections.to(address.host(), address.port(), () -> {}, () -> {}), vote("any", address));
 
             assertEquals(0, served.get());
             assertEquals(
@@ -166,7 +166,7 @@ class MemberHandshakeTest {
     void when_anEarlierReleaseSendsRaftsMessagesToTheWrongNode_then_thatClosesTheConnection() throws Exception {
         serve(TestMembers.identity("b"), address);
         try (PeerConnections older = new PeerConnections(SystemScheduler.INSTANCE, members.threads, null, null)) {
-            PeerConnection connection = older.to(address.host(), address.port(), () -> {});
+            PeerConnection connection = older.to(address.host(), address.port(), () -> {}, () -> {});
             for (RequestVoteRequest wrong : List.of(vote("trivet-f-test", ELSEWHERE), vote("trivet-g-test", address))) {
                 send(connection, wrong);
                 Poll.until(() -> !connection.isOpen());

@@ -100,7 +100,7 @@ class MemberNetworkTest {
     private void ask(Address address, Object request) throws Exception {
         CompletableFuture<Object> answered = new CompletableFuture<>();
         members.connections
-                .to(address.host(), address.port(), () -> {})
+                .to(address.host(), address.port(), () -> {}, () -> {})
                 .ask(
                         MessageCodec.encode(request),
                         PATIENCE,

@@ -71,6 +71,21 @@ class PeerTransportTest {
     }
 
     @Test
+    void when_aDisconnectedAddressIsNoLongerAsked_then_itIsForgotten_andCanBeAskedAgain() throws Exception {
+        Address gone = TestMembers.freeAddress();
+        for (int i = 0; i < 3; i++) {
+            assertThrows(ExecutionException.class, () -> ask(gone).get());
+            members.connections.keepAlive();
+            assertTrue(members.transport.isAbsent(gone));
+        }
+        members.connections.keepAlive();
+        assertEquals("", members.transport.troubles(List.of(gone)));
+
+        members.serve(gone, request -> CompletableFuture.completedFuture(PeerResponse.ok(new byte[0])));
+        assertEquals(PeerResponse.Result.OK, ask(gone).get().result());
+    }
+
+    @Test
     void when_noRunningMemberIsAtAnAddress_then_itIsAbsent_butNotWhileItIsOnlySlow() throws Exception {
         Address member = TestMembers.freeAddress();
         AtomicReference<CompletableFuture<PeerResponse>> response = new AtomicReference<>();
