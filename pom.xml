@@ -520,6 +520,7 @@
       <id>full</id>
       <modules>
         <module>bench</module>
+        <module>tests/aging</module>
         <module>tests/e2e</module>
       </modules>
       <properties>

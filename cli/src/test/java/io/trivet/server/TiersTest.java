@@ -38,7 +38,7 @@ class TiersTest {
     @Test
     void when_mvnVerifyDoesNotBuildAModule_then_eachOfItsTestsHasATag() throws IOException {
         List<Path> untagged = new ArrayList<>();
-        for (Path test : Sources.matching("(bench|tests/e2e)" + TESTS)) {
+        for (Path test : Sources.matching("(bench|tests/aging|tests/e2e)" + TESTS)) {
             String source = Files.readString(test);
             if (!TAGGED_CLASS.matcher(source).find()
                     && TAG.matcher(source).results().count()

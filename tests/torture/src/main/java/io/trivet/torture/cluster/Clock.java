@@ -22,13 +22,13 @@ public final class Clock implements Preload {
     private final Path file;
 
     /** Creates a clock that is right. The library reads from the file how much it is off. */
-    Clock(Path file) {
+    public Clock(Path file) {
         this.file = file;
         set(Duration.ZERO);
     }
 
     /** Why a node cannot have its own clock; empty when it can. */
-    static Optional<String> missing() {
+    public static Optional<String> missing() {
         return LIBRARY.missing();
     }
 

@@ -1,0 +1,39 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.trivet</groupId>
+    <artifactId>trivet</artifactId>
+    <version>0.9.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>trivet-aging</artifactId>
+  <name>Trivet aging test</name>
+  <description>A year of a cluster in less than an hour. Built with -Pfull alone.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-cli</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-torture</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.trivet</groupId>
+      <artifactId>trivet-test-support</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
+</project>
