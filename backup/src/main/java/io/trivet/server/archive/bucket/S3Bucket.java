@@ -104,7 +104,7 @@ public final class S3Bucket implements Bucket {
         lowerCase = connect.apply(lower);
         client = lower.equals(region) ? lowerCase : connect.apply(region);
         String server = endpoint == null ? "AWS in " + region.id() : endpoint.toString();
-        failures = new S3Failures(location, server, region.id(), credentials, http);
+        failures = new S3Failures(location, server, region.id(), credentials, http, new AtomicBoolean());
         retries = new S3Retries(failures, options.maxOutage());
     }
 
@@ -269,6 +269,7 @@ public final class S3Bucket implements Bucket {
                     || (hasMore && (next == null || next.equals(token)))) {
                 throw failures.notS3(Action.LIST, prefix);
             }
+            failures.hasListed().set(true);
             for (S3Object object : page.contents()) {
                 String key = object.key();
                 if (key.startsWith(location.key(prefix)) && !key.endsWith("/")) { // consoles make those as directories

@@ -10,6 +10,7 @@ import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
@@ -22,9 +23,15 @@ import software.amazon.awssdk.core.exception.SdkException;
  * Turns the SDK's failures into sentences that name the cause and the cure. The results have no cause, whose message might quote a secret.
  *
  * @param endpoint for messages
+ * @param hasListed whether the endpoint has listed the bucket. Then it is an S3 server, and any other kind of response is a proxy's
  */
 record S3Failures(
-        S3Location location, String endpoint, String region, S3Credentials credentials, S3Transport transport) {
+        S3Location location,
+        String endpoint,
+        String region,
+        S3Credentials credentials,
+        S3Transport transport,
+        AtomicBoolean hasListed) {
     /** Codes of a status below 500 that may pass. */
     private static final Set<String> PASSING = Set.of(
             "RequestTimeout",
@@ -41,6 +48,9 @@ record S3Failures(
             "XMinioAdminBucketQuotaExceeded");
 
     private static final Pattern KMS_ACTION = Pattern.compile("kms:(Decrypt|GenerateDataKey)");
+
+    private static final String BODY_LIMIT =
+            "limits the size of requests; allow 64 MiB, as with client_max_body_size in nginx";
 
     /** What a call does, and the permission that it needs. */
     enum Action {
@@ -85,7 +95,7 @@ record S3Failures(
             }
             cause = ofResponse(action, response);
         } else {
-            cause = ofConnection(failure);
+            cause = ofConnection(action, failure);
         }
         return sentence(action, name, cause);
     }
@@ -96,8 +106,31 @@ record S3Failures(
     }
 
     private Cause notS3(String how) {
+        if (hasListed.get()) {
+            return refused(ofProxy(how, "sends a page of its own, or removes headers such as ETag"));
+        }
         return refused(
                 server() + " is not an S3 server, it responds " + how + "; check the scheme and port of --s3-endpoint");
+    }
+
+    /** @param cause completes "a proxy" */
+    private String ofProxy(String how, String cause) {
+        return server() + " has listed the bucket, but now responds " + how + "; usually a proxy " + cause;
+    }
+
+    /** For a status without S3's error code. */
+    private static String usualCause(int status) {
+        return switch (status) {
+            case 401, 407 -> "demands credentials of its own";
+            case 403 -> "or a firewall blocks this request";
+            case 404, 405, 501 -> "does not forward all paths and methods";
+            case 408, 504 -> "has reached its timeout";
+            case 413 -> BODY_LIMIT;
+            case 414, 431 -> "limits the size of URLs or headers";
+            case 429 -> "limits the rate of requests";
+            case 502, 503 -> "cannot reach the server";
+            default -> "has sent that; check its log";
+        };
     }
 
     private BucketException sentence(Action action, String name, Cause cause) {
@@ -145,7 +178,11 @@ record S3Failures(
                         + (named.find() ? named.group() + " on the KMS key" : action.needs) + said);
             }
             default -> {
-                if (!isRefusal(response)) {
+                if (code.isEmpty() && hasListed.get()) {
+                    yield new Cause(
+                            isRefusal(response) ? Kind.REFUSED : Kind.UNAVAILABLE,
+                            ofProxy("with the HTTP status " + status, usualCause(status)));
+                } else if (!isRefusal(response)) {
                     yield new Cause(Kind.UNAVAILABLE, server() + " has failed" + said);
                 }
                 yield code.isEmpty()
@@ -155,7 +192,7 @@ record S3Failures(
         };
     }
 
-    private Cause ofConnection(Exception failure) {
+    private Cause ofConnection(Action action, Exception failure) {
         SSLException tls = cause(failure, SSLException.class);
         CertificateException certificate = cause(failure, CertificateException.class);
         String text = credentials.quote(text(failure));
@@ -181,7 +218,12 @@ record S3Failures(
         } else if (failure instanceof SdkException && text.matches("(?i).*(XML|unmarshall|ParseError).*")) {
             return notS3("with something other than XML");
         } else if (cause(failure, IOException.class) != null) {
-            return new Cause(Kind.UNAVAILABLE, "the transfer with " + server() + " has failed (" + text + ")");
+            // A proxy may close the connection before its 413 is read.
+            boolean mayBeLimit = hasListed.get() && (action == Action.WRITE || action == Action.WRITE_PARTS);
+            return new Cause(
+                    Kind.UNAVAILABLE,
+                    "the transfer with " + server() + " has failed (" + text + ")"
+                            + (mayBeLimit ? "; if only large uploads fail, usually a proxy " + BODY_LIMIT : ""));
         } else {
             reason = "cannot be used (" + text + ")";
         }

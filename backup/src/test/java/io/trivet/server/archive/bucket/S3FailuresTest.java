@@ -7,6 +7,7 @@ import static io.trivet.server.archive.bucket.MockS3.respond;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.archive.bucket.BucketException.Kind;
 import io.trivet.server.tls.CertificateAuthority;
@@ -120,6 +121,57 @@ class S3FailuresTest extends MockedS3 {
         try (Bucket bucket = open()) {
             assertFails(Kind.REFUSED, "is not an S3 server", () -> names(bucket, ""));
             assertFails(Kind.REFUSED, "is not an S3 server", () -> bucket.put("a", file(1)));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "413, REFUSED, client_max_body_size",
+        "401, REFUSED, credentials of its own",
+        "403, REFUSED, a firewall",
+        "404, REFUSED, all paths and methods",
+        "405, REFUSED, all paths and methods",
+        "418, REFUSED, check its log",
+        "504, UNAVAILABLE, its timeout"
+    })
+    void when_aProxyRefusesAnUploadAfterAListing_then_theStatusAndItsUsualCauseAreNamed(
+            int status, Kind kind, String cause) throws IOException {
+        try (Bucket bucket = open()) {
+            names(bucket, "");
+            server.handle(exchange -> respond(exchange, status, "<html><body>No<hr></body></html>"));
+            String message = assertFails(kind, cause, () -> bucket.put("a", file(1)));
+            assertTrue(message.contains("status " + status) && !message.contains("not an S3 server"), message);
+        }
+    }
+
+    @Test
+    void when_aPageComesAfterAListing_then_aProxyIsSuspected() throws IOException {
+        try (Bucket bucket = open()) {
+            names(bucket, "");
+            server.handle(exchange -> respond(exchange, 200, "<!DOCTYPE html><p>Log in<br>"));
+            assertFails(Kind.REFUSED, "a proxy", () -> bucket.put("a", file(1)));
+            assertFails(Kind.REFUSED, "a proxy", () -> names(bucket, ""));
+        }
+    }
+
+    /** A proxy need not read a body that it refuses. */
+    @ParameterizedTest
+    @CsvSource({"1073741824", "8388608"})
+    void when_aProxyClosesALargeUpload_then_itsLimitIsSuspected(int partBytes) throws IOException {
+        try (Bucket bucket = open(PATIENT, partBytes)) {
+            names(bucket, "");
+            server.handle(exchange -> {
+                String length = exchange.getRequestHeaders().getFirst("Content-Length");
+                if (length != null && Long.parseLong(length) > 1 << 20) {
+                    throw new IOException("closes the connection");
+                }
+                exchange.getResponseHeaders().set("ETag", "tag");
+                respond(
+                        exchange,
+                        200,
+                        "<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>");
+            });
+            assertFails(Kind.UNAVAILABLE, "client_max_body_size", () -> bucket.put("a", file(9 << 20)));
         }
     }
 
