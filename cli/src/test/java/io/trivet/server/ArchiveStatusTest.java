@@ -37,9 +37,10 @@ class ArchiveStatusTest {
             run("snapshot", "save", backup, endpoint);
             client.reportArchive(old.incarnation(), null, TIMEOUT);
             assertTrue(run("status", endpoint).contains("\narchive: not complete"));
-            client.reportArchive(old.incarnation(), Duration.ofHours(3), TIMEOUT);
+            client.reportArchive(old.incarnation(), "test/abc-7", Duration.ofHours(3), TIMEOUT);
             String status = run("status", endpoint);
             assertTrue(status.matches("(?s).*\narchive: complete up to [0-9-]+T[0-9:]+Z \\(3 h ago\\)\n.*"), status);
+            assertTrue(status.contains("\ntimeline: test/abc-7\n"), status);
 
             node.abandon();
             run("restore", backup, "--config=" + node.configFile(), "--move-aside", "--bump-revision=500");

@@ -56,7 +56,8 @@ final class AdminJson {
         String complete = json.path("complete").textValue();
         return new ClusterStatus.Archive(
                 complete == null ? null : Instant.parse(complete),
-                Duration.ofMillis(Math.round(json.path("age_seconds").asDouble() * 1000)));
+                Duration.ofMillis(Math.round(json.path("age_seconds").asDouble() * 1000)),
+                json.path("timeline").textValue());
     }
 
     private static ClusterStatus.Alert alert(JsonNode json) {

@@ -579,9 +579,17 @@ public final class AsyncTrivetClient {
         }
     }
 
-    /** The age would be too low in a repeat, so each node is asked once at most. */
     public CompletableFuture<Void> reportArchive(String incarnation, @Nullable Duration age, Duration timeout) {
+        return reportArchive(incarnation, null, age, timeout);
+    }
+
+    /** The age would be too low in a repeat, so each node is asked once at most. */
+    public CompletableFuture<Void> reportArchive(
+            String incarnation, @Nullable String timeline, @Nullable Duration age, Duration timeout) {
         ObjectNode report = Json.object().put("incarnation", incarnation);
+        if (timeline != null) {
+            report.put("timeline", timeline);
+        }
         if (age != null) {
             report.put("age", Json.duration(age));
         }

@@ -494,6 +494,11 @@ public final class TrivetClient implements AutoCloseable {
         write(async.reportArchive(incarnation, age, timeout));
     }
 
+    /** Also reports the archive's timeline, unless it is null. Nodes before 0.9.0 refuse one with the status 400. */
+    public void reportArchive(String incarnation, @Nullable String timeline, @Nullable Duration age, Duration timeout) {
+        write(async.reportArchive(incarnation, timeline, age, timeout));
+    }
+
     /** Has one node forget the archive, after archiving was stopped on purpose. Call it for each node. */
     public void forgetArchive() {
         write(async.forgetArchive());

@@ -149,7 +149,7 @@ final class Serving {
         archive.start(monitor::archive);
         ExecutorService answers = scheduler.pool("trivet-history", 1, MAX_HISTORIES);
         local.opened(answers::shutdown);
-        return new MonitorHandler(monitor, config.nodeId(), answers);
+        return new MonitorHandler(monitor, archive, config.nodeId(), answers);
     }
 
     private WatchService startWatches(KeyValueService keys) {

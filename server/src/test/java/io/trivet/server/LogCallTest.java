@@ -105,7 +105,11 @@ class LogCallTest {
                 node.metric("trivet_archive_complete_timestamp_seconds"),
                 600);
         assertTrue(node.send("GET", "/v1/cluster", null).body().contains("\"archive\":{\"complete\":\""));
-        for (String body : List.of("{}", "{'incarnation':'x','age':4}", "{'incarnation':'x','age':'999999999999h'}")) {
+        for (String body : List.of(
+                "{}",
+                "{'incarnation':'x','timeline':'a b'}",
+                "{'incarnation':'x','age':4}",
+                "{'incarnation':'x','age':'999999999999h'}")) {
             assertEquals(400, node.status("PUT", "/v1/archive", body.replace('\'', '"')), body);
         }
         assertEquals(

@@ -117,6 +117,9 @@ final class StatusCommand extends ClusterCommand {
         ClusterStatus.Archive archive = status.archive();
         if (archive != null) {
             printf("%narchive: %s%n", describe(archive));
+            if (archive.timeline() != null) {
+                print("timeline: " + archive.timeline());
+            }
         }
         print(status.alerts().stream().filter(Alert::firing).toList());
     }

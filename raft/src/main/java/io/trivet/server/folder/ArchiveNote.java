@@ -2,6 +2,7 @@ package io.trivet.server.folder;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,8 +17,13 @@ import org.slf4j.LoggerFactory;
  *
  * @param incarnation the id of the {@link Formation} that it is about
  * @param time up to when the archive is complete, or since when it is not
+ * @param timeline null if no archiver has named it. Releases before 0.9.0 ignore the field
  */
-public record ArchiveNote(String incarnation, boolean isComplete, Instant time) {
+public record ArchiveNote(
+        String incarnation,
+        boolean isComplete,
+        Instant time,
+        @Nullable String timeline) {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveNote.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int FORMAT = 1;
@@ -34,7 +40,7 @@ public record ArchiveNote(String incarnation, boolean isComplete, Instant time) 
         } catch (IOException e) {
             LOG.warn("cannot read {}, so the archive counts as not complete: {}", path, Disk.reason(e));
         }
-        return new ArchiveNote("", false, now);
+        return new ArchiveNote("", false, now, null);
     }
 
     private static ArchiveNote decode(byte[] bytes) throws IOException {
@@ -44,16 +50,22 @@ public record ArchiveNote(String incarnation, boolean isComplete, Instant time) 
             throw new IOException("its format or time is invalid");
         }
         return new ArchiveNote(
-                FormationJson.text(json, "incarnation"), json.path("complete").asBoolean(), time);
+                FormationJson.text(json, "incarnation"),
+                json.path("complete").asBoolean(),
+                time,
+                json.path("timeline").textValue());
     }
 
     /** It is on disk when this returns. */
     public void write(Path raft) throws IOException {
-        JsonNode json = JSON.createObjectNode()
+        ObjectNode json = JSON.createObjectNode()
                 .put("format", FORMAT)
                 .put("incarnation", incarnation)
                 .put("complete", isComplete)
                 .put("time", time.toString());
+        if (timeline != null) {
+            json.put("timeline", timeline);
+        }
         Disk.replace(DataFiles.archive(raft), JSON.writeValueAsBytes(json));
     }
 

@@ -76,7 +76,7 @@ class RepairFolderTest {
 
     @Test
     void when_aNodeIsRepaired_then_itStillKnowsOfTheArchive() throws IOException {
-        ArchiveNote note = new ArchiveNote("incarnation", true, Instant.ofEpochSecond(7));
+        ArchiveNote note = new ArchiveNote("incarnation", true, Instant.ofEpochSecond(7), "c/incarnation-2");
         note.write(Files.createDirectories(folder.raft()));
         repair();
         assertEquals(note, ArchiveNote.read(folder.raft(), Instant.now()));

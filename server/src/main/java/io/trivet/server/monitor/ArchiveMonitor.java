@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class ArchiveMonitor implements AutoCloseable {
     private final ArchiveProgress progress;
     private final TimerThread thread;
     private @Nullable State saved;
+    private @Nullable String savedTimeline;
     private boolean isFailing;
     private boolean isClosed;
 
@@ -55,6 +57,7 @@ public final class ArchiveMonitor implements AutoCloseable {
             // After a takeover or a restore, the archive needs a new base.
             boolean isComplete = note.isComplete() && note.incarnation().equals(incarnation);
             progress.adopt(isComplete, ArchiveStatus.age(note.time(), clock.instant()));
+            progress.name(note.incarnation().equals(incarnation) ? note.timeline() : null);
         }
         metrics.gauge(
                 "trivet.archive.complete.timestamp.seconds",
@@ -83,17 +86,23 @@ public final class ArchiveMonitor implements AutoCloseable {
      * Takes a report, unless it is about another incarnation of the cluster. The future never fails. It waits for the disk only if the
      * archive is new, or has become complete.
      *
+     * @param timeline null if the archiver names none
      * @param age every write that was acknowledged until so long ago can be restored; null if the archiver cannot vouch for that
      */
-    public CompletableFuture<Void> report(String archived, @Nullable Duration age) {
+    public CompletableFuture<Void> report(String archived, @Nullable String timeline, @Nullable Duration age) {
         if (archived.equals(incarnation)) {
             State before = progress.state();
-            progress.report(age);
+            progress.report(timeline, age);
             if (before == null || (age != null && !before.isComplete())) {
                 return CompletableFuture.runAsync(this::save, thread);
             }
         }
         return CompletableFuture.completedFuture(null);
+    }
+
+    /** The timeline that an archiver has last reported to this node; null if none has. */
+    public @Nullable String timeline() {
+        return progress.timeline();
     }
 
     /** Forgets the archive. That is on disk when the future completes. */
@@ -118,12 +127,16 @@ public final class ArchiveMonitor implements AutoCloseable {
     /** After a failure, as on a full disk, the next call tries again. */
     private synchronized void save() {
         State state = progress.state();
-        if (isClosed || state == null || !state.differs(saved, SAVE_EVERY)) {
+        String timeline = progress.timeline();
+        if (isClosed
+                || state == null
+                || (!state.differs(saved, SAVE_EVERY) && Objects.equals(timeline, savedTimeline))) {
             return;
         }
         try {
-            new ArchiveNote(incarnation, state.isComplete(), time(state)).write(raft);
+            new ArchiveNote(incarnation, state.isComplete(), time(state), timeline).write(raft);
             saved = state;
+            savedTimeline = timeline;
             isFailing = false;
         } catch (IOException e) {
             if (!isFailing) {

@@ -44,6 +44,8 @@ final class ArchiveProgress {
 
     private @Nullable Long reportedAt;
     private @Nullable Long forgottenAt;
+    private @Nullable String timeline;
+    private long namedAt;
 
     ArchiveProgress(Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -55,10 +57,26 @@ final class ArchiveProgress {
         return recent.isEmpty() ? last : new State(true, Collections.max(recent.values()));
     }
 
-    /** @param age null if the archiver cannot vouch for the archive */
-    synchronized void report(@Nullable Duration age) {
+    /** The timeline that was reported last; null if that is not known. */
+    synchronized @Nullable String timeline() {
+        return timeline;
+    }
+
+    synchronized void name(@Nullable String named) {
+        timeline = named;
+        namedAt = scheduler.nanoTime();
+    }
+
+    /**
+     * @param named null from an archiver that is starting, or is older than 0.9.0. The latter may have left the known timeline
+     * @param age null if the archiver cannot vouch for the archive
+     */
+    synchronized void report(@Nullable String named, @Nullable Duration age) {
         long now = scheduler.nanoTime();
         reportedAt = now;
+        if (named != null || (age != null && now - namedAt >= RECENT.toNanos())) {
+            name(named);
+        }
         if (age == null) {
             set(new State(false, last == null ? now : latest));
         } else {
@@ -88,6 +106,7 @@ final class ArchiveProgress {
     synchronized void forget() {
         recent.clear();
         last = null;
+        timeline = null;
         forgottenAt = scheduler.nanoTime();
     }
 }

@@ -55,7 +55,7 @@ public final class ServedCalls {
                 null,
                 new RequestLoad(SystemScheduler.INSTANCE, config),
                 new MetricsHandler(new Metrics(), Runnable::run),
-                new MonitorHandler(null, config.nodeId(), Runnable::run),
+                new MonitorHandler(null, null, config.nodeId(), Runnable::run),
                 new AnswerLimits(SystemScheduler.INSTANCE, config.http().idleTimeout()),
                 config);
     }

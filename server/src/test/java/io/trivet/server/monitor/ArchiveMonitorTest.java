@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,6 +40,7 @@ class ArchiveMonitorTest {
     private final long startNanos = scheduler.nanoTime();
     private final Map<String, Member> members = new TreeMap<>();
     private String incarnation = "first";
+    private String timeline;
     private Path note;
 
     private record Member(ArchiveMonitor monitor, Metrics metrics) {}
@@ -82,7 +84,7 @@ class ArchiveMonitorTest {
     private void report(int seconds, Duration... ages) {
         for (int passed = 0; passed < seconds; passed += 2) {
             for (Duration age : ages) {
-                members.get("a").monitor().report(incarnation, age);
+                members.get("a").monitor().report(incarnation, timeline, age);
             }
             scheduler.advance(ofSeconds(2));
         }
@@ -141,7 +143,7 @@ class ArchiveMonitorTest {
         report(2, ZERO);
         incarnation = "second";
         restart("a");
-        members.get("a").monitor().report("first", ZERO);
+        members.get("a").monitor().report("first", timeline, ZERO);
         assertNotComplete(2);
     }
 
@@ -172,6 +174,26 @@ class ArchiveMonitorTest {
         assertNotComplete(20);
     }
 
+    @Test
+    void when_aTimelineIsReported_then_itOutlastsRestarts_butNoTakeoverOrOlderArchiver() throws IOException {
+        for (String named : List.of("c/first-1", "c/first-7")) {
+            timeline = named;
+            report(12, ZERO);
+        }
+        restart("a");
+        timeline = null;
+        report(20, NO_AGE);
+        assertEquals("c/first-7", members.get("a").monitor().timeline());
+        report(2, ZERO);
+        assertNull(members.get("a").monitor().timeline());
+
+        timeline = "c/first-8";
+        report(12, ZERO);
+        incarnation = "second";
+        restart("a");
+        assertNull(members.get("a").monitor().timeline());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "{\"for", "{\"format\":1,\"incarnation\":\"first\",\"time\":\"1026-01-02T00:00:00Z\"}"})
     void when_theNoteIsCorrupt_then_theArchiveIsNotComplete(String content) throws IOException {
@@ -185,7 +207,7 @@ class ArchiveMonitorTest {
     @Test
     void when_theDiskFails_then_reportsCount_andAreSavedLater_butForgettingFails() throws IOException {
         Path obstacle = Files.createDirectories(note.resolve("obstacle"));
-        CompletableFuture<Void> reported = members.get("a").monitor().report(incarnation, ZERO);
+        CompletableFuture<Void> reported = members.get("a").monitor().report(incarnation, timeline, ZERO);
         CompletableFuture<Void> forgotten = members.get("a").monitor().forget();
         scheduler.advance(ofSeconds(30));
         reported.join();

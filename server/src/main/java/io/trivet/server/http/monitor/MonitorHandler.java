@@ -7,6 +7,7 @@ import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.monitor.Alert;
+import io.trivet.server.monitor.ArchiveMonitor;
 import io.trivet.server.monitor.ArchiveStatus;
 import io.trivet.server.monitor.Figure;
 import io.trivet.server.monitor.History;
@@ -29,12 +30,14 @@ public final class MonitorHandler {
     private static final MathContext DIGITS = new MathContext(4);
 
     private final Monitor monitor;
+    private final ArchiveMonitor reports;
     private final String nodeId;
     private final Executor executor;
 
     /** @param executor makes the answers, as an hour takes some milliseconds; rejects what is too much */
-    public MonitorHandler(Monitor monitor, String nodeId, Executor executor) {
+    public MonitorHandler(Monitor monitor, ArchiveMonitor reports, String nodeId, Executor executor) {
         this.monitor = monitor;
+        this.reports = reports;
         this.nodeId = nodeId;
         this.executor = executor;
     }
@@ -61,7 +64,8 @@ public final class MonitorHandler {
             Instant complete = archive.complete();
             cluster.putObject("archive")
                     .put("complete", complete == null ? null : complete.toString())
-                    .put("age_seconds", BigDecimal.valueOf(archive.age().toMillis(), 3));
+                    .put("age_seconds", BigDecimal.valueOf(archive.age().toMillis(), 3))
+                    .put("timeline", reports.timeline());
         }
     }
 

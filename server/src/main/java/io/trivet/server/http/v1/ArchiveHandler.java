@@ -54,12 +54,17 @@ public final class ArchiveHandler {
 
     public CompletableFuture<Response> report(Request request) {
         JsonObject json = JsonObject.parse(request.body());
-        json.requireOnly(Set.of("incarnation", "age"));
+        json.requireOnly(Set.of("incarnation", "timeline", "age"));
         String incarnation = json.requiredText("incarnation");
         String age = json.text("age");
+        String timeline = json.text("timeline");
+        if (timeline != null && !timeline.matches("[\\w.=/-]{1,512}")) {
+            throw ErrorAnswers.badRequest(
+                    "invalid_parameter", "timeline must be an ID as trivet archive list shows it");
+        }
         request.expectToLast();
         return services.archive()
-                .report(incarnation, age == null ? null : Durations.parse("age", age, Duration.ZERO, MAX_AGE))
+                .report(incarnation, timeline, age == null ? null : Durations.parse("age", age, Duration.ZERO, MAX_AGE))
                 .thenApply(done -> Response.empty(204, Map.of()));
     }
 
