@@ -10,6 +10,8 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>END is {@code INDEX.TERM.MILLIS-rREVISION-TIME}, with {@code u} for {@code r} if the revision is an upper bound. DAY keeps directories
- * small. RANDOM keeps two archivers from overwriting each other's objects, and begins with a fingerprint of the recipients, which readers
- * ignore. Unencrypted objects lack {@code .age}.
+ * small. RANDOM keeps two archivers from overwriting each other's objects. It is a {@link #fingerprint} and a {@link #writer}.
+ * Unencrypted objects lack {@code .age}.
  *
  * @param after the index of the entry before a segment's first. A base has no entries, so this is the index of its end
  */
@@ -45,9 +47,9 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
         return new ObjectName(timeline, after, end, HexFormat.of().toHexDigits(RANDOM.nextInt()), isEncrypted);
     }
 
-    /** The same with a fingerprint of fewer than eight hex digits at the start of RANDOM. */
-    public ObjectName marked(String fingerprint) {
-        return new ObjectName(timeline, after, end, fingerprint + random.substring(fingerprint.length()), isEncrypted);
+    /** This name with up to eight other hex digits at the start of RANDOM. */
+    public ObjectName marked(String digits) {
+        return new ObjectName(timeline, after, end, digits + random.substring(digits.length()), isEncrypted);
     }
 
     /** Null for a name that no archiver has given. */
@@ -78,12 +80,34 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
 
     /** Parses a listing, and passes over foreign objects. */
     public static Bucket.Listing listing(Receiver receiver) {
+        return listing(receiver, fork -> {});
+    }
+
+    /** Parses a listing with its forks, and passes over foreign objects. */
+    public static Bucket.Listing listing(Receiver receiver, Consumer<Fork> forks) {
         return item -> {
             ObjectName name = parse(item.name());
             if (name != null) {
                 receiver.accept(name, item);
+            } else {
+                Optional.ofNullable(Fork.parse(item.name())).ifPresent(forks);
             }
         };
+    }
+
+    /** Sorts before the bases from an index on. */
+    public static String basesFrom(TimelineId timeline, long index) {
+        return String.format(Locale.ROOT, "%s/base/%012d", timeline, index);
+    }
+
+    /** The directory of the segments of one day. */
+    public static String day(TimelineId timeline, Instant time) {
+        return timeline + "/log/" + LocalDate.ofInstant(time, ZoneOffset.UTC) + "/";
+    }
+
+    /** Sorts before a day's segments after an index, and before those of later days. */
+    public static String segmentsFrom(TimelineId timeline, Instant time, long after) {
+        return String.format(Locale.ROOT, "%s%012d", day(timeline, time), after);
     }
 
     private static long number(Matcher form, String group) {
@@ -93,6 +117,15 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
     /** Of its recipients. */
     public String fingerprint() {
         return random.substring(0, 4);
+    }
+
+    /** Identifies the archiver from its start until it exits or leaves the timeline. Releases before 0.9.0 draw one for each object. */
+    public String writer() {
+        return random.substring(4);
+    }
+
+    public static String newWriter() {
+        return HexFormat.of().toHexDigits((short) RANDOM.nextInt());
     }
 
     public boolean isBase() {
@@ -111,10 +144,10 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
                 end.revision(),
                 TIME.format(end.time()),
                 random);
-        LocalDate day = LocalDate.ofInstant(end.time(), ZoneOffset.UTC);
+
         return isBase()
                 ? timeline + "/base/" + tail + ".trivet"
-                : String.format(Locale.ROOT, "%s/log/%s/%012d-%s.log", timeline, day, after, tail);
+                : segmentsFrom(timeline, end.time(), after) + "-" + tail + ".log";
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -69,6 +70,17 @@ class FormatTest {
             out.write(plain);
         }
         return bytes.toByteArray();
+    }
+
+    @Test
+    void when_aForkIsNamed_then_itIsNoSegment_andSortsAfterAllDays() {
+        String name = "shop/abc-1/log/fork-10-12-9f3a-to-731.txt";
+        Fork fork = new Fork(new TimelineId("shop", "abc", 1), 10, 12, "9f3a", new TimelineId("shop", "abc", 731));
+
+        assertEquals(name, fork.toString());
+        assertEquals(fork, Fork.parse(name));
+        assertNull(ObjectName.parse(name));
+        assertTrue(name.compareTo(ObjectName.day(fork.timeline(), Instant.parse("9999-01-01T00:00:00Z"))) > 0);
     }
 
     @Test

@@ -1,13 +1,14 @@
 package io.trivet.server.archive.replay;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.Fork;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.Timeline.Range;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.failure.ExitCode;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,7 +19,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** One listing of an archive. Its memory grows with bases, gaps and days, not with segments. One thread. */
 public final class Catalog {
@@ -37,33 +39,38 @@ public final class Catalog {
     private final String url;
     private final Map<TimelineId, Timeline> timelines = new HashMap<>();
     private final Map<TimelineId, Map<String, Day>> days = new HashMap<>();
+    private final Map<TimelineId, Timeline> whole = new HashMap<>();
+    private final List<Fork> forks = new ArrayList<>();
+    private final Predicate<ObjectName> shown;
     private final BiConsumer<ObjectName, Bucket.Item> observer;
     private long highestRevision;
 
     /** The URLs of the archives that foreign objects belong to. */
     private final Set<String> elsewhere = new TreeSet<>();
 
-    private Catalog(String url, BiConsumer<ObjectName, Bucket.Item> observer) {
+    private Catalog(String url, Predicate<ObjectName> shown, BiConsumer<ObjectName, Bucket.Item> observer) {
+        this.shown = shown;
         this.observer = observer;
         this.url = url.replaceFirst("/+$", "");
     }
 
     /** @throws ArchiveException also if there is no archive at the URL */
-    public static Catalog read(Bucket bucket) throws ArchiveException {
-        return read(bucket, (name, item) -> {});
+    public static Catalog read(Bucket bucket, Predicate<ObjectName> shown) throws ArchiveException {
+        return read(bucket, shown, (name, item) -> {});
     }
 
-    /** @param observer receives each name */
-    static Catalog read(Bucket bucket, BiConsumer<ObjectName, Bucket.Item> observer) throws ArchiveException {
-        Catalog catalog = new Catalog(bucket.toString(), observer);
-        Bucket.Listing objects = ObjectName.listing(catalog::add);
+    /** @param observer receives each name that is shown */
+    static Catalog read(Bucket bucket, Predicate<ObjectName> shown, BiConsumer<ObjectName, Bucket.Item> observer)
+            throws ArchiveException {
+        Catalog catalog = new Catalog(bucket.toString(), shown, observer);
+        Bucket.Listing objects = ObjectName.listing(catalog::add, catalog.forks::add);
         Archive.list(bucket, "", item -> {
             objects.accept(item);
-            if (catalog.timelines.isEmpty() && catalog.elsewhere.size() < MAX_HINTS) {
+            if (catalog.whole.isEmpty() && catalog.elsewhere.size() < MAX_HINTS) {
                 catalog.findRoot(item.name());
             }
         });
-        if (catalog.timelines.isEmpty()) {
+        if (catalog.whole.isEmpty()) {
             throw catalog.elsewhere.isEmpty()
                     ? new ArchiveException(
                             ExitCode.BACKUP,
@@ -77,8 +84,12 @@ public final class Catalog {
 
     private void add(ObjectName name, Bucket.Item item) {
         String text = item.name();
-        timelines.computeIfAbsent(name.timeline(), Timeline::new).add(name, item.bytes());
+        whole.computeIfAbsent(name.timeline(), Timeline::new).add(name, item.bytes());
         highestRevision = Math.max(highestRevision, name.end().revision());
+        if (!shows(name)) {
+            return;
+        }
+        timelines.computeIfAbsent(name.timeline(), Timeline::new).add(name, item.bytes());
         observer.accept(name, item);
         if (!name.isBase()) {
             Day day = new Day(
@@ -104,24 +115,52 @@ public final class Catalog {
         }
     }
 
-    /** At least one. The one that ends last is the last. */
-    public List<Timeline> timelines() {
-        return timelines.values().stream()
+    boolean shows(ObjectName name) {
+        return shown.test(name);
+    }
+
+    List<Fork> forks() {
+        return List.copyOf(forks);
+    }
+
+    /** The timelines in which clusters have continued after a fork of this one. They may have no objects yet. */
+    public List<TimelineId> successors(TimelineId timeline) {
+        return forks.stream()
+                .filter(fork -> fork.timeline().equals(timeline))
+                .map(Fork::successor)
+                .distinct()
+                .toList();
+    }
+
+    /** The timelines with all their objects, shown or not. At least one. */
+    public List<Timeline> whole() {
+        return byEnd(whole.values());
+    }
+
+    /** The timelines of the objects that are shown. */
+    List<Timeline> timelines() {
+        return byEnd(timelines.values());
+    }
+
+    /** What is shown of a timeline, which may be nothing. */
+    public Timeline timeline(TimelineId id) {
+        return timelines.getOrDefault(id, new Timeline(id));
+    }
+
+    private static List<Timeline> byEnd(Collection<Timeline> timelines) {
+        return timelines.stream()
                 .sorted(Comparator.comparing((Timeline timeline) -> Points.time(Objects.requireNonNull(timeline.end())))
                         .thenComparing(timeline -> timeline.id().toString()))
                 .toList();
     }
 
-    /**
-     * The timelines that {@code --timeline} leaves.
-     *
-     * @param wanted an ID, or a part of exactly one; null for all
-     */
-    public List<Timeline> timelines(@Nullable String wanted) throws ArchiveException {
-        List<Timeline> all = timelines();
-        if (wanted == null) {
-            return all;
-        }
+    /** @param wanted an ID, or a part of exactly one */
+    TimelineId find(String wanted) throws ArchiveException {
+        List<Timeline> all = Stream.concat(
+                        whole().stream().map(Timeline::id), forks.stream().map(Fork::successor))
+                .distinct()
+                .map(this::timeline)
+                .toList();
         String part = wanted.strip().replaceFirst("/$", "");
         List<Timeline> found = all.stream()
                 .filter(timeline -> timeline.id().toString().equals(part))
@@ -134,21 +173,14 @@ public final class Catalog {
         }
         if (found.isEmpty()) {
             throw choice("no timeline is called '" + wanted + "'", all);
+        } else if (found.size() > 1) {
+            throw choice(found.size() + " timelines match '" + wanted + "'", found);
         }
-        return List.of(only(found, "match '" + wanted + "'"));
+        return found.get(0).id();
     }
 
-    /** @param what completes "2 timelines" */
-    @CanIgnoreReturnValue
-    static Timeline only(List<Timeline> candidates, String what) throws ArchiveException {
-        if (candidates.size() > 1) {
-            throw choice(candidates.size() + " timelines " + what, candidates);
-        }
-        return candidates.get(0);
-    }
-
-    private static ArchiveException choice(String problem, List<Timeline> candidates) {
-        StringBuilder message = new StringBuilder(problem + "; choose one:");
+    static ArchiveException choice(String problem, List<Timeline> candidates) {
+        StringBuilder message = new StringBuilder(problem + "; trivet status shows a cluster's timeline; choose one:");
         for (Timeline timeline : candidates) {
             List<Range> ranges = timeline.ranges();
             message.append("\n  --timeline ").append(timeline.id()).append("  ");
@@ -159,11 +191,6 @@ public final class Catalog {
                                     + Points.text(Points.end(ranges.get(ranges.size() - 1))));
         }
         return new ArchiveException(ExitCode.CONFIGURATION, message.toString());
-    }
-
-    /** The option that selects a timeline, with a blank before it. Empty if the archive has no other. */
-    String option(Timeline timeline) {
-        return timelines.size() > 1 ? " --timeline " + timeline.id() : "";
     }
 
     Collection<Day> days(TimelineId timeline) {

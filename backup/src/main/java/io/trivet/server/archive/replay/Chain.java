@@ -61,7 +61,7 @@ final class Chain implements AutoCloseable {
             long last,
             BiConsumer<ObjectName, DamageException> observer) {
         this.timeline = base.timeline();
-        this.segments = new Segments(archive, catalog.days(timeline), base.after(), last);
+        this.segments = new Segments(archive, catalog, timeline, base.after(), last);
         this.observer = observer;
         this.reached = base.end().stamp();
         this.passed = base.after();
@@ -102,7 +102,7 @@ final class Chain implements AutoCloseable {
     /** A base of a copy of the cluster must not hide that the log has other entries. */
     static void requireUndisputed(Archive archive, Catalog catalog, ObjectName base)
             throws DamageException, ArchiveException {
-        try (Segments covering = new Segments(archive, catalog.days(base.timeline()), base.after() - 1, base.after())) {
+        try (Segments covering = new Segments(archive, catalog, base.timeline(), base.after() - 1, base.after())) {
             while (covering.nextAfter() < base.after()) {
                 Segments.Pending next = covering.next();
                 Segment segment;

@@ -33,9 +33,9 @@ public final class ChangeLog {
     private final Session session;
     private final Instant from;
     private final Instant to;
-    private final Window window;
     private final Output output;
 
+    private Window window;
     private boolean hasBegun;
     private boolean hasEnded;
     private boolean hasNotedMigration;
@@ -56,34 +56,53 @@ public final class ChangeLog {
     }
 
     /**
-     * @param wanted as for {@link Catalog#timelines(String)}
      * @return the option that selects the timeline, with a blank before it; empty if the archive has no other
-     * @throws ArchiveException also at the end, if the window has a gap
+     * @throws ArchiveException also at the end, if the window has a gap, or passes a fork
      */
-    public String run(@Nullable String wanted) throws ArchiveException {
-        Catalog catalog = Catalog.read(session.archive().bucket(), (name, item) -> window.accept(name));
-        List<Timeline> timelines = catalog.timelines(wanted);
+    public String run(Choice choice) throws ArchiveException {
+        View view = View.read(choice, shown -> {
+            window = new Window(from, to);
+            return Catalog.read(session.archive().bucket(), shown, (name, item) -> window.accept(name));
+        });
+        try {
+            return list(view);
+        } catch (ArchiveException e) {
+            throw view.explained(e);
+        }
+    }
+
+    private String list(View view) throws ArchiveException {
+        List<Timeline> timelines = view.timelines();
         List<Timeline> having = timelines.stream().filter(this::overlaps).toList();
         if (having.isEmpty()) {
-            throw Nearest.outside(catalog, new Goal.At(from), timelines)
+            throw Nearest.outside(view, new Goal.At(from), timelines)
                     .refusal(
                             "the archive has nothing from " + Points.text(from)
                                     + (to.equals(Instant.MAX) ? " on" : " to " + Points.text(to)),
                             null);
         }
-        Timeline timeline = Catalog.only(having, "have changes in that time");
+        Timeline timeline = view.choose(having, "have changes in that time").get(0);
+        view.warn(timeline, session);
         Point start = timeline.ranges().get(0).start();
-        if (from.isBefore(Points.time(start))) {
+        if (from.isBefore(Points.time(start)) && having.size() > 1) {
+            noteGap("the timeline begins at " + Points.text(start)
+                    + ", after a fork; list the changes before that with an earlier --to");
+        } else if (from.isBefore(Points.time(start))) {
             session.notes().accept("the archive begins at " + Points.text(start) + ", and so do these changes");
         }
         for (Range range : timeline.ranges()) {
             if (!hasEnded
                     && (overlaps(range.start(), Points.end(range))
                             || spans(timeline.id(), range.start(), range.end()))) {
-                read(catalog, timeline.id(), range);
+                read(view.catalog(), timeline.id(), range);
             }
             Gap gap = Gap.after(range, timeline);
-            if (gap == null && !hasEnded && !to.equals(Instant.MAX) && to.isAfter(Points.time(Points.end(range)))) {
+            if (gap == null && !hasEnded && view.endsAtFork(timeline) && to.isAfter(Points.time(Points.end(range)))) {
+                noteGap("the timeline has forked after " + Points.text(Points.end(range)));
+            } else if (gap == null
+                    && !hasEnded
+                    && !to.equals(Instant.MAX)
+                    && to.isAfter(Points.time(Points.end(range)))) {
                 session.notes()
                         .accept("the archive ends at " + Points.text(Points.end(range)) + ", and so do these changes");
             } else if (gap != null
@@ -97,7 +116,7 @@ public final class ChangeLog {
             throw new ArchiveException(
                     ExitCode.BACKUP, "the list is incomplete: it has " + (gaps == 1 ? "a gap" : gaps + " gaps"));
         }
-        return catalog.option(timeline);
+        return view.option(timeline);
     }
 
     private boolean overlaps(Timeline timeline) {

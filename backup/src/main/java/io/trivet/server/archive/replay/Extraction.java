@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -64,48 +65,63 @@ public final class Extraction {
         this.version = version;
     }
 
-    /** @param wanted as for {@link Catalog#timelines(String)} */
-    public Result run(@Nullable String wanted) throws ArchiveException, BackupException {
+    public Result run(Choice choice) throws ArchiveException, BackupException {
         for (int listing = 1; ; listing++) {
-            Bucket bucket = session.archive().bucket();
-            times = goal instanceof Goal.At at
-                    ? new TimeSearch(at, session.clock().instant())
-                    : null;
-            Catalog catalog = times == null ? Catalog.read(bucket) : times.list(bucket);
-            Timeline timeline = choose(catalog, catalog.timelines(wanted));
-            Range range = Objects.requireNonNull(rangeIn(timeline));
-            // A base before a gap still proves the nearest point.
-            List<ObjectName> bases = timeline.bases().stream()
-                    .filter(base -> base.after() <= range.end().index() && precedesGoal(base))
-                    .toList();
-            Point reached = null;
-            try (Replay replay = Replay.open(session, catalog, range, bases)) {
-                try {
-                    return extract(catalog, timeline, range, replay);
+            View view = View.read(choice, this::list);
+            List<Timeline> timelines;
+            try {
+                timelines = choose(view);
+            } catch (ArchiveException e) {
+                throw view.explained(e);
+            }
+            // The point of a fork is in the timelines before and after it.
+            for (Iterator<Timeline> rest = timelines.iterator(); rest.hasNext(); ) {
+                Timeline timeline = rest.next();
+                Range range = Objects.requireNonNull(rangeIn(timeline));
+                // A base before a gap still proves the nearest point.
+                List<ObjectName> bases = timeline.bases().stream()
+                        .filter(base -> base.after() <= range.end().index() && precedesGoal(base))
+                        .toList();
+                Point reached = null;
+                try (Replay replay = Replay.open(session, view.catalog(), range, bases)) {
+                    try {
+                        return extract(view, timeline, range, replay);
+                    } catch (DamageException e) {
+                        reached = replay.reached();
+                        throw e;
+                    }
                 } catch (DamageException e) {
-                    reached = replay.reached();
-                    throw e;
+                    if (e.kind() == Kind.MISSING && listing < MAX_LISTINGS) {
+                        session.notes().accept(e.text() + "; listing the archive again");
+                        break;
+                    } else if (!rest.hasNext()) {
+                        throw refusal(e, view, timeline, bases, reached);
+                    }
+                    session.notes().accept(e.text() + "; trying the timeline before the fork");
                 }
-            } catch (DamageException e) {
-                if (e.kind() != Kind.MISSING || listing == MAX_LISTINGS) {
-                    throw refusal(e, catalog, timeline, bases, reached);
-                }
-                session.notes().accept(e.text() + "; listing the archive again");
             }
         }
     }
 
-    private Timeline choose(Catalog catalog, List<Timeline> timelines) throws ArchiveException {
-        if (goal instanceof Goal.Latest) {
-            Catalog.only(timelines, "could be meant");
+    private Catalog list(Predicate<ObjectName> shown) throws ArchiveException {
+        Bucket bucket = session.archive().bucket();
+        times = goal instanceof Goal.At at ? new TimeSearch(at, session.clock().instant()) : null;
+        return times == null ? Catalog.read(bucket, shown) : times.list(bucket, shown);
+    }
+
+    private List<Timeline> choose(View view) throws ArchiveException {
+        boolean isLatest = goal instanceof Goal.Latest;
+        if (isLatest) {
+            view.requireOne();
         }
-        List<Timeline> having =
-                timelines.stream().filter(timeline -> rangeIn(timeline) != null).toList();
+        List<Timeline> timelines = view.timelines();
+        List<Timeline> having = timelines.stream()
+                .filter(timeline -> rangeIn(timeline) != null && !(isLatest && view.endsAtFork(timeline)))
+                .toList();
         if (having.isEmpty()) {
-            throw Nearest.outside(catalog, goal, timelines)
-                    .refusal(goal + " is not in the archive" + whyNot(timelines), null);
+            throw Nearest.outside(view, goal, timelines).refusal(goal + " is not in the archive" + whyNot(view), null);
         }
-        return Catalog.only(having, "have " + goal);
+        return view.choose(having, "have " + goal);
     }
 
     /** The last range with the goal; null if none has it. An earlier point never passes for the latest. */
@@ -127,7 +143,8 @@ public final class Extraction {
         return times == null ? position <= goal.position() : times.includes(base.timeline(), base.after(), position);
     }
 
-    private String whyNot(List<Timeline> timelines) {
+    private String whyNot(View view) {
+        List<Timeline> timelines = view.timelines();
         for (Timeline timeline : timelines) {
             for (Range range : timeline.ranges()) {
                 Gap gap = Gap.after(range, timeline);
@@ -141,7 +158,9 @@ public final class Extraction {
         List<Range> ranges = timelines.stream()
                 .flatMap(timeline -> timeline.ranges().stream())
                 .toList();
-        if (ranges.isEmpty()) {
+        if (timelines.stream().allMatch(view::endsAtFork)) {
+            return " before its fork";
+        } else if (ranges.isEmpty()) {
             return ": it has no base";
         }
         boolean isLater = ranges.stream().allMatch(range -> goal.positionOf(Points.end(range)) < goal.position());
@@ -154,37 +173,39 @@ public final class Extraction {
      * @param reached null if none of the bases that were tried could be opened
      */
     private ArchiveException refusal(
-            DamageException damage, Catalog catalog, Timeline timeline, List<ObjectName> tried, @Nullable Point reached)
+            DamageException damage, View view, Timeline timeline, List<ObjectName> tried, @Nullable Point reached)
             throws ArchiveException {
-        Nearest nearest = new Nearest(catalog, goal);
+        Nearest nearest = new Nearest(view, goal);
         if (reached != null) {
             nearest.before(timeline, reached);
         }
-        for (ObjectName base : timeline.bases()) {
-            if (!tried.contains(base) && opens(catalog, base)) {
-                nearest.after(timeline, base.end());
-                break;
+        for (Timeline later : view.from(timeline)) {
+            for (ObjectName base : later.bases()) {
+                if (!tried.contains(base) && opens(view, base)) {
+                    nearest.after(later, base.end());
+                    break;
+                }
             }
         }
         return nearest.refusal(goal + " cannot be restored: " + damage.text(), damage);
     }
 
-    private boolean opens(Catalog catalog, ObjectName base) throws ArchiveException {
+    private boolean opens(View view, ObjectName base) throws ArchiveException {
         try {
-            Replay.openBase(session, catalog, base).close();
+            Replay.openBase(session, view.catalog(), base).close();
             return true;
         } catch (DamageException e) {
             return false;
         }
     }
 
-    private Result extract(Catalog catalog, Timeline timeline, Range range, Replay replay)
+    private Result extract(View view, Timeline timeline, Range range, Replay replay)
             throws DamageException, ArchiveException, BackupException {
         Store store = replay.replica().store();
         Instant time;
         boolean mayMove = false;
         if (goal instanceof Goal.Revision wanted) {
-            reach(wanted.revision(), catalog, timeline, replay);
+            reach(wanted.revision(), view, timeline, replay);
             Point end = Objects.requireNonNull(timeline.end());
             mayMove = end.revision() == wanted.revision();
             time = Instant.ofEpochMilli(store.wallMillis());
@@ -195,7 +216,7 @@ public final class Extraction {
                             link -> search.stopsIn(link, replay.replica()),
                             end -> search.lasts(timeline.id(), end))
                     || search.lasts(timeline.id(), range.end());
-            search.requireUnambiguous(timeline.id(), store, isCovered, catalog.option(timeline));
+            search.requireUnambiguous(timeline.id(), store, isCovered, view.option(timeline));
             time = Instant.ofEpochMilli(goal.position());
         } else {
             for (Link link = replay.next(); link != null; link = replay.next()) {
@@ -208,13 +229,8 @@ public final class Extraction {
                     ExitCode.BACKUP,
                     "at " + goal + ", migrate had copied only a part of etcd's keys; choose a later point");
         }
-        if (catalog.timelines().stream().anyMatch(other -> other.id().succeeds(timeline.id()))) {
-            session.notes()
-                    .accept(
-                            "WARNING: a cluster has left the timeline " + timeline.id()
-                                    + ", so its last writes may be rolled back, or those of a copy; check them with archive changes");
-        }
-        long bump = Math.max(0, catalog.highestRevision() - store.revision()) + Restore.DEFAULT_BUMP;
+        view.warn(timeline, session);
+        long bump = Math.max(0, view.catalog().highestRevision() - store.revision()) + Restore.DEFAULT_BUMP;
         Path checkpoint = replay.replica().checkpoint(version + TrivetBackup.EXTRACT, time);
         return new Result(
                 target.save(new Checkpoint(checkpoint, replay), session.progress()),
@@ -252,19 +268,19 @@ public final class Extraction {
         }
     }
 
-    private void reach(long revision, Catalog catalog, Timeline timeline, Replay replay)
+    private void reach(long revision, View view, Timeline timeline, Replay replay)
             throws DamageException, ArchiveException {
         RevisionSearch search = new RevisionSearch(replay.replica(), revision);
         advance(replay, search::stopsIn, end -> end.revision() >= revision);
         long reached = replay.replica().store().revision();
         if (search.skippedTo() > 0) {
-            String option = catalog.option(timeline);
+            String option = view.option(timeline);
             throw new ArchiveException(
                     ExitCode.BACKUP,
                     "the cluster never had " + goal + "\nthe nearest points:\n  before: --revision " + reached + option
                             + "\n  after:  --revision " + search.skippedTo() + option);
         } else if (reached < revision) { // the range's last revision was an upper bound
-            Nearest nearest = new Nearest(catalog, goal);
+            Nearest nearest = new Nearest(view, goal);
             nearest.before(timeline, replay.reached());
             timeline.bases().stream()
                     .filter(base -> base.after() > replay.reached().index())

@@ -15,20 +15,20 @@ import org.jspecify.annotations.Nullable;
 final class Nearest {
     private record Candidate(Timeline timeline, Point point) {}
 
-    private final Catalog catalog;
+    private final View view;
     private final Comparator<Candidate> order;
     private final List<Candidate> before = new ArrayList<>();
     private final List<Candidate> after = new ArrayList<>();
 
-    Nearest(Catalog catalog, Goal goal) {
-        this.catalog = catalog;
+    Nearest(View view, Goal goal) {
+        this.view = view;
         this.order = Comparator.comparingLong((Candidate candidate) -> goal.positionOf(candidate.point()))
                 .thenComparing(candidate -> Points.time(candidate.point()));
     }
 
     /** For a goal that lies in no range of these timelines. */
-    static Nearest outside(Catalog catalog, Goal goal, List<Timeline> timelines) {
-        Nearest nearest = new Nearest(catalog, goal);
+    static Nearest outside(View view, Goal goal, List<Timeline> timelines) {
+        Nearest nearest = new Nearest(view, goal);
         for (Timeline timeline : timelines) {
             for (Range range : timeline.ranges()) {
                 if (goal.positionOf(range.start()) > goal.position()) {
@@ -71,7 +71,7 @@ final class Nearest {
     private String options(Candidate candidate) {
         Point point = candidate.point();
         String time = Points.text(Points.time(point));
-        String timeline = catalog.option(candidate.timeline());
+        String timeline = view.option(candidate.timeline());
         return point.isExact()
                 ? "--revision " + point.revision() + timeline + " (" + time + ")"
                 : "--at " + time + timeline;

@@ -3,10 +3,10 @@ package io.trivet.server.archive.replay;
 import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Segment;
+import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.replay.Catalog.Day;
 import io.trivet.server.concurrent.Threads;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -51,6 +51,7 @@ final class Segments implements AutoCloseable {
     }
 
     private final Archive archive;
+    private final Catalog catalog;
     private final long after;
     private final long last;
     private final Queue<Day> days = new PriorityQueue<>(Comparator.comparingLong(Day::after));
@@ -62,11 +63,14 @@ final class Segments implements AutoCloseable {
     private final ExecutorService readers = Threads.pool("archive-reader", THREADS);
 
     /** Those that end after one index and begin before another. */
-    Segments(Archive archive, Collection<Day> days, long after, long last) {
+    Segments(Archive archive, Catalog catalog, TimelineId timeline, long after, long last) {
         this.archive = archive;
+        this.catalog = catalog;
         this.after = after;
         this.last = last;
-        days.stream().filter(day -> day.last() > after && day.after() < last).forEach(this.days::add);
+        catalog.days(timeline).stream()
+                .filter(day -> day.last() > after && day.after() < last)
+                .forEach(this.days::add);
     }
 
     /** The index after which the next one begins; the highest number after the last. */
@@ -99,7 +103,7 @@ final class Segments implements AutoCloseable {
                 && (listed.isEmpty()
                         || days.element().after() <= listed.element().name().after())) {
             Archive.list(archive.bucket(), days.remove().prefix(), ObjectName.listing((name, item) -> {
-                if (name.end().index() > after && name.after() < last) {
+                if (name.end().index() > after && name.after() < last && catalog.shows(name)) {
                     listed.add(new Listed(name, Math.min(LONGEST_BYTES, item.bytes() * MAX_INFLATION)));
                 }
             }));

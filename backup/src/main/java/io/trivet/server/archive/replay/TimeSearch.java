@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Finds the state before the first entry that a leader proposed after a time. After a wrong clock, the log passes that time more than
@@ -64,8 +65,8 @@ final class TimeSearch {
     }
 
     /** Lists twice if it has to forget names that turn out to be outside the bounds. */
-    Catalog list(Bucket bucket) throws ArchiveException {
-        Catalog catalog = Catalog.read(bucket, (name, item) -> {
+    Catalog list(Bucket bucket, Predicate<ObjectName> shown) throws ArchiveException {
+        Catalog catalog = Catalog.read(bucket, shown, (name, item) -> {
             date(name, item.modified());
             note(name, Bounds.NONE);
         });
@@ -76,7 +77,7 @@ final class TimeSearch {
             return catalog;
         }
         window = window(goal);
-        return Catalog.read(bucket, (name, item) -> note(name, bounds(name.timeline())));
+        return Catalog.read(bucket, shown, (name, item) -> note(name, bounds(name.timeline())));
     }
 
     private void date(ObjectName name, Instant uploaded) {

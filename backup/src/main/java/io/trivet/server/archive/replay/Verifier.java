@@ -42,15 +42,16 @@ public final class Verifier {
     }
 
     /**
-     * @param wanted as for {@link Catalog#timelines(String)}
+     * @param wanted as for {@link Catalog#find}; null for all
      * @throws ArchiveException at the end, unless all ranges can be restored, and the end of each timeline. No name tells which are in use
      */
     public void run(@Nullable String wanted) throws ArchiveException {
-        Catalog catalog = Catalog.read(session.archive().bucket());
+        Catalog catalog = Catalog.read(session.archive().bucket(), name -> true);
         List<String> failures = new ArrayList<>();
         int ranges = 0;
         int gaps = 0;
-        for (Timeline timeline : catalog.timelines(wanted)) {
+        for (Timeline timeline :
+                wanted == null ? catalog.timelines() : List.of(catalog.timeline(catalog.find(wanted)))) {
             boolean isOpen = timeline.bases().isEmpty();
             report.accept(
                     "timeline " + timeline.id() + (isOpen ? " has no base, so nothing of it can be restored" : ""));
@@ -64,6 +65,7 @@ public final class Verifier {
                     report.accept("  gap: " + gap);
                 }
             }
+            catalog.successors(timeline.id()).forEach(next -> report.accept("  fork: a cluster has left for " + next));
             if (isOpen) {
                 exitCode = problems == 0 ? ExitCode.BACKUP : exitCode;
                 failures.add(

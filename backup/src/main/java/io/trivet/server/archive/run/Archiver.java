@@ -1,5 +1,6 @@
 package io.trivet.server.archive.run;
 
+import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.bucket.BucketException;
@@ -42,12 +43,14 @@ public final class Archiver {
         this.follower = new Follower(members, bucket, spool, work, policy, clocks);
         Bases bases = new Bases(members, follower, bucket, work, policy, clocks);
         Inspector inspector = new Inspector(follower::session, bucket, clocks);
+        Lookout lookout = new Lookout(follower::session, bucket, policy, clocks);
         Retention retention = new Retention(follower::session, bucket, policy, clocks);
         this.following = new Loop("follow the log", follower::step, Duration.ofSeconds(1), clocks, crash);
         this.uploading = new Loop("upload the log", spool::step, Duration.ofSeconds(4), clocks, crash);
         this.others = List.of(
                 new Loop("store a base", bases::step, Duration.ofMinutes(4), clocks, crash).resting(4),
                 new Loop("check the archive", inspector::step, Duration.ofSeconds(30), clocks, crash),
+                new Loop("check for a fork", lookout::step, Duration.ofSeconds(10), clocks, crash),
                 new Loop("list the archive", retention::step, Duration.ofMinutes(10), clocks, crash),
                 new Loop("report", this::report, REPORT_EVERY, clocks, crash));
     }
@@ -83,8 +86,10 @@ public final class Archiver {
         if (incarnation == null) {
             return Duration.ofMillis(250);
         }
-        Duration age = session != null && session.id().incarnation().equals(incarnation) ? session.age() : null;
-        members.forEach(member -> member.report(incarnation, age));
+        Session own = session != null && session.id().incarnation().equals(incarnation) ? session : null;
+        Duration age = own == null ? null : own.age();
+        TimelineId timeline = own != null && own.history().wasConfirmed() ? own.id() : null;
+        members.forEach(member -> member.report(incarnation, timeline, age));
         if (age != null && !wasComplete) {
             LOG.info("the archive is complete, and follows the cluster");
         }

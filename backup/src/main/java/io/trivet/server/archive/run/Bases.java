@@ -162,7 +162,7 @@ final class Bases {
             throw e;
         }
         Point end = new Point(stamp, manifest.revision(), true, time);
-        return new Ready(session, policy.base(session.id(), end), file, savedAt);
+        return new Ready(session, session.signed(policy.base(session.id(), end)), file, savedAt);
     }
 
     /** Ends a download while there is still room for a second copy. */

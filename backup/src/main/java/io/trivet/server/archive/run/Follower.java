@@ -1,11 +1,14 @@
 package io.trivet.server.archive.run;
 
 import io.trivet.client.admin.LogPage;
+import io.trivet.server.archive.Fork;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.bucket.Bucket;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -193,12 +196,13 @@ final class Follower {
             old.finish();
         }
         if (old == null || !isOf(old.session().id(), head)) {
-            resume(Resumption.find(bucket, policy, member, head, null));
+            Resumption found = Resumption.find(bucket, policy, member, head, null);
+            for (TimelineId passed : found.passed()) {
+                record(new Departure(bucket, passed, member, previous(head), null).fork(found.timeline(), false));
+            }
+            resume(found);
         } else if (isRolledBack || old.session().history().isForked()) {
-            resume(Resumption.find(bucket, policy, member, head, old.session()));
-            LOG.warn(
-                    "the cluster lacks writes that are archived in {}; were its nodes rolled back, or does a copy of them archive there?",
-                    old.session().id());
+            leave(old.session(), member, head);
         } else {
             writer = new LogWriter(old.session(), previous(head), spool, work, policy, clocks);
             LOG.warn(
@@ -207,6 +211,41 @@ final class Follower {
         }
         brokenSince = null;
         isRolledBack = false;
+    }
+
+    /** The fork is recorded before the next timeline has an object, so a crash in between loses no record. */
+    private void leave(Session left, Member member, LogPage head) throws IOException, MemberException {
+        Resumption found = Resumption.find(bucket, policy, member, head, left);
+        boolean isForked = left.history().isForked();
+        boolean hasSeenRollback = !isForked && left.history().wasConfirmed();
+        Session intact = left.history().wasConfirmed() && !isRolledBack ? left : null;
+        Fork fork = hasSeenRollback
+                ? null
+                : new Departure(bucket, left.id(), member, previous(head), intact).fork(found.timeline(), isForked);
+        record(fork);
+        resume(found);
+        if (fork == null) {
+            LOG.warn(
+                    "the cluster lacks writes that are archived in {}; were its nodes rolled back, or are they a copy?",
+                    left.id());
+        }
+    }
+
+    private void record(@Nullable Fork fork) throws IOException {
+        if (fork == null) {
+            return;
+        }
+        Path file = work.newFile();
+        try {
+            Files.writeString(file, "A cluster has left this timeline for " + fork.successor() + ".\n");
+            bucket.put(fork.toString(), file);
+        } finally {
+            Files.deleteIfExists(file);
+        }
+        LOG.warn(
+                "the timeline {} has forked, and this cluster continues in {}; does a copy of its machines archive there, or were they rolled back?",
+                fork.timeline(),
+                fork.successor());
     }
 
     private void resume(Resumption found) {

@@ -14,6 +14,7 @@ final class History {
     /** By index. The hash of a stamp is odd. */
     private final int[] hashes = new int[SIZE];
 
+    private long first = Long.MAX_VALUE;
     private long last = -1;
     private long confirmedAt;
     private boolean isConfirmed;
@@ -34,6 +35,7 @@ final class History {
     }
 
     private synchronized void advance(Stamp stamp, int between) {
+        first = Math.min(first, stamp.index());
         for (last = Math.max(last, stamp.index() - SIZE); last < stamp.index(); ) {
             last++;
             hashes[Math.floorMod(last, SIZE)] = last == stamp.index() ? hash(stamp) : between;
@@ -48,6 +50,23 @@ final class History {
     synchronized boolean contradicts(Stamp stamp) {
         int hash = hashes[Math.floorMod(stamp.index(), SIZE)];
         return stamp.index() <= last && stamp.index() > last - SIZE && hash != UNKNOWN && hash != hash(stamp);
+    }
+
+    /** Whether the cluster is proved to have this entry. */
+    synchronized boolean has(Stamp stamp) {
+        return stamp.index() <= last
+                && stamp.index() > last - SIZE
+                && hashes[Math.floorMod(stamp.index(), SIZE)] == hash(stamp);
+    }
+
+    /** Whether the entry at an index was compacted before the follower could read it. */
+    synchronized boolean hasMissed(long index) {
+        return index <= last && index > Math.max(first, last - SIZE) && hashes[Math.floorMod(index, SIZE)] == UNKNOWN;
+    }
+
+    /** Another archiver has recorded a fork of the timeline. */
+    synchronized void forked() {
+        isForked = true;
     }
 
     /** An object of the timeline ends with this entry. */
@@ -69,11 +88,16 @@ final class History {
         }
     }
 
+    /** Whether the cluster has ever continued the timeline in this session. */
+    synchronized boolean wasConfirmed() {
+        return isConfirmed;
+    }
+
     synchronized boolean isConfirmedSince(long nanoTime) {
         return isConfirmed && !isForked && confirmedAt - nanoTime >= 0;
     }
 
-    /** Whether the timeline has an entry that the cluster lacks. */
+    /** Whether the timeline has an entry that the cluster lacks, or a recorded fork. */
     synchronized boolean isForked() {
         return isForked;
     }

@@ -81,7 +81,7 @@ final class Inspector {
         return IDLE;
     }
 
-    /** Lists the bases, and the log from the first day that is needed. */
+    /** Lists the bases from the needed one on, and the log from the first day that is needed. */
     private Map<ObjectName, Item> list(Session session, List<Upload> needed) throws IOException {
         Map<ObjectName, Item> found = new HashMap<>();
         Instant first = clocks.now();
@@ -89,12 +89,12 @@ final class Inspector {
             found.put(upload.name(), MISSING);
             first = Collections.min(List.of(first, upload.name().end().time()));
         }
-        Bucket.Listing listing = ObjectName.listing((name, item) -> {
-            session.history().listed(name.end().stamp(), clocks.nanoTime());
-            found.replace(name, item);
-        });
+        Bucket.Listing listing = session.listing(found::replace);
         String log = session.id().prefix() + "log/";
-        bucket.list(session.id().prefix() + "base/", listing);
+        bucket.list(
+                session.id().prefix() + "base/",
+                ObjectName.basesFrom(session.id(), needed.get(0).name().after()),
+                listing);
         bucket.list(log, log + LocalDate.ofInstant(first, ZoneOffset.UTC), listing);
         return found;
     }

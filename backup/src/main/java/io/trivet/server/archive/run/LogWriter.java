@@ -38,8 +38,7 @@ final class LogWriter {
         this.policy = policy;
         this.clocks = clocks;
         this.finishedAt = clocks.nanoTime() - policy.interval().toNanos();
-        session.history().skipTo(position);
-        session.skipTo(position.index());
+        session.beginAfter(position);
     }
 
     Session session() {

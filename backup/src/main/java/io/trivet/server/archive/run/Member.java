@@ -1,6 +1,7 @@
 package io.trivet.server.archive.run;
 
 import io.trivet.client.admin.LogPage;
+import io.trivet.server.archive.TimelineId;
 import io.trivet.server.backup.Source;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -20,7 +21,8 @@ public interface Member {
     /**
      * Says up to when the archive is complete. Neither blocks nor fails.
      *
+     * @param timeline null until the cluster is known to continue one
      * @param age null if it is not known to be restorable
      */
-    void report(String incarnation, @Nullable Duration age);
+    void report(String incarnation, @Nullable TimelineId timeline, @Nullable Duration age);
 }

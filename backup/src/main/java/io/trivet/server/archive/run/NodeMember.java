@@ -3,6 +3,7 @@ package io.trivet.server.archive.run;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.client.admin.LogPage;
+import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.run.MemberException.Kind;
 import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.backup.NodeBackup;
@@ -35,6 +36,7 @@ public final class NodeMember implements Member {
     private final Supplier<TrivetClient> connect;
     private volatile TrivetClient client;
     private volatile long reportFrom = System.nanoTime();
+    private volatile long timelineFrom = System.nanoTime();
     private long reconnectFrom = System.nanoTime();
 
     /** @param connect reads the token and the certificates, and returns a client of this node alone */
@@ -87,16 +89,20 @@ public final class NodeMember implements Member {
     }
 
     @Override
-    public void report(String incarnation, @Nullable Duration age) {
+    public void report(String incarnation, @Nullable TimelineId timeline, @Nullable Duration age) {
         if (System.nanoTime() - reportFrom < 0) {
             return;
         }
-        client.async().reportArchive(incarnation, age, TIMEOUT).exceptionally(failure -> {
+        String named = timeline == null || System.nanoTime() - timelineFrom < 0 ? null : timeline.toString();
+        client.async().reportArchive(incarnation, named, age, TIMEOUT).exceptionally(failure -> {
             LOG.debug("{} has missed a report: {}", node, failure.toString());
             if (failure.getCause() instanceof TrivetException e) {
                 reconnectIfRefused(e);
                 if (e.status() == 404) {
                     reportFrom = System.nanoTime() + UNKNOWN_REPORT_EVERY.toNanos();
+                } else if (e.status() == 400 && named != null) { // releases before 0.9.0 refuse the field
+                    timelineFrom = System.nanoTime() + UNKNOWN_REPORT_EVERY.toNanos();
+                    report(incarnation, null, age);
                 }
             }
             return null;

@@ -1,16 +1,19 @@
 package io.trivet.server.archive.run;
 
 import io.trivet.client.admin.LogPage;
+import io.trivet.server.archive.Fork;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.bucket.Bucket;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  * The timeline in which an archiver goes on, and the entry after which it does.
  *
  * @param end of the furthest object for any recipients; null in a new timeline
+ * @param passed the timelines that it might have resumed, if it begins a new one
  */
 record Resumption(
-        TimelineId timeline, Stamp position, @Nullable Stamp end) {
+        TimelineId timeline, Stamp position, @Nullable Stamp end, List<TimelineId> passed) {
     /** A cluster and its copy leave a timeline at the same time, and must not meet in the next. */
-    private static final int FORK_NUMBERS = 50;
+    private static final int FORK_NUMBERS = 10_000;
 
     /**
-     * Prefers a timeline whose end the cluster has. Otherwise a new archiver tries the only one, but does not guess among several.
+     * Prefers the furthest timeline whose end the cluster has. Otherwise a new archiver tries the only one, but does not guess among
+     * several. A timeline with a fork is never resumed.
      *
      * @param head begins at the cluster's last entry
      * @param left has entries that the cluster lacks; null if there was no session in this incarnation
@@ -35,46 +40,60 @@ record Resumption(
             throws IOException, MemberException {
         NavigableMap<Integer, Point> ends = new TreeMap<>();
         Map<Integer, Point> ownEnds = new HashMap<>();
+        List<Fork> forks = new ArrayList<>();
 
         int least = left == null ? 1 : left.id().number() + 1;
-        bucket.list(TimelineId.prefix(head.cluster()), ObjectName.listing((name, item) -> {
-            int number = name.timeline().number();
-            if (Follower.isOf(name.timeline(), head) && number >= least) {
-                ends.merge(number, name.end(), Point::max);
-                if (policy.owns(name)) {
-                    ownEnds.merge(number, name.end(), Point::max);
-                }
-            }
-        }));
+        bucket.list(
+                TimelineId.prefix(head.cluster()),
+                ObjectName.listing(
+                        (name, item) -> {
+                            int number = name.timeline().number();
+                            if (Follower.isOf(name.timeline(), head) && number >= least) {
+                                ends.merge(number, name.end(), Point::max);
+                                if (policy.owns(name)) {
+                                    ownEnds.merge(number, name.end(), Point::max);
+                                }
+                            }
+                        },
+                        forks::add));
+        forks.removeIf(fork -> !Follower.isOf(fork.timeline(), head));
         Stamp last = Follower.previous(head);
+        boolean isOnlyOne = left == null && ends.size() == 1 && forks.isEmpty();
+        List<Map.Entry<Integer, Point>> furthestFirst =
+                new ArrayList<>(ends.descendingMap().entrySet());
+        furthestFirst.sort(Comparator.comparingLong(end -> -end.getValue().index()));
+        for (Map.Entry<Integer, Point> found : furthestFirst) {
+            TimelineId timeline = id(head, found.getKey());
+            Stamp end = found.getValue().stamp();
+            if (isOnlyOne || (isOpen(timeline, end, last, forks) && Proof.of(member, end) == Proof.HAS)) {
+                return new Resumption(
+                        timeline,
+                        ownEnds.getOrDefault(found.getKey(), found.getValue()).stamp(),
+                        end,
+                        List.of());
+            }
+        }
         int number = ends.isEmpty() ? least : ends.lastKey() + 1;
-        if (left == null && ends.size() == 1) {
-            number = ends.firstKey();
-        } else if (left != null && left.history().isForked()) {
+        if (!forks.isEmpty() || (left != null && left.history().isForked())) {
             number += new SplittableRandom(last.wallMillis() + number).nextInt(FORK_NUMBERS);
         }
-        for (Map.Entry<Integer, Point> end : ends.descendingMap().entrySet()) {
-            if (has(member, end.getValue().stamp())) {
-                number = end.getKey();
-                break;
-            }
-        }
-        TimelineId timeline = new TimelineId(head.cluster(), head.incarnation(), number);
-        Point end = ends.get(number);
-        return end == null
-                ? new Resumption(timeline, last, null)
-                : new Resumption(timeline, ownEnds.getOrDefault(number, end).stamp(), end.stamp());
+        return new Resumption(
+                id(head, number),
+                last,
+                null,
+                ends.keySet().stream().map(other -> id(head, other)).toList());
     }
 
-    private static boolean has(Member member, Stamp stamp) throws MemberException {
-        try {
-            LogPage page = member.log(OptionalLong.of(stamp.index()), false);
-            return Follower.follows(page, stamp);
-        } catch (MemberException e) {
-            if (e.kind() == MemberException.Kind.COMPACTED) {
-                return false;
-            }
-            throw e;
-        }
+    private static TimelineId id(LogPage head, int number) {
+        return new TimelineId(head.cluster(), head.incarnation(), number);
+    }
+
+    /** The successor of a quiet cluster ends with an entry that both sides of the fork have. The side that has written on must stay out. */
+    private static boolean isOpen(TimelineId timeline, Stamp end, Stamp last, List<Fork> forks) {
+        return forks.stream()
+                .noneMatch(fork -> fork.timeline().equals(timeline)
+                        || (fork.successor().equals(timeline)
+                                && end.index() <= Fork.common(forks, fork.timeline())
+                                && !end.equals(last)));
     }
 }

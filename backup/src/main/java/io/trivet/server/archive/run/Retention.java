@@ -1,6 +1,7 @@
 package io.trivet.server.archive.run;
 
 import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.bucket.Bucket;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,10 +12,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +42,7 @@ final class Retention {
     private final Clocks clocks;
     private @Nullable Base seen;
     private long seenAt;
+    private @Nullable TimelineId cleaned;
 
     Retention(Supplier<@Nullable Session> current, Bucket bucket, Policy policy, Clocks clocks) {
         this.current = current;
@@ -52,12 +56,37 @@ final class Retention {
         if (session == null) {
             return IDLE;
         }
+        Duration keep = policy.keep();
+        if (keep == null) {
+            session.forgetLossesBut(Set.of());
+        } else {
+            expire(session, keep);
+        }
+        deleteAbandoned(session.id());
+        return Collections.min(List.of(policy.baseEvery(), HOUR));
+    }
+
+    /** A timeline that is kept for ever is searched whole only once. Later uploads are bases, or segments of the last days. */
+    private void deleteAbandoned(TimelineId timeline) {
+        try {
+            if (policy.keep() != null || !timeline.equals(cleaned)) {
+                bucket.deleteAbandoned(timeline.prefix());
+                cleaned = timeline;
+            } else {
+                bucket.deleteAbandoned(timeline.prefix() + "base/");
+                bucket.deleteAbandoned(ObjectName.day(timeline, clocks.now().minus(Duration.ofDays(1))));
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot delete interrupted uploads: {}", Loop.reason(e));
+        }
+    }
+
+    private void expire(Session session, Duration keep) throws IOException {
         String prefix = session.id().prefix();
         List<Base> bases = new ArrayList<>();
         Map<String, Long> ends = new HashMap<>();
         AtomicLong firstSegmentEnd = new AtomicLong(Long.MAX_VALUE);
-        bucket.list(prefix, ObjectName.listing((name, item) -> {
-            session.history().listed(name.end().stamp(), clocks.nanoTime());
+        bucket.list(prefix, session.listing((name, item) -> {
             ends.merge(name.fingerprint(), name.end().index(), Math::max);
             if (name.isBase() && policy.owns(name)) {
                 List<Instant> times = List.of(name.end().time(), item.modified());
@@ -67,7 +96,8 @@ final class Retention {
             }
         }));
         bases.sort(Comparator.comparingLong(base -> base.name().after()));
-        int oldest = session.history().isForked() ? -1 : oldestKept(session, bases);
+        session.forgetLossesBut(bases.stream().map(Base::name).collect(Collectors.toSet()));
+        int oldest = session.history().isForked() ? -1 : oldestKept(session, bases, keep);
         if (oldest >= 0) {
             long index = bases.get(oldest).name().after();
             List<ObjectName> expired =
@@ -83,22 +113,15 @@ final class Retention {
                                         : policy.owns(name) && name.end().index() <= index));
             }
         }
-        try {
-            bucket.deleteAbandoned(prefix);
-        } catch (IOException e) {
-            LOG.warn("cannot delete interrupted uploads: {}", Loop.reason(e));
-        }
-        return Collections.min(List.of(policy.baseEvery(), HOUR));
     }
 
     /**
      * The place of a base that is before the window by both its times; -1 if there is none. The window ends with the newest base, but not
      * long after the one before. From there it moves by the monotonic clock. So one base under wrong clocks expires little.
      */
-    private int oldestKept(Session session, List<Base> bases) {
-        Duration keep = policy.keep();
+    private int oldestKept(Session session, List<Base> bases, Duration keep) {
         int last = bases.size() - LEAST_BASES;
-        if (keep == null || last < 0) {
+        if (last < 0) {
             return -1;
         }
         Instant now = clocks.now();

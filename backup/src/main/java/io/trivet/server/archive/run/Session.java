@@ -1,7 +1,9 @@
 package io.trivet.server.archive.run;
 
 import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.TimelineId;
+import io.trivet.server.archive.bucket.Bucket;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +47,16 @@ final class Session {
     private final TimelineId id;
     private final Clocks clocks;
     private final History history = new History();
+    private final String writer = ObjectName.newWriter();
 
     /** Null unless the segments continue it. */
     private @Nullable Base base;
 
     /** They have each entry after {@link #first} and up to {@link #stored}. */
     private final Deque<Upload> segments = new ArrayDeque<>();
+
+    /** The last entry that is uploaded, or else the one after which the session has begun. */
+    private Stamp tail = new Stamp(0, 0, 0);
 
     private long first;
     private long stored;
@@ -76,6 +83,36 @@ final class Session {
 
     TimelineId id() {
         return id;
+    }
+
+    String writer() {
+        return writer;
+    }
+
+    /** The name with this session as its writer. */
+    ObjectName signed(ObjectName name) {
+        return name.marked(name.fingerprint() + writer);
+    }
+
+    /** Parses a listing of the timeline, and compares it with the cluster's history. */
+    Bucket.Listing listing(ObjectName.Receiver receiver) {
+        return ObjectName.listing(
+                (name, item) -> {
+                    history.listed(name.end().stamp(), clocks.nanoTime());
+                    receiver.accept(name, item);
+                },
+                fork -> history.forked());
+    }
+
+    synchronized Stamp tail() {
+        return tail;
+    }
+
+    /** The log is taken after this entry, at the start or after a gap. */
+    synchronized void beginAfter(Stamp position) {
+        tail = position;
+        history.skipTo(position);
+        skipTo(position.index());
     }
 
     History history() {
@@ -111,6 +148,7 @@ final class Session {
         }
         uploadedAt = clocks.nanoTime();
         segments.add(segment);
+        tail = segment.name().end().stamp();
         logBytes += segment.bytes();
         stored = Math.max(stored, segment.name().end().index());
         skipTo(
@@ -157,6 +195,13 @@ final class Session {
 
     synchronized boolean isLost(ObjectName name) {
         return losses.containsKey(name);
+    }
+
+    /** Forgets the losses that neither limit repairs nor concern one of these listed bases. */
+    synchronized void forgetLossesBut(Set<ObjectName> bases) {
+        losses.entrySet()
+                .removeIf(loss ->
+                        clocks.hasPassed(Duration.ofHours(1), loss.getValue()) && !bases.contains(loss.getKey()));
     }
 
     synchronized boolean mayRepair() {

@@ -47,6 +47,19 @@ abstract class BucketContract {
     }
 
     @Test
+    void when_aListingBeginsInsideADay_then_itHasTheRest_laterDays_andForks() throws IOException {
+        List<String> wanted = List.of("t/log/2026-01-02/0020-a", "t/log/2026-01-03/0030-a", "t/log/fork-1.txt");
+        for (String name : wanted) {
+            bucket.put(name, Files.write(folder.resolve("small"), bytes(1)));
+        }
+        for (String from : List.of("t/log/2026-01-02/0020", "t/log/2026-01-01/0020")) {
+            List<String> listed = new ArrayList<>();
+            bucket.list("t/log/", from, item -> listed.add(item.name()));
+            assertEquals(wanted, listed);
+        }
+    }
+
+    @Test
     void when_anObjectIsPut_then_itIsReadAndListed_andPuttingMayBeRepeated() throws IOException {
         for (int size : new int[] {0, 1, (11 << 20) + 1}) {
             String name = size + "/base/1.2-r3 ä+%.age";

@@ -98,7 +98,8 @@ class ChangingBucketTest {
 
     private String extract(Goal goal, Fault fault) throws Exception {
         Path file = directory.resolve("out.trivet");
-        Extraction.Result result = new Extraction(session(fault), goal, new FileTarget(file, true), "test").run(null);
+        Extraction.Result result =
+                new Extraction(session(fault), goal, new FileTarget(file, true), "test").run(Choice.NONE);
         return Verification.run(result.saved().file(), directory, Progress.NONE).content();
     }
 

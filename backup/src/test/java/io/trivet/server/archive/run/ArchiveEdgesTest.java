@@ -11,6 +11,7 @@ import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.age.Identities;
 import io.trivet.server.archive.replay.Archive;
+import io.trivet.server.archive.replay.Choice;
 import io.trivet.server.archive.replay.Extraction;
 import io.trivet.server.archive.replay.Goal;
 import io.trivet.server.archive.replay.Session;
@@ -153,8 +154,60 @@ class ArchiveEdgesTest {
         world.run(Duration.ofSeconds(5));
 
         assertTrue(extract(new Goal.Latest()).startsWith("2 timelines"));
-        assertEquals(lastWrite(copy), extract(new Goal.Revision(copy.entries.size())));
+        Goal drill = new Goal.Revision(copy.entries.size());
+        assertTrue(extract(drill).contains("shop/aa-1 has forked"));
+        assertTrue(extract(drill, new Choice("shop/aa-1", false)).contains("shop/aa-1 has forked"));
+        assertEquals(lastWrite(copy), extract(drill, new Choice("shop/aa-1", true)));
         assertTrue(notes.toString().contains("those of a copy"), notes::toString);
+    }
+
+    @Test
+    void when_copiesWriteWhileTheArchiverIsDown_then_eachForkIsRecorded_alsoInAWriteOnceBucket() throws Exception {
+        world.bucket.isWriteOnce = true;
+        for (int drill = 0; drill < 2; drill++) {
+            apply(Event.WRITE);
+            Choice old = new Choice(world.archivers.get("first").timeline.toString(), false);
+            apply(Event.KILL, Event.CLONE, Event.CLONE_WRITES, Event.SECOND_ENDS, Event.RESTART);
+
+            assertTrue(extract(new Goal.Latest(), old).contains("has forked"));
+            assertEquals(lastWrite(world.production), extract(new Goal.Revision(world.production.entries.size()), old));
+        }
+    }
+
+    @Test
+    void when_bothSidesHaveLeft_then_eachTimelineGivesItsOwnData_withoutAWarning() throws Exception {
+        apply(Event.CLONE, Event.CLONE_WRITES, Event.WRITE);
+
+        for (PlayedArchiver side : world.archivers.values()) {
+            assertEquals(
+                    lastWrite(side.cluster), extract(new Goal.Latest(), new Choice(side.timeline.toString(), false)));
+        }
+        assertEquals(List.of(), notes);
+    }
+
+    @Test
+    void when_anOldCopyArchives_then_theOriginalKeepsItsTimeline_alsoAfterARestart() throws Exception {
+        PlayedCluster copy = new PlayedCluster(world.production);
+        apply(Event.WRITE);
+        new PlayedArchiver(copy, world.bucket, work, world.archivers.get("first").policy).run(Duration.ofSeconds(10));
+        apply(Event.RESTART, Event.WRITE);
+
+        assertEquals(List.of(), world.forks());
+        assertEquals(1, world.archivers.get("first").timeline.number());
+    }
+
+    @Test
+    void when_twoArchiversSeeRestartsAndRollbacks_then_noForkIsRecorded() {
+        apply(Event.SECOND_ARCHIVER, Event.WRITE, Event.RESTART, Event.WRITE, Event.ROLL_BACK, Event.WRITE);
+
+        assertEquals(List.of(), world.forks());
+    }
+
+    @Test
+    void when_theOriginalOutlivesTheStartOfARestoredCopy_then_thatCopyMustBeNamed() throws Exception {
+        apply(Event.CLONE_RESTORED, Event.WRITE, Event.CLONE_WRITES);
+
+        assertTrue(extract(new Goal.At(newest().end().time())).contains("may be the timeline of a copy"));
     }
 
     private void apply(Event... events) {
@@ -180,13 +233,17 @@ class ArchiveEdgesTest {
 
     /** As {@link #lastWrite}, or the refusal. */
     private String extract(Goal goal) throws Exception {
+        return extract(goal, Choice.NONE);
+    }
+
+    private String extract(Goal goal, Choice choice) throws Exception {
         Path key = Files.writeString(work.newFile(), KeyPair.FIRST.secret);
         Archive archive = new Archive(world.bucket, Identities.read(List.of(key), System.in));
         Session session = new Session(archive, work, Progress.NONE, notes::add, world.production::realTime);
         try {
             return "the write at "
                     + new Extraction(session, goal, new FileTarget(work.newFile(), true), "test")
-                            .run(null)
+                            .run(choice)
                             .saved()
                             .wallMillis();
         } catch (ArchiveException e) {

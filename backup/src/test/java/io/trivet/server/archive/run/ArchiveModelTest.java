@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Three rules hold after each event:
  *
  * <ol>
- *   <li>An extract is right, or it fails.
+ *   <li>An extract is right, or it fails. It has the data of a cluster's copy only if the operator asks for that.
  *   <li>If the archive cannot be restored, it stops being complete within minutes, and the archiver mends it.
  *   <li>What can be restored, is.
  * </ol>
@@ -44,7 +44,10 @@ class ArchiveModelTest {
     @ValueSource(
             strings = {
                 "MINUTES WRITE KILL REWRITE RESTART",
-                "MINUTES CLONE CLONE_WRITES WRITE MINUTES",
+                "MINUTES CLONE CLONE_WRITES CLONE_RESTARTS WRITE MINUTES",
+                "WRITE CLONE BOTH_WRITE",
+                "COMPACT CLONE WRITE CLONE_WRITES MINUTES",
+                "WRITE KILL CLONE CLONE_WRITES WRITE RESTART",
                 "MINUTES EMPTY MINUTES",
                 "MINUTES KILL CUT_BASE RESTART MINUTES",
                 "MINUTES BASES_FAIL DAY",
@@ -54,7 +57,11 @@ class ArchiveModelTest {
                 "WRITE WRITE_AHEAD WRITE WRITE"
             })
     void when_aKnownFaultHappens_then_theRulesHold(String events) throws Exception {
-        play(Stream.of(events.split(" ")).map(Event::valueOf).toList(), new Random(1), "");
+        play(events(events), new Random(1), "");
+    }
+
+    private static List<Event> events(String names) {
+        return Stream.of(names.split(" ")).map(Event::valueOf).toList();
     }
 
     @Test
@@ -75,6 +82,16 @@ class ArchiveModelTest {
         draw(seed);
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    @Tag("release:backup")
+    void when_copiesComeAndGo_then_theRulesHold(long seed) throws Exception {
+        Random random = new Random(new SplittableRandom(seed).nextLong());
+        List<Event> urn = events("WRITE WRITE ELECT COMPACT KILL RESTART RESTART ROLL_BACK SECOND_ARCHIVER SECOND_ENDS "
+                + "CLONE CLONE CLONE_WRITES CLONE_WRITES CLONE_RESTARTS BOTH_WRITE");
+        play(random.ints(EVENTS / 2, 0, urn.size()).mapToObj(urn::get).toList(), random, "-Dtrivet.seed=" + seed);
+    }
+
     /** Each seed omits some kinds of events, so that the others meet more often. */
     private void draw(long seed) throws Exception {
         Random random = new Random(new SplittableRandom(seed).nextLong());
@@ -90,10 +107,11 @@ class ArchiveModelTest {
             ArchiveWorld world = new ArchiveWorld(work, random);
             ArchiveRules rules = new ArchiveRules(world, work, random);
             List<Event> done = new ArrayList<>();
-            Supplier<String> story = () -> rules.violations.get(0) + "\n" + seed + " after " + done + "\n"
-                    + world.objects().stream()
-                            .map(name -> name + (world.harmed.contains(name.toString()) ? " harmed" : ""))
-                            .collect(Collectors.joining("\n"));
+            Supplier<String> story =
+                    () -> rules.violations.get(0) + "\n" + seed + " after " + done + "\n" + world.forks() + "\n"
+                            + world.objects().stream()
+                                    .map(name -> name + (world.harmed.contains(name.toString()) ? " harmed" : ""))
+                                    .collect(Collectors.joining("\n"));
             world.run(Duration.ofSeconds(1));
             for (Event event : events) {
                 if (event == Event.LOSE || event == Event.EMPTY) {

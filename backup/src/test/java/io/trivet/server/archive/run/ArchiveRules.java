@@ -1,6 +1,7 @@
 package io.trivet.server.archive.run;
 
 import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.Fork;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.Timeline;
@@ -8,6 +9,7 @@ import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.age.Identities;
 import io.trivet.server.archive.replay.Archive;
+import io.trivet.server.archive.replay.Choice;
 import io.trivet.server.archive.replay.Extraction;
 import io.trivet.server.archive.replay.Goal;
 import io.trivet.server.archive.replay.Session;
@@ -29,8 +31,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -46,6 +52,8 @@ final class ArchiveRules {
     private record Outcome(State state, String refusal) {}
 
     final List<String> violations = new ArrayList<>();
+    private final Set<String> checked = new HashSet<>();
+    private final Map<PlayedArchiver, TimelineId> lastShown = new HashMap<>();
     private final ArchiveWorld world;
     private final WorkDirectory work;
     private final Random random;
@@ -69,12 +77,78 @@ final class ArchiveRules {
                 checkComplete(archiver);
             }
         }
+        checkDrills();
+        checkForks();
         List<ObjectName> all = world.objects();
         if (!all.isEmpty()) {
             ObjectName name = all.get(Math.max(0, all.size() - 1 - random.nextInt(6)));
             checkRevision(name);
             checkTime(name);
         }
+    }
+
+    /** Once production's archiver has run, a copy's writes come only from a timeline that the operator names, and not from production's. */
+    private void checkDrills() throws Exception {
+        PlayedArchiver archiver = world.archivers.get("first");
+        if (archiver == null || archiver.timeline == null || world.isDrillHidden) {
+            return;
+        }
+        TimelineId before = Objects.requireNonNullElse(lastShown.put(archiver, archiver.timeline), archiver.timeline);
+        for (ObjectName name : world.objects()) {
+            if (world.drills.contains(name.end().stamp())
+                    && name.timeline().incarnation().equals(world.production.incarnation)
+                    && checked.add(name + " " + archiver.timeline)) {
+                Set<Choice> choices = new LinkedHashSet<>(List.of(choice(archiver.timeline), choice(before)));
+                if (objects(archiver.timeline).findAny().isPresent()) {
+                    choices.add(Choice.NONE);
+                }
+                world.forks().stream()
+                        .filter(fork -> fork.successor().equals(archiver.timeline))
+                        .forEach(fork -> choices.add(choice(fork.timeline())));
+                for (Choice choice : choices) {
+                    for (Goal goal : List.of(
+                            new Goal.Latest(),
+                            new Goal.Revision(name.end().revision()),
+                            new Goal.At(name.end().time()))) {
+                        State state = extract(choice, key(name), goal).state();
+                        require(
+                                state == null || !world.drills.contains(state.stamp()),
+                                "1: " + goal + " has a copy's data with " + choice);
+                    }
+                }
+            }
+        }
+    }
+
+    /** After a fork, each cluster's last writes in the old timeline are restorable under its new one, if its own objects lead there. */
+    private void checkForks() throws Exception {
+        for (Fork fork : world.forks()) {
+            for (PlayedArchiver archiver : world.archivers.values()) {
+                if (fork.successor().equals(archiver.timeline)
+                        && checked.add(fork.toString())
+                        && !world.isDrillHidden) {
+                    KeyPair key = KeyPair.of(archiver);
+                    List<Stamp> writes = world.current(archiver.cluster).writes();
+                    Set<Stamp> own = restorable(
+                            fork.timeline(),
+                            key,
+                            name -> writes.contains(name.end().stamp()));
+                    for (Stamp write : writes.subList(Math.max(0, writes.size() - 3), writes.size())) {
+                        if (own.contains(write)) {
+                            Outcome outcome = extract(
+                                    choice(fork.successor()), key, new Goal.Revision(writes.indexOf(write) + 1L));
+                            require(
+                                    world.states.get(write).equals(outcome.state()),
+                                    "3: " + fork + " loses " + write + ": " + outcome);
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    private static Choice choice(TimelineId timeline) {
+        return new Choice(timeline.toString(), false);
     }
 
     void checkNewest() throws Exception {
@@ -96,17 +170,8 @@ final class ArchiveRules {
                                 && (name.end().stamp().equals(current.stamp())
                                         || uploaded(name).isAfter(due))),
                 "2: complete without a recent base");
-        Outcome latest = null;
-        for (Timeline timeline : world.bucket.timelines("shop/" + archiver.cluster.incarnation + "-")) {
-            if (restorable(timeline.id(), key).contains(current.stamp())) {
-                latest = extract(timeline.id(), key, new Goal.Latest());
-                if (current.equals(latest.state())) {
-                    return;
-                }
-            }
-        }
-        violations.add(
-                latest == null ? "2: complete without the objects" : "2: complete, but --latest gives " + latest);
+        Outcome latest = extract(choice(archiver.timeline), key, new Goal.Latest());
+        require(current.equals(latest.state()), "2: complete, but --latest gives " + latest);
     }
 
     private void checkRevision(ObjectName name) throws Exception {
@@ -313,12 +378,17 @@ final class ArchiveRules {
                 world.production::realTime);
     }
 
-    /** Requires each extract to be a store that a cluster has had. */
+    /** Reads the whole timeline, also past a fork. */
     private Outcome extract(TimelineId timeline, KeyPair key, Goal goal) throws Exception {
+        return extract(new Choice(timeline.toString(), true), key, goal);
+    }
+
+    /** Requires each extract to be a store that a cluster has had. */
+    private Outcome extract(Choice choice, KeyPair key, Goal goal) throws Exception {
         Path file = work.path().resolve("extract");
         Path directory = work.newFile();
         try {
-            new Extraction(session(key), goal, unverified(file), "test").run(timeline.toString());
+            new Extraction(session(key), goal, unverified(file), "test").run(choice);
         } catch (ArchiveException e) {
             return new Outcome(null, e.getMessage());
         }

@@ -1,5 +1,6 @@
 package io.trivet.server.archive.run;
 
+import io.trivet.server.archive.Fork;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.WorkDirectory;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -66,7 +68,9 @@ final class ArchiveWorld {
         RESTORE(1),
         CLONE(1),
         CLONE_WRITES(1),
+        BOTH_WRITE(1),
         CLONE_RESTORED(1),
+        CLONE_RESTARTS(1),
         SECOND_ARCHIVER(1),
         SECOND_KEY(1),
         SECOND_ENDS(1),
@@ -109,6 +113,14 @@ final class ArchiveWorld {
     final Map<String, PlayedArchiver> archivers = new TreeMap<>();
     final Set<String> harmed = new HashSet<>();
     boolean doBasesFail;
+
+    /** The writes that only a copy of production's machines has made. */
+    final Set<Stamp> drills = new HashSet<>();
+
+    /** Whether the log was compacted after a drill that no archiver of production has seen. Then nothing tells it from a gap. */
+    boolean isDrillHidden;
+
+    private boolean isDrillUnseen;
 
     /** For how long the archivers have run since the last event that they need time to notice. */
     Duration calm = Duration.ZERO;
@@ -162,6 +174,17 @@ final class ArchiveWorld {
                 start("clone", clone, KeyPair.FIRST);
             }
             case CLONE_WRITES -> write(clone == null ? production : clone);
+            case BOTH_WRITE -> {
+                for (int i = 0; i < 2; i++) {
+                    write(clone == null ? production : clone);
+                    write(production);
+                }
+            }
+            case CLONE_RESTARTS -> {
+                if (clone != null) {
+                    start("clone", clone, KeyPair.FIRST);
+                }
+            }
             case SECOND_ARCHIVER -> start("second", production, KeyPair.FIRST);
             case SECOND_KEY -> start("second", production, KeyPair.SECOND);
             case SECOND_ENDS -> archivers.keySet().retainAll(Set.of("first"));
@@ -183,6 +206,8 @@ final class ArchiveWorld {
             case HEAL -> doBasesFail = false;
         }
         run(Duration.ofSeconds(20));
+        isDrillHidden |= isDrillUnseen && (event == Event.COMPACT || event == Event.REWRITE);
+        isDrillUnseen &= !archivers.containsKey("first");
     }
 
     void run(Duration time) {
@@ -198,6 +223,10 @@ final class ArchiveWorld {
     private void write(PlayedCluster cluster) {
         cluster.put("value");
         remember(cluster);
+        if (!cluster.equals(production) && !cluster.incarnation.startsWith("c")) {
+            drills.add(current(cluster).stamp());
+            isDrillUnseen = true;
+        }
     }
 
     private void remember(PlayedCluster cluster) {
@@ -252,11 +281,19 @@ final class ArchiveWorld {
         }
     }
 
+    List<Fork> forks() {
+        return bucket.objects.keySet().stream()
+                .map(Fork::parse)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
     /** In the order of their uploads. */
     List<ObjectName> objects() {
         return bucket.objects.keySet().stream()
                 .sorted(Comparator.comparing(bucket.modified::get))
                 .map(ObjectName::parse)
+                .filter(Objects::nonNull)
                 .toList();
     }
 }

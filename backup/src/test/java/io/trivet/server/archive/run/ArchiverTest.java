@@ -142,17 +142,38 @@ class ArchiverTest {
     }
 
     @Test
-    void when_theClusterIsIdle_then_eachMinuteCostsThreeRequests() {
+    void when_theClusterIsIdle_then_eachMinuteCostsNineRequests() {
         PlayedArchiver idle = new PlayedArchiver(cluster, bucket, work, policy);
         idle.run(INTERVAL);
         bucket.calls = 0;
         cluster.elect();
         idle.run(Duration.ofMinutes(10));
-        assertEquals(30, bucket.calls);
+        assertEquals(90, bucket.calls);
         cluster.pass(Duration.ofDays(3));
         idle.run(INTERVAL);
         assertEquals(1, bucket.objects.size());
         assertTrue(idle.isComplete());
+    }
+
+    @Test
+    void when_allIsKeptForAYear_then_anHourListsNoOldObject() {
+        for (int day = 365; day > 0; day--) {
+            long index = cluster.put("value");
+            Point end = new Point(Stamp.of(cluster.entries.get((int) index - 1)), index, true, cluster.now());
+            TimelineId timeline = new TimelineId("shop", "aa", 1);
+            bucket.objects.put(policy.base(timeline, end).toString(), new byte[1]);
+            bucket.objects.put(policy.segment(timeline, index - 1, end).toString(), new byte[1]);
+            cluster.pass(Duration.ofDays(1));
+        }
+        cluster.put("today");
+        PlayedArchiver aged = new PlayedArchiver(cluster, bucket, work, policy);
+        aged.run(Duration.ofMinutes(1));
+        bucket.listed.clear();
+        cluster.pass(Duration.ofHours(1));
+        aged.run(Duration.ofMinutes(1));
+
+        assertTrue(aged.isComplete());
+        assertEquals(2, bucket.listed.size(), "today's base and segment");
     }
 
     @Test

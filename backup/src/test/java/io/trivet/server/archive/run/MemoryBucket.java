@@ -26,6 +26,7 @@ final class MemoryBucket implements Bucket {
     final TreeMap<String, byte[]> objects = new TreeMap<>();
     final Map<String, Instant> modified = new HashMap<>();
     final Set<String> unreadable = new HashSet<>();
+    final Set<String> listed = new HashSet<>();
     InstantSource clock = () -> Instant.EPOCH;
     Predicate<String> refusesPut = name -> false;
     boolean isWriteOnly;
@@ -83,6 +84,7 @@ final class MemoryBucket implements Bucket {
         call();
         for (Map.Entry<String, byte[]> object : new TreeMap<>(objects.tailMap(from)).entrySet()) {
             if (object.getKey().startsWith(prefix)) {
+                listed.add(object.getKey());
                 Instant time = modified.getOrDefault(object.getKey(), Instant.EPOCH);
                 listing.accept(new Item(object.getKey(), object.getValue().length, time, time.toString()));
             }

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.trivet.client.TrivetClient;
+import io.trivet.server.archive.TimelineId;
 import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -56,6 +58,10 @@ class NodeMemberTest {
                 exchange.sendResponseHeaders(401, -1);
                 return;
             }
+            if (new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8).contains("timeline")) {
+                exchange.sendResponseHeaders(400, -1); // as 0.8.0 does
+                return;
+            }
             accepted.add(exchange.getRequestURI().getPath());
             if (isOfEarlierRelease) {
                 exchange.sendResponseHeaders(404, -1);
@@ -77,6 +83,13 @@ class NodeMemberTest {
                 .build();
         clients.add(client);
         return client;
+    }
+
+    @Test
+    void when_aNodeRefusesTheTimeline_then_itGetsTheReportWithout() {
+        new NodeMember(node, this::connect).report("i", new TimelineId("c", "i", 1), Duration.ZERO);
+
+        Poll.until("a report is accepted", Duration.ofSeconds(60), () -> accepted.contains("/v1/archive"));
     }
 
     @Test
@@ -114,7 +127,7 @@ class NodeMemberTest {
         Member member = new NodeMember(node, this::connect);
 
         for (int i = 0; i < 100; i++) {
-            member.report("i", Duration.ZERO);
+            member.report("i", null, Duration.ZERO);
             assertThrows(MemberException.class, () -> member.log(OptionalLong.empty(), false));
         }
 
@@ -128,7 +141,7 @@ class NodeMemberTest {
         token = "valid";
 
         Poll.until("a report is accepted", Duration.ofSeconds(60), () -> {
-            member.report("i", Duration.ZERO);
+            member.report("i", null, Duration.ZERO);
             return accepted.contains("/v1/archive");
         });
     }

@@ -1,6 +1,7 @@
 package io.trivet.server.archive.run;
 
 import io.trivet.client.admin.LogPage;
+import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.backup.Source;
 import java.time.Duration;
@@ -19,6 +20,9 @@ final class PlayedArchiver {
     final Policy policy;
     private final Map<Loop, Instant> due = new LinkedHashMap<>();
     private Duration reported;
+
+    /** The timeline that status shows. */
+    TimelineId timeline;
 
     PlayedArchiver(PlayedCluster cluster, MemoryBucket bucket, WorkDirectory work, Policy policy) {
         this.cluster = cluster;
@@ -40,8 +44,9 @@ final class PlayedArchiver {
             }
 
             @Override
-            public void report(String incarnation, Duration age) {
+            public void report(String incarnation, TimelineId named, Duration age) {
                 reported = age;
+                timeline = named;
             }
         };
     }

@@ -2,6 +2,7 @@ package io.trivet.server.archive.run;
 
 import io.trivet.client.admin.LogPage;
 import io.trivet.server.archive.Stamp;
+import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.run.MemberException.Kind;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.Source;
@@ -205,6 +206,6 @@ final class PlayedCluster implements Clocks {
         }
 
         @Override
-        public void report(String incarnation, Duration age) {}
+        public void report(String incarnation, TimelineId timeline, Duration age) {}
     }
 }

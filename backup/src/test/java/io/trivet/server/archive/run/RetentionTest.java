@@ -10,6 +10,7 @@ import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.age.Recipients;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -137,6 +138,19 @@ class RetentionTest {
         store(POLICY.segment(OWN, 11, point(12)));
 
         assertEquals(List.of(12L, 14L, 19L), expire(20, WEEK));
+    }
+
+    @Test
+    void when_aLossIsOld_then_itIsRememberedOnlyForAListedBase() throws IOException {
+        PlayedCluster clocks = new PlayedCluster(Path.of("unused"));
+        Session session = new Session(OWN, clocks);
+        ObjectName cut = POLICY.base(OWN, point(1));
+        ObjectName gone = POLICY.base(OWN, point(2));
+        store(cut);
+        List.of(cut, gone).forEach(name -> session.lost(new Upload(name, 1, 0, "")));
+        clocks.pass(Duration.ofHours(1));
+        expire(session, 2, WEEK);
+        assertEquals(List.of(true, false), List.of(session.isLost(cut), session.isLost(gone)));
     }
 
     /** Stores a base under a wrong clock, which is also the bucket's. */

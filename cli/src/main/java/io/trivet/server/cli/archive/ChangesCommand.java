@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -32,6 +33,9 @@ import picocli.CommandLine.Parameters;
 final class ChangesCommand extends ReplayCommand {
     @Parameters(index = "1", arity = "0..1", paramLabel = "PREFIX", description = "the key prefix; by default all keys")
     private String prefix = "";
+
+    @Mixin
+    private final ForkOption fork = new ForkOption();
 
     @Option(
             names = "--from",
@@ -67,7 +71,7 @@ final class ChangesCommand extends ReplayCommand {
     @Override
     void run(Session session, @Nullable String timeline) throws ArchiveException {
         Lines lines = new Lines();
-        String option = new ChangeLog(session, from, to, lines).run(timeline);
+        String option = new ChangeLog(session, from, to, lines).run(fork.choice(timeline));
         if (isJson || out().checkError()) {
             return;
         }

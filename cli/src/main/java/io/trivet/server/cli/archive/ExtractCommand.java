@@ -40,6 +40,9 @@ final class ExtractCommand extends ReplayCommand {
     @Mixin
     private final PointOptions point = new PointOptions();
 
+    @Mixin
+    private final ForkOption fork = new ForkOption();
+
     @Option(names = "--latest", description = "the end of the archive")
     private boolean isLatest;
 
@@ -74,7 +77,7 @@ final class ExtractCommand extends ReplayCommand {
     void run(Session session, @Nullable String timeline) throws ArchiveException, BackupException {
         Goal goal = isLatest ? new Goal.Latest() : point.goals().get(0);
         Target hidden = target.through(workDirectory(Disk.parent(file)).path());
-        Extraction.Result result = new Extraction(session, goal, hidden, Version.current()).run(timeline);
+        Extraction.Result result = new Extraction(session, goal, hidden, Version.current()).run(fork.choice(timeline));
         session.progress().begin("").accept(0); // ends the last pass before the result is printed
         BackupFile backup = result.saved().backup();
         CheckpointManifest manifest = backup.manifest();

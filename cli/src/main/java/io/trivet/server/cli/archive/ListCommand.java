@@ -9,13 +9,14 @@ import io.trivet.server.archive.Timeline.Range;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.bucket.BucketException;
 import io.trivet.server.archive.replay.Catalog;
+import io.trivet.server.archive.replay.Choice;
 import io.trivet.server.archive.replay.Gap;
 import io.trivet.server.archive.replay.Points;
+import io.trivet.server.archive.replay.View;
 import io.trivet.server.cli.options.ToolCommand;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.text.Sizes;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,7 +25,8 @@ import picocli.CommandLine.Option;
 /** {@code trivet archive list}. */
 @Command(
         name = "list",
-        description = "Shows the timelines of an archive, what can be restored, and the gaps. It needs no key.")
+        description =
+                "Shows the timelines of an archive, what can be restored, and the gaps and forks. It needs no key.")
 final class ListCommand extends ToolCommand {
     @Mixin
     private final BucketOptions location = new BucketOptions();
@@ -34,21 +36,22 @@ final class ListCommand extends ToolCommand {
 
     @Override
     protected void run() throws ArchiveException, BucketException {
-        List<Timeline> timelines;
+        Catalog catalog;
         try (Bucket bucket = location.open()) {
-            timelines = Catalog.read(bucket).timelines();
+            catalog =
+                    View.read(Choice.NONE, shown -> Catalog.read(bucket, shown)).catalog();
         }
         if (isJson) {
             ObjectNode json = Json.object();
             ArrayNode all = json.putArray("timelines");
-            timelines.forEach(timeline -> describe(timeline, all.addObject()));
+            catalog.whole().forEach(timeline -> describe(catalog, timeline, all.addObject()));
             print(json.toPrettyString());
         } else {
-            timelines.forEach(this::describe);
+            catalog.whole().forEach(timeline -> describe(catalog, timeline));
         }
     }
 
-    private void describe(Timeline timeline) {
+    private void describe(Catalog catalog, Timeline timeline) {
         int bases = timeline.bases().size();
         printf(
                 "timeline %s: %s, %d %s, last write %s%n",
@@ -60,16 +63,19 @@ final class ListCommand extends ToolCommand {
         if (bases == 0) {
             print("  nothing can be restored without a base");
         }
-        for (Range range : timeline.ranges()) {
+        Timeline common = catalog.timeline(timeline.id());
+        for (Range range : common.ranges()) {
             print("  restorable: " + Points.text(range));
-            Gap gap = Gap.after(range, timeline);
+            Gap gap = Gap.after(range, common);
             if (gap != null) {
                 print("  gap: " + gap);
             }
         }
+        catalog.successors(timeline.id())
+                .forEach(next -> print("  fork: later points may be those of a copy; a cluster has left for " + next));
     }
 
-    private static void describe(Timeline timeline, ObjectNode json) {
+    private static void describe(Catalog catalog, Timeline timeline, ObjectNode json) {
         json.put("id", timeline.id().toString())
                 .put("cluster", timeline.id().cluster())
                 .put("bytes", timeline.bytes())
@@ -77,13 +83,16 @@ final class ListCommand extends ToolCommand {
         json.set("end", json(Objects.requireNonNull(timeline.end())));
         ArrayNode ranges = json.putArray("ranges");
         ArrayNode gaps = json.putArray("gaps");
-        for (Range range : timeline.ranges()) {
+        Timeline common = catalog.timeline(timeline.id());
+        for (Range range : common.ranges()) {
             ranges.add(json(range.start(), Points.end(range)));
-            Gap gap = Gap.after(range, timeline);
+            Gap gap = Gap.after(range, common);
             if (gap != null) {
                 gaps.add(json(gap.from(), gap.to()));
             }
         }
+        ArrayNode successors = json.putArray("successors");
+        catalog.successors(timeline.id()).forEach(next -> successors.add(next.toString()));
     }
 
     private static ObjectNode json(Point from, Point to) {

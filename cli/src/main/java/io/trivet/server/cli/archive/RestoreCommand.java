@@ -33,6 +33,9 @@ final class RestoreCommand extends ReplayCommand {
     @Mixin
     private final RestoreOptions options = new RestoreOptions();
 
+    @Mixin
+    private final ForkOption fork = new ForkOption();
+
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
@@ -77,8 +80,8 @@ final class RestoreCommand extends ReplayCommand {
     void run(Session session, @Nullable String timeline) throws ArchiveException, BackupException {
         Goal goal = point.goals().get(0);
         Path file = session.work().path().resolve("extract.trivet");
-        Extraction.Result extract =
-                new Extraction(session, goal, new FileTarget(file, false), Version.current()).run(timeline);
+        Extraction.Result extract = new Extraction(session, goal, new FileTarget(file, false), Version.current())
+                .run(fork.choice(timeline));
         if (extract.mayMove()) {
             warn(goal
                     + " is the last in the archive, so leases and tokens may still change in it; if the old cluster is still being archived, restore all members with --at "

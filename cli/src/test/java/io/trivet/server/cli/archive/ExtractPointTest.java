@@ -204,6 +204,31 @@ class ExtractPointTest extends WithHistory {
     }
 
     @Test
+    void when_aForkIsRecorded_then_laterPointsNeedAClaimOrTheOption() throws Exception {
+        history.puts("common");
+        history.segment();
+        history.puts("drill");
+        history.segment();
+        Files.createFile(commands.archive.resolve("shop/abc-1/log/fork-2-2-0000-to-70.txt"));
+        Files.createFile(commands.archive.resolve("shop/abc-1/log/fork-3-3-0000-to-90.txt"));
+
+        assertEquals(history.digest(2), commands.digest("--revision 2"));
+        commands.extract("--latest").expect(8, "has forked", "--timeline shop/abc-70", "--ignore-fork");
+        commands.extract("--revision 3 --timeline 70").expect(8, "before: --revision 2 --timeline shop/abc-70");
+        assertEquals(history.digest(3), commands.digest("--revision 3 --timeline 90"));
+        commands.extract("--latest --ignore-fork").expect(2, "needs --timeline");
+        commands.extract("--latest --timeline abc-1 --ignore-fork").expect(0, "revision 3,", "WARNING");
+        assertEquals(
+                1,
+                commands.run("changes --from 2000-01-01T00:00:00Z")
+                        .expect(8, "\tcommon", "has forked")
+                        .out()
+                        .lines()
+                        .count());
+        commands.run("list").expect(0, "(revision 2)\n  fork: ");
+    }
+
+    @Test
     void when_severalTimelinesCouldBeMeant_then_theyAreListed() throws Exception {
         history.puts("a", "b");
         history.segment();
@@ -215,7 +240,8 @@ class ExtractPointTest extends WithHistory {
         commands.extract("--revision 1").expect(2, "2 timelines have revision 1");
         commands.extract("--latest --timeline abc").expect(2, "2 timelines match");
         commands.extract("--latest --timeline xyz").expect(2, "no timeline is called 'xyz'");
-        commands.extract("--revision 2").expect(0, "--bump-revision 1000001,");
+        commands.extract("--revision 2").expect(2, "may be the timeline of a copy");
+        commands.extract("--revision 2 --timeline shop/abc-1").expect(0, "--bump-revision 1000001,");
         commands.extract("--latest --timeline 12").expect(0, "revision 1,", "--bump-revision 1000002,");
         assertEquals(history.digest(3), commands.digest("--latest --timeline shop/abc-1"));
         assertEquals(

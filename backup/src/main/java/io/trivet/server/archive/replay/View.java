@@ -1,0 +1,174 @@
+package io.trivet.server.archive.replay;
+
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.Fork;
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Timeline;
+import io.trivet.server.archive.TimelineId;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one place that keeps the data of a cluster's copy from a reader. One thread.
+ *
+ * <ol>
+ *   <li>A timeline with a {@link Fork} ends with its last common object.
+ *   <li>The successor of a fork also has the objects of the old timeline that its cluster has claimed.
+ *   <li>A timeline that may be a copy's is read only if the operator names it.
+ * </ol>
+ */
+public final class View {
+    /** Lists an archive, and forgets what it has learnt from an earlier listing. */
+    public interface Lister {
+        Catalog list(Predicate<ObjectName> shown) throws ArchiveException;
+    }
+
+    private final Catalog catalog;
+    private final @Nullable TimelineId chosen;
+    private final boolean ignoresFork;
+
+    private View(Catalog catalog, Choice choice) throws ArchiveException {
+        String wanted = choice.timeline();
+        this.catalog = catalog;
+        this.chosen = wanted == null ? null : catalog.find(wanted);
+        this.ignoresFork = choice.ignoresFork();
+    }
+
+    /** Lists once, and again if there are forks: their records come after the objects that they concern. */
+    public static View read(Choice choice, Lister lister) throws ArchiveException {
+        View view = new View(lister.list(name -> true), choice);
+        List<Fork> applied = List.of();
+        while (!view.catalog.forks().equals(applied)) {
+            applied = view.catalog.forks();
+            view = new View(lister.list(view::shows), choice);
+        }
+        return view;
+    }
+
+    private boolean shows(ObjectName name) {
+        return isReadWhole(name.timeline())
+                || name.end().index() <= Fork.common(catalog.forks(), name.timeline())
+                || inherited().anyMatch(fork -> fork.claims(name));
+    }
+
+    private boolean isReadWhole(TimelineId timeline) {
+        return ignoresFork && timeline.equals(chosen);
+    }
+
+    private Stream<Fork> inherited() {
+        return catalog.forks().stream().filter(fork -> fork.successor().equals(chosen));
+    }
+
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    /** The chosen timeline and those that it succeeds, or all without a choice. */
+    List<Timeline> timelines() {
+        return catalog.timelines().stream()
+                .filter(timeline -> chosen == null
+                        || timeline.id().equals(chosen)
+                        || inherited().anyMatch(fork -> fork.timeline().equals(timeline.id())))
+                .toList();
+    }
+
+    /** A timeline, and the chosen one if that succeeds it. */
+    List<Timeline> from(Timeline timeline) {
+        return chosen == null || chosen.equals(timeline.id())
+                ? List.of(timeline)
+                : List.of(timeline, catalog.timeline(chosen));
+    }
+
+    /** Whether later points of a timeline are withheld. */
+    boolean endsAtFork(Timeline timeline) {
+        return !isReadWhole(timeline.id()) && !catalog.successors(timeline.id()).isEmpty();
+    }
+
+    /** Fails if there are several timelines, and none is chosen. */
+    void requireOne() throws ArchiveException {
+        if (chosen == null && timelines().size() > 1) {
+            throw Catalog.choice(timelines().size() + " timelines could be meant", timelines());
+        }
+    }
+
+    /**
+     * The timelines to read, which are all of one cluster. The newest is the first.
+     *
+     * @param having those with what is asked for, at least one
+     * @param what completes "2 timelines"
+     */
+    List<Timeline> choose(List<Timeline> having, String what) throws ArchiveException {
+        Timeline first = having.get(0);
+        if (chosen != null) {
+            return having.stream()
+                    .sorted(Comparator.comparingInt(timeline -> -timeline.id().number()))
+                    .toList();
+        } else if (having.size() > 1) {
+            throw Catalog.choice(having.size() + " timelines " + what, having);
+        } else if (catalog.whole().stream().anyMatch(other -> mayBeCopy(first, other))) {
+            throw Catalog.choice(
+                    "that is only in " + first.id() + ", which may be the timeline of a copy of the cluster",
+                    timelines());
+        }
+        return having;
+    }
+
+    /** In one incarnation, only what is before a fork is common. Of two incarnations, the later is suspect if the earlier has written on. */
+    private boolean mayBeCopy(Timeline timeline, Timeline other) {
+        if (timeline.id().succeeds(other.id()) || other.id().succeeds(timeline.id())) {
+            return !catalog.successors(timeline.id()).contains(other.id());
+        } else if (other.bases().isEmpty()
+                || !other.id().cluster().equals(timeline.id().cluster())) {
+            return false;
+        }
+        Instant start = Points.time(timeline.bases().get(0).end());
+        return Points.time(other.bases().get(0).end()).isBefore(start)
+                && Objects.requireNonNull(other.end()).stamp().wallMillis() > start.toEpochMilli();
+    }
+
+    /** Warns if the last writes of a timeline are read although a cluster has left it. */
+    void warn(Timeline timeline, Session session) {
+        List<TimelineId> recorded =
+                catalog.forks().stream().map(Fork::successor).toList();
+        boolean isLeft = !catalog.successors(timeline.id()).isEmpty()
+                || catalog.whole().stream()
+                        .map(Timeline::id)
+                        .anyMatch(other -> other.succeeds(timeline.id()) && !recorded.contains(other));
+        if (isLeft && !endsAtFork(timeline)) {
+            session.notes()
+                    .accept(
+                            "WARNING: a cluster has left the timeline " + timeline.id()
+                                    + ", so its last writes may be rolled back, or those of a copy; compare it with the timeline in trivet status");
+        }
+    }
+
+    /** The options that select a timeline, with a blank before them. Empty if none is needed. */
+    String option(Timeline timeline) {
+        if (catalog.whole().size() == 1 && catalog.forks().isEmpty()) {
+            return "";
+        }
+        return " --timeline " + Objects.requireNonNullElse(chosen, timeline.id())
+                + (ignoresFork ? " --ignore-fork" : "");
+    }
+
+    /** Adds to a refusal how to reach the points after each fork. */
+    ArchiveException explained(ArchiveException refusal) {
+        StringBuilder message = new StringBuilder(String.valueOf(refusal.getMessage()));
+        for (Timeline timeline : catalog.whole()) {
+            TimelineId id = timeline.id();
+            if (endsAtFork(timeline) && (chosen == null || id.equals(chosen))) {
+                message.append("\n" + id + " has forked, so its later points may be those of a copy of the cluster;"
+                        + " choose the timeline that trivet status or the archiver's log shows for yours:");
+                catalog.successors(id).forEach(next -> message.append("\n  --timeline " + next));
+                message.append("\nif it is none of these, or you want writes that were rolled back, use --timeline "
+                        + id + " --ignore-fork, and check the data with archive changes");
+            }
+        }
+        return new ArchiveException(refusal.exitCode(), message.toString(), refusal.getCause());
+    }
+}

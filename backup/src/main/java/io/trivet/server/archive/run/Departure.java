@@ -1,0 +1,131 @@
+package io.trivet.server.archive.run;
+
+import io.trivet.server.archive.Fork;
+import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Stamp;
+import io.trivet.server.archive.TimelineId;
+import io.trivet.server.archive.bucket.Bucket;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds up to where a timeline is the history of a cluster that does not continue it, and whether that is a {@link Fork}. One thread, once.
+ *
+ * <p>An archiver that finds another history while it follows its cluster has witnessed a fork. One that starts can only compare writers. If
+ * the writer of the last common entry has also archived what the cluster lacks, the cluster is rolled back or an old copy, and the
+ * timeline stays that writer's. Otherwise a copy may have used the timeline while this cluster's archiver was down.
+ */
+final class Departure {
+    /** At most this many ends of objects are compared with a member's log. */
+    private static final int MAX_ENDS = 1024;
+
+    private final Bucket bucket;
+    private final TimelineId timeline;
+    private final Member member;
+    private final Stamp last;
+    private final @Nullable Session session;
+
+    /** The writers of the objects whose end the cluster lacks, or may lack. */
+    private final Set<String> others = new HashSet<>();
+
+    /** No such object has an entry up to this index. */
+    private long limit = Long.MAX_VALUE;
+
+    private boolean hasFork;
+
+    /**
+     * @param last the cluster's last entry
+     * @param session has written the timeline; null unless the cluster still has all of its entries
+     */
+    Departure(Bucket bucket, TimelineId timeline, Member member, Stamp last, @Nullable Session session) {
+        this.bucket = bucket;
+        this.timeline = timeline;
+        this.member = member;
+        this.last = last;
+        this.session = session;
+    }
+
+    /** Null if there is no fork to record. */
+    @Nullable Fork fork(TimelineId successor, boolean isWitnessed) throws IOException, MemberException {
+        ObjectName own = lastOwn();
+        if (!isWitnessed && (own == null || others.contains(own.writer()) || (others.isEmpty() && !hasFork))) {
+            return null;
+        }
+        long proved = own == null ? 0 : own.end().index();
+        return session == null
+                ? new Fork(timeline, proved, proved, ObjectName.newWriter(), successor)
+                : new Fork(timeline, proved, last.index(), session.writer(), successor);
+    }
+
+    /** The furthest object that is proved to be the cluster's, before any that is not. Of several, the first to archive that entry. */
+    private @Nullable ObjectName lastOwn() throws IOException, MemberException {
+        for (List<ObjectName> names : candidates().descendingMap().values()) {
+            List<ObjectName> own = new ArrayList<>();
+            for (ObjectName name : names) {
+                Proof proof = name.end().index() > limit ? Proof.NONE : prove(name);
+                if (proof == Proof.HAS) {
+                    own.add(name);
+                } else if (proof == Proof.LACKS) {
+                    exclude(name);
+                }
+            }
+            if (!own.isEmpty() && own.get(0).end().index() <= limit) {
+                return Collections.min(
+                        own,
+                        Comparator.comparing(ObjectName::isBase)
+                                .thenComparing(name -> name.end().time()));
+            }
+        }
+        return null;
+    }
+
+    /** The last objects that may be the cluster's, by their ends. The first listing finds the limit. */
+    private NavigableMap<Long, List<ObjectName>> candidates() throws IOException {
+        bucket.list(
+                timeline.prefix(),
+                ObjectName.listing(
+                        (name, item) -> {
+                            if (isSuspect(name.end().stamp())) {
+                                exclude(name);
+                            }
+                        },
+                        fork -> hasFork = true));
+        NavigableMap<Long, List<ObjectName>> ends = new TreeMap<>();
+        bucket.list(timeline.prefix(), ObjectName.listing((name, item) -> {
+            if (name.end().index() <= Math.min(limit, last.index())) {
+                ends.computeIfAbsent(name.end().index(), index -> new ArrayList<>())
+                        .add(name);
+            }
+            if (ends.size() > MAX_ENDS) {
+                ends.pollFirstEntry();
+            }
+        }));
+        return ends;
+    }
+
+    /** An object in a gap of the session may be a copy's, although the objects after the gap are not. */
+    private boolean isSuspect(Stamp end) {
+        return end.index() > last.index()
+                || (session != null
+                        && (session.history().contradicts(end)
+                                || session.history().hasMissed(end.index())));
+    }
+
+    private Proof prove(ObjectName name) throws MemberException {
+        Stamp end = name.end().stamp();
+        return session != null && session.history().has(end) ? Proof.HAS : Proof.of(member, end);
+    }
+
+    private void exclude(ObjectName name) {
+        others.add(name.writer());
+        limit = Math.min(limit, Math.min(name.after(), name.end().index() - 1));
+    }
+}

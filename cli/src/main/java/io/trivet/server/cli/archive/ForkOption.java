@@ -1,0 +1,22 @@
+package io.trivet.server.cli.archive;
+
+import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.replay.Choice;
+import io.trivet.server.failure.ExitCode;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The option of the commands that give out archived data. */
+final class ForkOption {
+    @Option(
+            names = "--ignore-fork",
+            description = "reads the --timeline past its fork, where the data may be that of a copy of the cluster")
+    private boolean ignoresFork;
+
+    Choice choice(@Nullable String timeline) throws ArchiveException {
+        if (ignoresFork && timeline == null) {
+            throw new ArchiveException(ExitCode.CONFIGURATION, "--ignore-fork needs --timeline");
+        }
+        return new Choice(timeline, ignoresFork);
+    }
+}
