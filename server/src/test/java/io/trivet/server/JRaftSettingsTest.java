@@ -3,6 +3,8 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.alipay.sofa.jraft.util.ByteBufferCollector;
+import com.alipay.sofa.jraft.util.RecyclableByteBufferList;
 import com.alipay.sofa.jraft.util.Utils;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.raft.snapshot.Snapshots;
@@ -31,6 +33,7 @@ class JRaftSettingsTest {
             List<String> lines = out.lines().toList();
             assertEquals(0, process.waitFor(), lines::toString);
             assertTrue(lines.contains("buffer " + Snapshots.PART_BYTES), lines::toString);
+            assertTrue(lines.contains("pooled false false"), lines::toString);
         }
     }
 
@@ -43,6 +46,9 @@ class JRaftSettingsTest {
                     .awaitStart()
                     .close();
             System.out.println("buffer " + Utils.RAFT_DATA_BUF_SIZE);
+            System.out.println(
+                    "pooled " + ByteBufferCollector.allocateByRecyclers(1).recycle() + " "
+                            + RecyclableByteBufferList.newInstance().recycle());
             System.exit(0);
         }
     }

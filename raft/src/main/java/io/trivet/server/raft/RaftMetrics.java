@@ -130,7 +130,7 @@ final class RaftMetrics {
 
     /** Removes the series of those that are no longer members. */
     void retain(Membership members) {
-        for (String id : lags.keySet()) {
+        for (String id : List.copyOf(lags.keySet())) {
             if (members.member(id) == null) {
                 lags.remove(id);
                 metrics.remove(LAG, MEMBER, id);

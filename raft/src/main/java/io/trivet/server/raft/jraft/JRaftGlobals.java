@@ -1,5 +1,6 @@
 package io.trivet.server.raft.jraft;
 
+import com.alipay.sofa.jraft.util.RecyclableByteBufferList;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import com.alipay.sofa.jraft.util.Utils;
 import io.trivet.server.concurrent.Threads;
@@ -28,10 +29,17 @@ public final class JRaftGlobals {
                 Integer.toString(Snapshots.PART_BYTES),
                 // JRaft would keep the buffers of sent entries, 256 for each thread and each as large as it
                 // ever was: a leader that replicates long values would hold hundreds of megabytes.
-                "jraft.max_collector_size_per_thread",
-                "0");
+                // Its other pools of objects grow with the threads, and can leak (sofa-jraft #1240).
+                "jraft.recyclers.maxCapacityPerThread",
+                "0",
+                // Each address that a member ever had takes the next of these threads, by default up to two for each
+                // processor.
+                "jraft.append.entries.threads.send",
+                "16");
         System.getProperties().putAll(settings);
-        Utils.cpus(); // its class reads them once, so the host gets its own back
+        // These classes read them once, so the host gets its own back.
+        Utils.cpus();
+        RecyclableByteBufferList.newInstance().recycle();
         settings.keySet().forEach(key -> System.getProperties().compute(key, (same, ours) -> before.get(key)));
     }
 
