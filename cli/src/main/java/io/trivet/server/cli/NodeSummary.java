@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param file null when there is none
  */
 record NodeSummary(@Nullable Path file, NodeConfig config) {
-    private static final String ROW = "%-15s %s%n";
 
     /** Settings that have a row of their own. */
     private static final Set<String> ABOVE = Set.of("node_id", "cluster_id", "data_dir", "http.listen", "raft.listen");
@@ -58,7 +57,7 @@ record NodeSummary(@Nullable Path file, NodeConfig config) {
     }
 
     static void printRow(PrintWriter out, String title, Object text) {
-        out.printf(Locale.ROOT, ROW, title, text);
+        out.printf(Locale.ROOT, "%-15s %s%n", title, text);
         out.flush();
     }
 

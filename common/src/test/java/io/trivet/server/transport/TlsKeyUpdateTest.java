@@ -25,6 +25,7 @@ class TlsKeyUpdateTest {
         }
     }
 
+    @SuppressWarnings("JUnitMethodInvoked") // this process has no test runner
     public static void main(String[] arguments) throws Exception {
         Security.setProperty("jdk.tls.keyLimits", "AES/GCM/NoPadding KeyUpdate 2^17");
         TlsPeerConnectionTest.files = Path.of(arguments[0]);

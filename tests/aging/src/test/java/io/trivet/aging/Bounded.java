@@ -17,6 +17,7 @@ final class Bounded {
             Map.entry(".LogPage$Previous", 1_024),
             Map.entry(".HeavyHitters$Counter", 2 * 128),
             Map.entry(".RequestCounts$Client", 128),
+            Map.entry(".MemberMetrics$Growth", 300), // those of the last minutes
             // The header tables of two HTTP/2 connections, beside Undertow's constants.
             Map.entry(".HpackEncoder$DynamicTableEntry", 128),
             Map.entry(".HttpString", 256),
@@ -25,24 +26,35 @@ final class Bounded {
             Map.entry(".CheckpointManifest$Part", 100),
             Map.entry(".ScrubPass$Step", 100),
             Map.entry(".ScrubPass$$Lambda", 100),
-            // JRaft has these for each thread of a pool.
-            Map.entry(".Recyclers$DefaultHandle;", 200),
-            Map.entry(".Recyclers$DefaultHandle", 200),
-            Map.entry(".Recyclers$Stack", 200),
+            // A segment of the log has 8 MiB.
+            Map.entry("the Raft log", 2 * 8_192),
+            // One for each thousand keys.
+            Map.entry(".RangeCounts$Span", 50),
             // Pools, with 64 processors.
             Map.entry("trivet-rpc-", 4),
+            Map.entry("trivet-votes-", 4),
+            Map.entry("trivet-connect-", 2 * 8),
+            Map.entry("trivet-http-tls-", 32),
+            Map.entry("ForkJoinPool.commonPool-worker-", 64),
+            Map.entry("trivet-client", 16), // as many as calls in flight
             Map.entry("trivet-worker-", 128),
             Map.entry("trivet-raft-closure-", 64),
             Map.entry("JRaft-Node-ScheduleThreadPool", 20),
             Map.entry("JRaft-RPC-Processor-", 80),
             Map.entry("JRaft-Rpc-Closure-Executor-", 64),
-            Map.entry("Append-Entries-Thread-Send", 128));
+            Map.entry("Append-Entries-Thread-Send", 16),
+            // One for each thread that has handled an entry.
+            Map.entry(".SlicedCrc64", 128),
+            // These have no limit: a node keeps the address of each member since its start, which takes some dozen
+            // bytes.
+            Map.entry(".jraft.util.Endpoint", 100),
+            Map.entry(".NodeConfig$Address", 100));
 
     private Bounded() {}
 
-    static OptionalLong limit(String figure) {
+    static OptionalLong limit(Resource resource, String figure) {
         return LIMITS.entrySet().stream()
-                .filter(limit -> figure.endsWith(limit.getKey()))
+                .filter(limit -> resource != Resource.HEAP && figure.endsWith(limit.getKey()))
                 .mapToLong(limit -> (long) NODES * limit.getValue())
                 .findAny();
     }

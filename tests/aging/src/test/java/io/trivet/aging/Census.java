@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.trivet.client.Range;
 import io.trivet.server.Node;
 import io.trivet.server.flow.NodeMemory;
+import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataFolder;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.check.Scrubber;
@@ -13,6 +14,7 @@ import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.statemachine.Store;
 import io.trivet.testing.Poll;
+import io.trivet.torture.cluster.DiskUse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,6 +50,9 @@ final class Census {
 
     private final Figures.Builder figures = new Figures.Builder();
     private final Cluster cluster;
+
+    /** The series of all nodes together, as the client changes its node. They lack the label of the status: a rare one may come late. */
+    private final Set<String> series = new HashSet<>();
 
     private Census(Cluster cluster) {
         this.cluster = cluster;
@@ -142,13 +147,14 @@ final class Census {
     /** Counts a file with several hard links once. */
     private void countFiles(Node node) {
         Path home = node.config().dataDir().getParent();
+        Path log = DataFiles.log(Internals.find(node, DataFolder.class).raft());
         Map<Object, Long> sizes = new HashMap<>();
         Poll.until("no file is deleted while they are counted", () -> {
             sizes.clear();
             try (Stream<Path> files = Files.walk(home)) {
                 for (Path file : files.toList()) {
                     BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-                    sizes.put(attributes.fileKey(), attributes.size());
+                    sizes.put(attributes.fileKey(), file.startsWith(log) ? 0 : attributes.size());
                 }
                 return true;
             } catch (IOException | UncheckedIOException e) {
@@ -157,15 +163,15 @@ final class Census {
         });
         String id = node.config().nodeId();
         figures.add(Resource.FILES, id, sizes.size());
+        figures.add(Resource.DISK, "the Raft log", DiskUse.bytes(log) >> 10);
         figures.add(
                 Resource.DISK,
                 id,
                 sizes.values().stream().mapToLong(Long::longValue).sum() >> 10);
     }
 
-    /** The label with the status of responses does not count, because a rare one may come late. */
     private void readMetrics(Node node) {
-        Set<String> series = new HashSet<>();
+
         Internals.find(node, Metrics.class)
                 .scrape()
                 .lines()

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.alipay.sofa.jraft.Status;
 import io.trivet.client.TrivetClient;
+import io.trivet.client.TrivetException;
 import io.trivet.server.Host;
 import io.trivet.server.Node;
 import io.trivet.server.cli.Main;
@@ -110,17 +111,18 @@ final class Cluster {
         EmbeddedCluster own = embedded(); // that of the veterans would remember each guest
         veteranIds.forEach(veteran -> own.move(veterans.member(veteran)));
         Member member = own.member(id);
-        client.addMember(id, member.raft().toString(), member.http().toString());
+        operate(() ->
+                client.addMember(id, member.raft().toString(), member.http().toString()));
         guest = Optional.of(
                 start(own, id, Stream.concat(veteranIds.stream(), Stream.of(id)).toList()));
         own.awaitReady();
-        client.promoteMember(id);
+        operate(() -> client.promoteMember(id));
     }
 
     void removeGuest() throws IOException {
         if (guest.isPresent()) {
             String id = guest.get().config().nodeId();
-            client.removeMember(id);
+            operate(() -> client.removeMember(id));
             guest.get().close();
             guest = Optional.empty();
             LocalCluster.deleteTree(directory.resolve(id));
@@ -128,16 +130,34 @@ final class Cluster {
     }
 
     void transferTo(Node node) {
-        client.transferLeadership(node.config().nodeId());
+        operate(() -> client.transferLeadership(node.config().nodeId()));
         veterans.await("the new leader", node::isLeader);
     }
 
-    /** Takes a Raft snapshot. Without a new entry, it only truncates the log. */
+    /** Repeats a call that is refused because the previous change has not ended yet. */
+    private static void operate(Runnable call) {
+        Poll.until("the cluster accepts a change", () -> {
+            try {
+                call.run();
+                return true;
+            } catch (TrivetException e) {
+                if (e.status() != 503 && !"change_under_way".equals(e.code())) {
+                    throw e;
+                }
+                return false;
+            }
+        });
+    }
+
+    /** Takes a Raft snapshot of all that is applied. JRaft takes none while another runs, or before it has noted a new entry. */
     static void snapshot(Node node) {
+        long applied = store(node).appliedIndex();
+        JRaftNode raft = Internals.find(node, JRaftNode.class);
+        Poll.until(() -> raft.appliedIndex() >= applied);
         Poll.until("a snapshot is taken", () -> {
             CompletableFuture<Status> done = new CompletableFuture<>();
-            Internals.find(node, JRaftNode.class).snapshot(done::complete);
-            return done.join().isOk(); // the node may be taking one by itself
+            raft.snapshot(done::complete);
+            return done.join().isOk();
         });
     }
 

@@ -51,7 +51,9 @@ record Figures(String text, long addedBytes) {
         List<String> grown = new ArrayList<>();
         values().forEach((name, value) -> {
             long was = before.getOrDefault(name, 0L);
-            if (value > Bounded.limit(name.of()).orElse(name.resource().limit(was, addedBytes - earlier.addedBytes))) {
+            if (value
+                    > Bounded.limit(name.resource(), name.of())
+                            .orElse(name.resource().limit(was, addedBytes - earlier.addedBytes))) {
                 grown.add(name.change(was, value));
             }
         });

@@ -20,22 +20,22 @@ final class Jvm {
 
     static void measure(Figures.Builder figures) throws IOException, JMException {
         System.gc(); // the second collection frees what cleaners and soft references have kept
+        figures.add(
+                Resource.NATIVE_MEMORY, "allocated", Libc.INSTANCE.mallinfo2().allocatedBytes() >> 10);
         String histogram = (String) ManagementFactory.getPlatformMBeanServer()
                 .invoke(
                         new ObjectName("com.sun.management:type=DiagnosticCommand"),
                         "gcClassHistogram",
                         new Object[] {null},
                         new String[] {String[].class.getName()});
-        long bytes = 0;
+
         for (Matcher line = CLASS.matcher(histogram); line.find(); ) {
+            String name = line.group(3).replaceAll("(Lambda)[$/].*", "$1");
             boolean hasModule = line.group(4) != null;
-            figures.add(
-                    hasModule ? Resource.JDK_OBJECTS : Resource.OBJECTS,
-                    line.group(3).replaceAll("(Lambda)[$/].*", "$1"),
-                    Long.parseLong(line.group(1)));
-            bytes += Long.parseLong(line.group(2));
+            figures.add(hasModule ? Resource.JDK_OBJECTS : Resource.OBJECTS, name, Long.parseLong(line.group(1)));
+            figures.add(Resource.HEAP, name, Long.parseLong(line.group(2)) >> 10);
         }
-        figures.add(Resource.HEAP, "live", bytes >> 10);
+
         figures.add(
                 Resource.NATIVE_MEMORY, "allocated", Libc.INSTANCE.mallinfo2().allocatedBytes() >> 10);
         for (Thread thread : Thread.getAllStackTraces().keySet()) {

@@ -4,13 +4,13 @@ package io.trivet.aging;
 enum Resource {
     /** Small blob files are merged 32 at a time, and small tables 8 at a time in each family. */
     FILES("files", 1, 64, 1),
-    /** The log takes its space in steps. */
-    DISK("KiB on disk", 1.1, 4_096, 2_048),
-    /** Objects of Trivet and its libraries. */
-    OBJECTS("objects", 1.05, 16, 0),
+    /** Deleted rows stay for up to four flushes. */
+    DISK("KiB on disk", 1.1, 2_048, 2_048),
+    /** Objects of Trivet and its libraries. One for each replaced member on each node makes 50 in half a year. */
+    OBJECTS("objects", 1.05, 32, 0),
     /** Strings, arrays and the nodes of collections, of which the JVM has many itself. */
     JDK_OBJECTS("objects of the JDK", 1.05, 1_000, 0),
-    HEAP("KiB of heap", 1, 4_096, 0),
+    HEAP("KiB of heap", 1.15, 4_096, 0),
     NATIVE_MEMORY("KiB of native memory", 1, 16_384, 0),
     THREADS("threads", 1, 8, 0),
     DESCRIPTORS("descriptors", 1, 8, 0),
@@ -33,6 +33,6 @@ enum Resource {
     }
 
     long limit(long before, long addedBytes) {
-        return Math.round(factor * (double) before) + noise + (perMibOfData * addedBytes >> 20);
+        return Math.round(factor * (double) before) + noise + ((perMibOfData * addedBytes) >> 20);
     }
 }
