@@ -97,8 +97,9 @@ public final class ChangeLog {
                 read(view.catalog(), timeline.id(), range);
             }
             Gap gap = Gap.after(range, timeline);
-            if (gap == null && !hasEnded && view.endsAtFork(timeline) && to.isAfter(Points.time(Points.end(range)))) {
-                noteGap("the timeline has forked after " + Points.text(Points.end(range)));
+            if (gap == null && !hasEnded && view.mayLackWrites(timeline, to)) {
+                noteGap("the timeline has forked after "
+                        + Points.text(Instant.ofEpochMilli(range.end().stamp().wallMillis())));
             } else if (gap == null
                     && !hasEnded
                     && !to.equals(Instant.MAX)

@@ -218,6 +218,12 @@ public final class Extraction {
                     || search.lasts(timeline.id(), range.end());
             search.requireUnambiguous(timeline.id(), store, isCovered, view.option(timeline));
             time = Instant.ofEpochMilli(goal.position());
+            if (view.mayLackWrites(timeline, time)) {
+                throw view.explained(new ArchiveException(
+                        ExitCode.BACKUP,
+                        goal + " is after the last write before a fork: the nearest point is --revision "
+                                + store.revision() + view.option(timeline)));
+            }
         } else {
             for (Link link = replay.next(); link != null; link = replay.next()) {
                 replay.replica().apply(link.segment(), link.entries());

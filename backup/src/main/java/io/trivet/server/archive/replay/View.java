@@ -3,6 +3,7 @@ package io.trivet.server.archive.replay;
 import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.Fork;
 import io.trivet.server.archive.ObjectName;
+import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.TimelineId;
 import java.time.Instant;
@@ -89,6 +90,20 @@ public final class View {
         return !isReadWhole(timeline.id()) && !catalog.successors(timeline.id()).isEmpty();
     }
 
+    /**
+     * Whether the cluster may have written between the last entry before a fork and a time. An object's time does not rule that out, as
+     * a quiet copy may have uploaded it. A successor that begins with the same entry does.
+     */
+    boolean mayLackWrites(Timeline timeline, Instant time) {
+        Stamp last = Objects.requireNonNull(timeline.end()).stamp();
+        return endsAtFork(timeline)
+                && time.isAfter(Instant.ofEpochMilli(last.wallMillis()))
+                && from(timeline).stream()
+                        .skip(1)
+                        .flatMap(successor -> successor.bases().stream())
+                        .noneMatch(base -> base.end().stamp().equals(last));
+    }
+
     /** Fails if there are several timelines, and none is chosen. */
     void requireOne() throws ArchiveException {
         if (chosen == null && timelines().size() > 1) {
@@ -156,9 +171,14 @@ public final class View {
                 + (ignoresFork ? " --ignore-fork" : "");
     }
 
-    /** Adds to a refusal how to reach the points after each fork. */
+    /** Adds to a refusal how to reach the points of earlier timelines, and those after each fork. */
     ArchiveException explained(ArchiveException refusal) {
         StringBuilder message = new StringBuilder(String.valueOf(refusal.getMessage()));
+        List<Timeline> searched = timelines();
+        if (catalog.timelines().stream()
+                .anyMatch(other -> chosen != null && chosen.succeeds(other.id()) && !searched.contains(other))) {
+            message.append("\nolder points may be in an earlier timeline; archive list shows them");
+        }
         for (Timeline timeline : catalog.whole()) {
             TimelineId id = timeline.id();
             if (endsAtFork(timeline) && (chosen == null || id.equals(chosen))) {

@@ -3,6 +3,7 @@ package io.trivet.server.archive.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.archive.ArchiveException;
@@ -11,6 +12,7 @@ import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.age.Identities;
 import io.trivet.server.archive.replay.Archive;
+import io.trivet.server.archive.replay.ChangeLog;
 import io.trivet.server.archive.replay.Choice;
 import io.trivet.server.archive.replay.Extraction;
 import io.trivet.server.archive.replay.Goal;
@@ -19,9 +21,11 @@ import io.trivet.server.archive.run.ArchiveWorld.Event;
 import io.trivet.server.archive.run.ArchiveWorld.KeyPair;
 import io.trivet.server.backup.FileTarget;
 import io.trivet.server.backup.Progress;
+import io.trivet.statemachine.changes.KeyChange;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -210,6 +214,56 @@ class ArchiveEdgesTest {
         assertTrue(extract(new Goal.At(newest().end().time())).contains("may be the timeline of a copy"));
     }
 
+    @Test
+    void when_aQuietCopyHasStoredABaseAfterAWriteOfTheOriginal_then_noTimeLacksThatWrite() throws Exception {
+        Instant start = world.production.realTime();
+        world.production.put("common");
+        world.run(Duration.ofSeconds(1));
+        PlayedCluster copy = new PlayedCluster(world.production);
+        world.production.put("real");
+        world.run(Duration.ofSeconds(2));
+        Goal.At time = new Goal.At(world.production.realTime());
+        world.archivers.put("clone", new PlayedArchiver(copy, world.bucket, work, world.archivers.get("first").policy));
+        apply(Event.MINUTES);
+
+        assertTrue(extract(time).contains("the nearest point is --revision " + copy.entries.size()));
+        assertEquals(lastWrite(world.production), extract(time, inStatus()));
+        ChangeLog changes = new ChangeLog(session(), start, time.time(), new Discarded());
+        assertTrue(assertThrows(ArchiveException.class, () -> changes.run(Choice.NONE))
+                .getMessage()
+                .contains("incomplete"));
+    }
+
+    @Test
+    void when_theOriginalWasQuietUntilAFork_then_itsTimelineHasThatTime() throws Exception {
+        Goal time = new Goal.At(world.production.realTime());
+        apply(Event.CLONE, Event.CLONE_WRITES);
+
+        assertEquals(lastWrite(world.production), extract(time, inStatus()));
+    }
+
+    @Test
+    void when_aPointIsBeforeARollback_then_theRefusalMentionsTheEarlierTimeline() throws Exception {
+        Goal early = new Goal.Revision(world.production.entries.size());
+        apply(Event.WRITE, Event.WRITE, Event.WRITE, Event.WRITE, Event.ROLL_BACK);
+
+        assertTrue(extract(early, inStatus()).contains("an earlier timeline"));
+    }
+
+    private Choice inStatus() {
+        return new Choice(world.archivers.get("first").timeline.toString(), false);
+    }
+
+    private static final class Discarded implements ChangeLog.Output {
+        @Override
+        public void changed(Instant time, KeyChange change) {}
+
+        @Override
+        public boolean flush() {
+            return true;
+        }
+    }
+
     private void apply(Event... events) {
         List.of(events).forEach(world::apply);
     }
@@ -236,13 +290,16 @@ class ArchiveEdgesTest {
         return extract(goal, Choice.NONE);
     }
 
-    private String extract(Goal goal, Choice choice) throws Exception {
+    private Session session() throws Exception {
         Path key = Files.writeString(work.newFile(), KeyPair.FIRST.secret);
         Archive archive = new Archive(world.bucket, Identities.read(List.of(key), System.in));
-        Session session = new Session(archive, work, Progress.NONE, notes::add, world.production::realTime);
+        return new Session(archive, work, Progress.NONE, notes::add, world.production::realTime);
+    }
+
+    private String extract(Goal goal, Choice choice) throws Exception {
         try {
             return "the write at "
-                    + new Extraction(session, goal, new FileTarget(work.newFile(), true), "test")
+                    + new Extraction(session(), goal, new FileTarget(work.newFile(), true), "test")
                             .run(choice)
                             .saved()
                             .wallMillis();
