@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
@@ -19,6 +20,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,22 +142,38 @@ public record KeyMaterial(
             throws TlsException {
         List<X509Certificate> left = new ArrayList<>(certificate.certificates());
         List<X509Certificate> chain = new ArrayList<>();
-        X509Certificate next = left.stream()
-                .filter(candidate -> fits(privateKey, candidate.getPublicKey()))
-                .max(byValidity())
+        X509Certificate next = preferred(left.stream()
+                        .filter(candidate -> fits(privateKey, candidate.getPublicKey()))
+                        .toList())
                 .orElseThrow(() -> new TlsException(
                         "the key in " + key + " is not that of the certificate in " + certificate, null));
         while (next != null) {
             chain.add(next);
             left.remove(next);
             X509Certificate last = next;
-            next = left.stream()
+            List<X509Certificate> named = left.stream()
                     .filter(candidate -> candidate.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
-                    .max(Comparator.comparing((X509Certificate candidate) -> isIssuedBy(last, candidate))
-                            .thenComparing(byValidity()))
-                    .orElse(null);
+                    .toList();
+            List<X509Certificate> signers = named.stream()
+                    .filter(candidate -> isIssuedBy(last, candidate))
+                    .toList();
+            next = preferred(signers.isEmpty() ? named : signers).orElse(null);
         }
         return chain;
+    }
+
+    /** The first valid version of a certificate, or its renewal by the same issuer. Peers may not trust the issuer of another version. */
+    private static Optional<X509Certificate> preferred(List<X509Certificate> versions) {
+        Instant now = Instant.now();
+        Optional<X500Principal> issuer = versions.stream()
+                .filter(each -> !now.isBefore(each.getNotBefore().toInstant())
+                        && !now.isAfter(each.getNotAfter().toInstant()))
+                .map(X509Certificate::getIssuerX500Principal)
+                .findFirst();
+        return versions.stream()
+                .filter(each ->
+                        issuer.map(each.getIssuerX500Principal()::equals).orElse(true))
+                .max(byValidity());
     }
 
     /** Orders the versions of a renewed certificate. The greatest is valid already, and lasts longest. */

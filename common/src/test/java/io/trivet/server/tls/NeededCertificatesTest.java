@@ -84,6 +84,19 @@ class NeededCertificatesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "node/mid/9 mid/ca/20 mid/other/50",
+        "node/ca/9 node/other/50",
+        "node/mid/9 mid/old/-1 mid/ca/20",
+        "node/mid/9 mid2/ca/50 mid/ca/20"
+    })
+    void when_aCertificateHasSeveralIssuers_then_theFirstValidChainIsSent(String chain) throws Exception {
+        assertEquals(
+                now.plusDays(9).toInstant(),
+                TlsFiles.check("raft.tls", write(chain, "ca/ca/20")).time());
+    }
+
     @Test
     void when_anAuthorityWasRenewed_then_itIssuesUntilItsRootExpires() throws Exception {
         NodeConfig.Tls files = write("node/ca/-1 node/ca/9 ca/ca/5", null);
