@@ -277,6 +277,9 @@ public final class DatabaseFiles {
             rocks.compactFiles(options, database.family(family), names, level, -1, null);
             return true;
         } catch (RocksDBException e) {
+            if (Database.failed("merge tables of " + database.folder(), e) instanceof DamagedException damage) {
+                throw damage;
+            }
             // Another compaction has taken the files, or the space. A disk that fails shows where data is written.
             return false;
         }

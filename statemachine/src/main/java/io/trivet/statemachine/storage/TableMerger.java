@@ -1,7 +1,7 @@
 package io.trivet.statemachine.storage;
 
+import io.trivet.statemachine.command.DamagedException;
 import io.trivet.statemachine.storage.Database.Family;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -35,26 +35,36 @@ public final class TableMerger {
         this.files = database.files();
     }
 
-    /** Merges some tables, if the disk has space for that. Returns whether it has. */
-    public boolean step() {
-        return Arrays.stream(Family.values()).anyMatch(this::step);
+    /**
+     * Merges some tables, if the disk has space for that, and returns their number.
+     *
+     * @throws DamagedException when one is corrupt
+     */
+    public int step() {
+        for (Family family : Family.values()) {
+            int merged = step(family);
+            if (merged > 0) {
+                return merged;
+            }
+        }
+        return 0;
     }
 
-    private boolean step(Family family) {
+    private int step(Family family) {
         Long version = files.version(family);
         if (version.equals(finished.get(family))) {
-            return false;
+            return 0;
         }
         List<LevelMetaData> levels = files.levels(family);
         for (LevelMetaData level : levels.subList(1, levels.size())) { // RocksDB empties level 0 by itself
             List<SstFileMetaData> run = smallRun(level.files());
             if (!run.isEmpty()) {
                 long bytes = run.stream().mapToLong(SstFileMetaData::size).sum();
-                return bytes < files.spareBytes() && files.merge(family, run, level.level());
+                return bytes < files.spareBytes() && files.merge(family, run, level.level()) ? run.size() : 0;
             }
         }
         finished.put(family, version);
-        return false;
+        return 0;
     }
 
     /** Finds the first neighbours that fit into one table; none if too few do. */

@@ -1,7 +1,6 @@
 package io.trivet.statemachine.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -48,7 +47,7 @@ class TableMergerTest {
             Object rows = io.trivet.statemachine.Rows.of(database);
 
             // The end of a view makes RocksDB rewrite each table alone, which may get in a merge's way.
-            Poll.until(() -> !merger.step() && tables().size() <= 3 + 7);
+            Poll.until(() -> merger.step() == 0 && tables().size() <= 3 + 7);
 
             assertEquals(rows, io.trivet.statemachine.Rows.of(database));
         }
@@ -70,10 +69,10 @@ class TableMergerTest {
     void when_theDiskHasNoSpace_then_theMergeWaitsForSome() {
         flushEach(Family.CHANGES, FLUSHES, 10);
         database.files().limitCompactions(() -> 0);
-        assertFalse(merger.step());
+        assertEquals(0, merger.step());
 
         database.files().limitCompactions(() -> 1 << 20);
-        assertTrue(merger.step());
+        assertTrue(merger.step() > 0);
     }
 
     @Test
@@ -86,6 +85,17 @@ class TableMergerTest {
         Path merged = Collections.max(tables());
         Files.delete(merged);
         assertThrows(DamagedException.class, () -> database.files().scrub(merged));
+    }
+
+    @Test
+    void when_aTableIsCorrupt_then_theMergeReportsIt() throws IOException {
+        flushEach(Family.CHANGES, FLUSHES, 100);
+        Path table = Collections.min(tables());
+        byte[] bytes = Files.readAllBytes(table);
+        bytes[50] ^= 1;
+        Files.write(table, bytes);
+
+        assertThrows(DamagedException.class, merger::step);
     }
 
     /** Each checkpoint copies the manifest. Long keys make it as long as thousands of tables would. */
@@ -123,7 +133,7 @@ class TableMergerTest {
     }
 
     private void mergeAll() {
-        for (int steps = 0; merger.step(); steps++) {
+        for (int steps = 0; merger.step() > 0; steps++) {
             assertTrue(steps < 5, "it does not end");
         }
     }

@@ -33,8 +33,8 @@ public final class SnapshotSchedule implements Runnable {
     /** By which factor the log may exceed its limits while a member catches up. */
     private static final int CATCHING_UP_FACTOR = 10;
 
-    /** Fewer files cost too little for an early snapshot. */
-    private static final int MANY_FILES = 500;
+    /** The last snapshot keeps the tables that the store has merged since, and a new member would download each of them. */
+    private static final int MANY_TABLES = 500;
 
     private final Scheduler scheduler;
     private final Consumer<Closure> take;
@@ -46,6 +46,7 @@ public final class SnapshotSchedule implements Runnable {
     private final long everyEntries;
     private final long everyBytes;
     private long lastStart;
+    private long mergedAtStart;
     private boolean isRequested;
     private volatile long retryAt;
     private volatile boolean running;
@@ -89,27 +90,24 @@ public final class SnapshotSchedule implements Runnable {
         long writes = Math.max(entries, store.revision() - snapshots.lastRevision()); // an entry may have many
         long bytes = log.bytesAfter(snapshots.lastIndex());
         long now = scheduler.nanoTime();
-        boolean due = writes >= everyEntries || bytes >= everyBytes || now - lastStart >= everyNanos;
+        boolean due = writes >= everyEntries
+                || bytes >= everyBytes
+                || now - lastStart >= everyNanos
+                || space.mergedTables() - mergedAtStart >= MANY_TABLES;
         boolean postponed = catchingUp
                 && space.shortage().isEmpty() // or writes are refused, and hardly anything comes behind the snapshot
                 && writes < CATCHING_UP_FACTOR * everyEntries
                 && bytes < CATCHING_UP_FACTOR * everyBytes;
         // Without a new entry JRaft takes none, but cuts the log up to the last one, and not to the one before.
-        boolean wanted =
-                isRequested || (entries > 0 && (due || keepsMergedFiles())) || space.needsSnapshot(log.bytesAfter(0));
+        boolean wanted = isRequested || (due && entries > 0) || space.needsSnapshot(log.bytesAfter(0));
         isRequested = false;
         if (!wanted || postponed || running || now - retryAt < 0 || (space.isTight() && !space.canFlush())) {
             return;
         }
         running = true;
         lastStart = now;
+        mergedAtStart = space.mergedTables();
         snapshots.flushAndThen(() -> take.accept(this::ended));
-    }
-
-    /** Whether the store has merged most files of the last snapshot, which a new member would still download one by one. */
-    private boolean keepsMergedFiles() {
-        int files = snapshots.lastFiles();
-        return files > MANY_FILES && !space.isMerging() && store.files().size() < files / 2;
     }
 
     /** Called on the leader: checks whether a member that answers, and has space, has not yet reached the last snapshot. */

@@ -56,7 +56,6 @@ public final class Snapshots {
 
     private volatile long lastIndex;
     private volatile long lastRevision;
-    private volatile int lastFiles;
     private volatile boolean started;
     private volatile boolean stopping;
 
@@ -81,11 +80,6 @@ public final class Snapshots {
     /** The revision of the last snapshot that this node saved or loaded, 0 before the first. */
     long lastRevision() {
         return lastRevision;
-    }
-
-    /** The number of files in the last snapshot. */
-    int lastFiles() {
-        return lastFiles;
     }
 
     /** Those of the store's files, for other checkpoints too. */
@@ -153,19 +147,14 @@ public final class Snapshots {
             CheckpointManifest manifest = CheckpointManifest.write(folder, version, Instant.now(), digests);
             manifest.requireIndex(applied);
             addFiles(writer, folder);
-            remember(manifest);
+            lastRevision = manifest.revision();
+            lastIndex = manifest.index();
             saved.record(scheduler.nanoTime() - begun, TimeUnit.NANOSECONDS);
             done.run(Status.OK());
             LOG.info("saved a snapshot at index {}, revision {}", manifest.index(), manifest.revision());
         } catch (IOException | RuntimeException | Error e) {
             done.run(failed(e));
         }
-    }
-
-    private void remember(CheckpointManifest last) {
-        lastFiles = last.parts().size();
-        lastRevision = last.revision();
-        lastIndex = last.index();
     }
 
     /** Tells JRaft the files of a checkpoint that is in its place. */
@@ -214,7 +203,8 @@ public final class Snapshots {
                 LOG.info("loaded the snapshot at index {}, revision {}", index, store.revision());
             }
             digests.learn(folder, manifest);
-            remember(manifest);
+            lastRevision = manifest.revision();
+            lastIndex = index;
             if (started) {
                 release(reader);
             }

@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -68,7 +69,8 @@ public final class StorageSpace implements AutoCloseable {
     private volatile boolean tight;
     private volatile long storeBytes;
     private volatile long reserve;
-    private volatile boolean isMerging = true;
+    private volatile long mergedTables;
+    private long mergedSoFar; // the reclaimer's
     private long flushed; // the reclaimer's
     private boolean closed; // guarded by this
 
@@ -106,19 +108,40 @@ public final class StorageSpace implements AutoCloseable {
      * @param damaged receives what is found to be damaged on the way
      */
     public void startReclaiming(Consumer<DamagedException> damaged) {
-        reclaimer.every(RECLAIM_INTERVAL, this::reclaim);
-        reclaimer.repeat(RECLAIM_INTERVAL, () -> collectGarbage(damaged) ? COLLECT_PAUSE : RECLAIM_INTERVAL);
-        reclaimer.repeat(RECLAIM_INTERVAL, this::mergeTables);
+        repeat(
+                () -> {
+                    reclaim();
+                    return false;
+                },
+                damaged);
+        repeat(this::collectGarbage, damaged);
+        repeat(this::mergeTables, damaged);
     }
 
-    private Duration mergeTables() {
-        isMerging = store.mergeTables();
-        return isMerging ? COLLECT_PAUSE : RECLAIM_INTERVAL;
+    /** @param step returns whether there may be more to do */
+    private void repeat(BooleanSupplier step, Consumer<DamagedException> damaged) {
+        reclaimer.repeat(RECLAIM_INTERVAL, () -> {
+            try {
+                return step.getAsBoolean() ? COLLECT_PAUSE : RECLAIM_INTERVAL;
+            } catch (DamagedException e) {
+                damaged.accept(e);
+                return RECLAIM_INTERVAL;
+            }
+        });
     }
 
-    /** Whether the store may still have small table files to merge. */
-    public boolean isMerging() {
-        return isMerging;
+    private boolean mergeTables() {
+        int merged = store.mergeTables();
+        mergedSoFar += merged;
+        if (merged == 0) {
+            mergedTables = mergedSoFar;
+        }
+        return merged > 0;
+    }
+
+    /** How many small table files were merged since the start. A series of merges counts once it has ended. */
+    public long mergedTables() {
+        return mergedTables;
     }
 
     void stopReclaiming() {
@@ -278,14 +301,9 @@ public final class StorageSpace implements AutoCloseable {
     }
 
     /** Has the store give back some space of deleted long values. Returns whether there may be more. On the same thread. */
-    private boolean collectGarbage(Consumer<DamagedException> damaged) {
+    private boolean collectGarbage() {
         Urgency urgency = !shortage.isEmpty() ? Urgency.HIGHEST : tight ? Urgency.HIGH : Urgency.NORMAL;
-        try {
-            return (urgency == Urgency.NORMAL || mayRewrite()) && store.collectGarbage(urgency);
-        } catch (DamagedException e) {
-            damaged.accept(e);
-            return false;
-        }
+        return (urgency == Urgency.NORMAL || mayRewrite()) && store.collectGarbage(urgency);
     }
 
     /** With little space, the next step would need what the last one gives back only with the next snapshot. */
