@@ -36,8 +36,6 @@ final class Jvm {
             figures.add(Resource.HEAP, name, Long.parseLong(line.group(2)) >> 10);
         }
 
-        figures.add(
-                Resource.NATIVE_MEMORY, "allocated", Libc.INSTANCE.mallinfo2().allocatedBytes() >> 10);
         for (Thread thread : Thread.getAllStackTraces().keySet()) {
             figures.add(Resource.THREADS, thread.getName().replaceAll("\\d+", ""), 1);
         }
