@@ -137,8 +137,12 @@ public final class View {
     private boolean mayBeCopy(Timeline timeline, Timeline other) {
         if (timeline.id().succeeds(other.id()) || other.id().succeeds(timeline.id())) {
             return !catalog.successors(timeline.id()).contains(other.id());
-        } else if (other.bases().isEmpty()
-                || !other.id().cluster().equals(timeline.id().cluster())) {
+        }
+        return other.id().cluster().equals(timeline.id().cluster()) && beganDuring(timeline, other);
+    }
+
+    private static boolean beganDuring(Timeline timeline, Timeline other) {
+        if (other.bases().isEmpty()) {
             return false;
         }
         Instant start = Points.time(timeline.bases().get(0).end());
@@ -146,7 +150,7 @@ public final class View {
                 && Objects.requireNonNull(other.end()).stamp().wallMillis() > start.toEpochMilli();
     }
 
-    /** Warns if the last writes of a timeline are read although a cluster has left it. */
+    /** Warns if the last writes of a timeline are read although a cluster has left it, or if it began beside a running one. */
     void warn(Timeline timeline, Session session) {
         List<TimelineId> recorded =
                 catalog.forks().stream().map(Fork::successor).toList();
@@ -159,6 +163,15 @@ public final class View {
                     .accept(
                             "WARNING: a cluster has left the timeline " + timeline.id()
                                     + ", so its last writes may be rolled back, or those of a copy; compare it with the timeline in trivet status");
+        }
+        for (Timeline other : catalog.whole()) {
+            if (timeline.id().succeeds(other.id())
+                    && !recorded.contains(timeline.id())
+                    && beganDuring(timeline, other)) {
+                session.notes()
+                        .accept("WARNING: the timeline " + timeline.id() + " may be a copy's, as " + other.id()
+                                + " has writes from after its start; compare it with the timeline in trivet status");
+            }
         }
     }
 

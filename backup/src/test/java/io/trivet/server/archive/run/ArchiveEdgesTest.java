@@ -250,6 +250,19 @@ class ArchiveEdgesTest {
         assertTrue(extract(early, inStatus()).contains("an earlier timeline"));
     }
 
+    @Test
+    void when_aCopyThatIsBehindBeginsATimeline_andTheOriginalWritesOn_then_anExtractOfTheCopyWarns() throws Exception {
+        PlayedCluster copy = new PlayedCluster(world.production);
+        apply(Event.WRITE, Event.WRITE);
+        PlayedArchiver clone = new PlayedArchiver(copy, world.bucket, work, world.archivers.get("first").policy);
+        world.archivers.put("clone", clone);
+        apply(Event.MINUTES, Event.WRITE);
+
+        extract(new Goal.Latest(), new Choice(clone.timeline.toString(), false));
+
+        assertTrue(notes.stream().anyMatch(note -> note.contains("may be a copy's")), notes::toString);
+    }
+
     private Choice inStatus() {
         return new Choice(world.archivers.get("first").timeline.toString(), false);
     }
