@@ -32,10 +32,13 @@ class ArchitectureTest {
     @Test
     void when_classIsNotOneOfFew_then_itDoesNotKnowRocksDb() {
         noClasses()
-                .that(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(
-                                Database.class, DatabaseFiles.class, ImmutableFiles.class)
-                        .or(HasName.Predicates.nameMatching(
-                                ".*\\.(Scan|RocksOptions|NativeObjects|CompactionLimit|WriteThrottle)(\\$.*)?"))))
+                .that(
+                        DescribedPredicate.not(
+                                JavaClass.Predicates.belongToAnyOf(
+                                                Database.class, DatabaseFiles.class, ImmutableFiles.class)
+                                        .or(
+                                                HasName.Predicates.nameMatching(
+                                                        ".*\\.(Scan|TableMerger|RocksOptions|NativeObjects|CompactionLimit|WriteThrottle)(\\$.*)?"))))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.rocksdb..")
