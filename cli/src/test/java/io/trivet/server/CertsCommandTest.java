@@ -191,7 +191,7 @@ class CertsCommandTest {
                         "--set=http.tls.key=" + cert("node.key"),
                         "--set=http.tls.client_ca=" + cert("ca.crt"))
                 .succeeds("the trusted CA CN=Old CA in " + cert("ca.crt") + ", valid until " + end)
-                .expect(0, "trivet: http.tls needs a new certificate");
+                .expect(0, "trivet: http.tls needs a new certificate", "(expired)", "#replace-a-ca");
     }
 
     @Test

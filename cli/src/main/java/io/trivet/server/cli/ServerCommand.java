@@ -101,7 +101,7 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
     private void printExpiry(String section, CertificateExpiry expiry) {
         NodeSummary.printRow(out(), section, "first to expire is " + expiry);
         if (expiry.isNear(Instant.now())) {
-            warn(expiry.reminder(section));
+            warn(expiry.reminder(section, Instant.now()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.trivet.server.tls;
 
+import io.trivet.server.config.Installation;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -38,8 +39,11 @@ public record CertificateExpiry(Role role, X509Certificate certificate, Path fil
     }
 
     /** The warning for an expiry that {@link #isNear}, in a section of the configuration. */
-    public String reminder(String section) {
-        return section + " needs a new certificate, or nobody can connect any more: " + this;
+    public String reminder(String section, Instant now) {
+        boolean isAuthority = role == Role.CA || role == Role.TRUSTED_CA;
+        return section + " needs a new certificate, or nobody can connect any more: " + this
+                + (time().isBefore(now) ? " (expired)" : "")
+                + (isAuthority ? "; take all steps of " + Installation.file("docs/tls.md") + "#replace-a-ca" : "");
     }
 
     /** Returns the earlier expiry, and this one for a tie. */

@@ -196,7 +196,7 @@ public final class TlsFiles {
         Instant now = clock.instant();
         if (needed.first().isNear(now) && !now.isBefore(nextReminder)) {
             nextReminder = now.plus(Duration.ofDays(1));
-            LOG.warn("{}", needed.first().reminder(section));
+            LOG.warn("{}", needed.first().reminder(section, now));
         }
     }
 
