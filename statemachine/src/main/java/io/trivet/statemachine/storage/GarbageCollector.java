@@ -150,7 +150,7 @@ public final class GarbageCollector {
         return true;
     }
 
-    /** Returns whether it has found a file. */
+    /** Returns whether it has found a file, or has to look again. */
     private boolean choose(Urgency urgency) {
         Look look = new Look(files.version(Family.VALUES), urgency);
         if (look.equals(inVain)) {
@@ -160,12 +160,14 @@ public final class GarbageCollector {
         Set<Long> numbers = all.stream().map(Blobs::number).collect(Collectors.toSet());
         chosen.retainAll(numbers);
         lengths.keySet().retainAll(numbers);
-        List<Blobs> best = best(
-                all.stream().filter(file -> !chosen.contains(file.number())).toList(), urgency);
+        List<Blobs> candidates =
+                all.stream().filter(file -> !chosen.contains(file.number())).toList();
+        List<Blobs> best = best(candidates, urgency);
         long liveBytes = best.stream().mapToLong(Blobs::liveBytes).sum();
         if (best.isEmpty()) {
-            inVain = look;
-            return false;
+            boolean hasMeasured = measureSome(candidates);
+            inVain = hasMeasured ? null : look;
+            return hasMeasured;
         } else if (liveBytes > files.spareBytes()) {
             return false;
         }
@@ -176,31 +178,34 @@ public final class GarbageCollector {
     }
 
     private List<Blobs> best(List<Blobs> candidates, Urgency urgency) {
+        List<Blobs> small =
+                candidates.stream().filter(this::isSmall).limit(MAX_SMALL_FILES).toList();
         return candidates.stream()
                 .filter(file -> file.garbageShare() >= urgency.garbageShare)
                 .max(Comparator.comparingDouble(Blobs::garbageShare))
                 .map(List::of)
-                .orElseGet(() -> manySmall(candidates));
+                .orElse(small.size() == MAX_SMALL_FILES ? small : List.of());
     }
 
     /** A full file may be short by compression, and merging such files would give as many again. So their values are measured. */
-    private List<Blobs> manySmall(List<Blobs> candidates) {
-        long smallBytes = writeBufferBytes / SMALL_PART;
-        List<Blobs> small = candidates.stream()
-                .filter(file -> file.liveBytes() < smallBytes)
+    private boolean measureSome(List<Blobs> candidates) {
+        List<Blobs> shortFiles = candidates.stream()
+                .filter(file -> file.liveBytes() < writeBufferBytes / SMALL_PART)
                 .toList();
-        if (small.size() >= MAX_SMALL_FILES) {
-            small = small.stream()
-                    .filter(file -> liveLength(file) < smallBytes)
-                    .limit(MAX_SMALL_FILES)
-                    .toList();
+        if (shortFiles.size() < MAX_SMALL_FILES) {
+            return false;
         }
-        return small.size() == MAX_SMALL_FILES ? small : List.of();
+        List<Blobs> next = shortFiles.stream()
+                .filter(file -> !lengths.containsKey(file.number()))
+                .limit(MAX_SMALL_FILES)
+                .toList();
+        next.forEach(file -> lengths.put(file.number(), read(file, key -> {})));
+        return !next.isEmpty();
     }
 
-    private long liveLength(Blobs file) {
-        long length = lengths.computeIfAbsent(file.number(), number -> read(file, key -> {}));
-        return Math.round((1 - file.garbageShare()) * (double) length);
+    private boolean isSmall(Blobs file) {
+        Long length = lengths.get(file.number());
+        return length != null && (1 - file.garbageShare()) * length * SMALL_PART < writeBufferBytes;
     }
 
     private void begin(Blobs blobs) {
