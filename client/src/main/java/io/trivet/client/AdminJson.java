@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +57,12 @@ final class AdminJson {
         String complete = json.path("complete").textValue();
         return new ClusterStatus.Archive(
                 complete == null ? null : Instant.parse(complete),
-                Duration.ofMillis(Math.round(json.path("age_seconds").asDouble() * 1000)),
-                json.path("timeline").textValue());
+                Duration.ofMillis(Math.round(json.path("age_seconds").asDouble() * 1000)));
+    }
+
+    static Optional<String> archiveTimeline(Answer answer) {
+        return Optional.ofNullable(
+                Json.body(answer).path("archive").path("timeline").textValue());
     }
 
     private static ClusterStatus.Alert alert(JsonNode json) {

@@ -409,6 +409,11 @@ public final class AsyncTrivetClient {
         return transport.send(call, answer -> AdminJson.status(ok(answer)));
     }
 
+    public CompletableFuture<Optional<String>> archiveTimeline() {
+        return transport.send(
+                reading(CLUSTER).withoutTimeoutParameter(), answer -> AdminJson.archiveTimeline(ok(answer)));
+    }
+
     public CompletableFuture<Void> addMember(String id, String raft, String http) {
         return change("POST", CLUSTER + "/members", member(id, raft, http));
     }

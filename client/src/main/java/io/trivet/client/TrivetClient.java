@@ -299,6 +299,11 @@ public final class TrivetClient implements AutoCloseable {
         return read(async.status());
     }
 
+    /** The timeline that an archiver has last reported to the responding node; empty if none has. It needs no quorum. */
+    public Optional<String> archiveTimeline() {
+        return read(async.archiveTimeline());
+    }
+
     /**
      * Adds a node, which has a vote once it has caught up.
      *

@@ -117,8 +117,10 @@ final class StatusCommand extends ClusterCommand {
         ClusterStatus.Archive archive = status.archive();
         if (archive != null) {
             printf("%narchive: %s%n", describe(archive));
-            if (archive.timeline() != null) {
-                print("timeline: " + archive.timeline());
+            try (TrivetClient client = endpoints.connectTo(status.node())) {
+                client.archiveTimeline().ifPresent(timeline -> print("timeline: " + timeline));
+            } catch (TrivetException e) {
+                warn("cannot read the archive's timeline: " + e.getMessage());
             }
         }
         print(status.alerts().stream().filter(Alert::firing).toList());

@@ -79,17 +79,8 @@ public record ClusterStatus(
      *
      * @param complete every write that was acknowledged until then can be restored; null if no archiver vouches for the archive
      * @param age the time since it was last complete, or else since the first report
-     * @param timeline the one that an archiver has last reported to the responding node; null if none has
      */
-    public record Archive(
-            @Nullable Instant complete,
-            Duration age,
-            @Nullable String timeline) {
-        /** An archive whose timeline is not known. */
-        public Archive(@Nullable Instant complete, Duration age) {
-            this(complete, age, null);
-        }
-    }
+    public record Archive(@Nullable Instant complete, Duration age) {}
 
     /**
      * Something that is wrong now.
