@@ -73,7 +73,6 @@ final class Busy implements Profile {
                 "retention.revisions=" + RETAINED_REVISIONS,
                 "audit.file=" + home.resolve("audit.log"),
                 "audit.required=true",
-                "http.idle_timeout=1h", // the raw client acknowledges no ping during a census
                 "audit.max_size=64KiB",
                 "audit.max_files=3"));
         return all;

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
 
 /** Brings a cluster into the same state each time, and measures it. */
 final class Census {
-    /** A short task is repeated, and its lowest CPU time counts. */
+    /** A short task is repeated, and its median CPU time counts. */
     private static final int REPETITIONS = 5;
 
     private static final List<String> QUOTAS = List.of(
@@ -131,11 +132,12 @@ final class Census {
     }
 
     private void time(String name, Task task) throws IOException {
-        long lowest = Long.MAX_VALUE;
+        long[] nanos = new long[REPETITIONS];
         for (int i = 0; i < REPETITIONS; i++) {
-            lowest = Math.min(lowest, cpuNanos(task));
+            nanos[i] = cpuNanos(task);
         }
-        figures.add(Resource.CPU, name, lowest / 1_000_000);
+        Arrays.sort(nanos);
+        figures.add(Resource.CPU, name, nanos[REPETITIONS / 2] / 1_000_000);
     }
 
     private static long cpuNanos(Task task) throws IOException {

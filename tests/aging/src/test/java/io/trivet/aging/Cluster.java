@@ -38,6 +38,7 @@ final class Cluster {
     private static final List<String> SETTINGS = List.of(
             "raft.election_timeout=10s",
             "limits.default_timeout=60s",
+            "http.idle_timeout=1h", // raw clients acknowledge no ping during a census
             "auth.root_token=" + ROOT_TOKEN,
             "storage.row_cache=1MiB",
             "storage.value_cache=1MiB",
