@@ -130,9 +130,12 @@ final class Cluster {
         }
     }
 
+    /** A transfer within milliseconds of the last one can succeed without an effect, so it is repeated. */
     void transferTo(Node node) {
-        operate(() -> client.transferLeadership(node.config().nodeId()));
-        veterans.await("the new leader", node::isLeader);
+        Poll.until("the node leads", () -> {
+            operate(() -> client.transferLeadership(node.config().nodeId()));
+            return node.isLeader();
+        });
     }
 
     /** Repeats a call that is refused because the previous change has not ended yet. */
