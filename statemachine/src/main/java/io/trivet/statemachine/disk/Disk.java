@@ -118,7 +118,7 @@ public final class Disk {
             return;
         }
         makeFolders(parent(folder));
-        Files.createDirectory(folder, only(OWNERS_FOLDER));
+        Files.createDirectories(folder, only(OWNERS_FOLDER)); // another node may be making the same parent
         sync(parent(folder));
     }
 
