@@ -24,6 +24,7 @@ import io.trivet.statemachine.outcome.Outcome.Reason;
 import io.trivet.statemachine.outcome.OutcomeCodec;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.Database;
+import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -366,8 +367,12 @@ final class Applier {
         long revision = pending.state().revision();
         long target = Math.min(compact.revision(), revision);
         pending.advance(entry.index(), entry.term());
+        if (!compact.isAutomatic() && pending.level() >= Level.NINTH_RELEASE && target > published.clientCompacted()) {
+            Meta.putClientCompacted(pending.batch(), target);
+            published.publishClientCompacted(target);
+        }
         if (target > pending.state().compactedRevision()) {
-            pending.compact(target);
+            pending.compact(target, compact.isAutomatic());
             // Readers learn that the past is compacted before its rows disappear.
             published.publish(published.state().withCompactedRevision(target));
             pending.write();

@@ -27,6 +27,7 @@ import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Change.Kind;
+import io.trivet.statemachine.storage.CompactedDeletions;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.CurrentRecords.Row;
 import io.trivet.statemachine.storage.Cursor;
@@ -432,8 +433,17 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         }
     }
 
-    /** Forgets the past before a revision, all of which must be in the database; see {@link #isWritten}. */
-    void compact(long revision) {
+    /**
+     * Forgets the past before a revision, all of which must be in the database; see {@link #isWritten}.
+     *
+     * @param isAutomatic as in {@link Command.Compact}
+     */
+    void compact(long revision, boolean isAutomatic) {
+        if (isAutomatic) {
+            Compaction.summarize(database, batch, state.compactedRevision() + 1, revision + 1);
+        } else {
+            CompactedDeletions.clear(batch);
+        }
         Compaction.into(database, batch, state.compactedRevision() + 1, revision + 1);
         state = state.withCompactedRevision(revision);
     }

@@ -1,5 +1,9 @@
 package io.trivet.statemachine;
 
+import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.storage.Change;
+import io.trivet.statemachine.storage.CompactedDeletions;
+import io.trivet.statemachine.storage.CompactedDeletions.Deletion;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
@@ -8,6 +12,8 @@ import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.SupersededValues;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongFunction;
 
 /**
@@ -33,6 +39,28 @@ final class Compaction {
         try (Cursor rows = view.rows(Family.HISTORY, notes.apply(first), notes.apply(last + 1))) {
             rows.skip(MAX_NOTES);
             return rows.hasRow() ? Math.max(first, Keys.notedRevision(rows.key()) - 1) : last;
+        }
+    }
+
+    /** Adds the deletions from one revision up to, but not including, another to the store's {@link CompactedDeletions}. All deletions are noted. */
+    static void summarize(Database database, Batch batch, long first, long end) {
+        List<Deletion> deletions = new ArrayList<>();
+        try (Cursor notes = database.rows(Family.HISTORY, Keys.note(first), Keys.note(end))) {
+            for (; notes.hasRow(); notes.next()) {
+                long revision = Keys.notedRevision(notes.key());
+                byte[] row = database.get(Family.CHANGES, Keys.change(revision, Keys.notedOrdinal(notes.key())));
+                if (row == null) {
+                    throw new StoreException("the store has lost the change of revision " + revision);
+                }
+                Change change = Change.decode(row);
+                if (change.kind() != Change.Kind.PUT) {
+                    deletions.add(Deletion.of(change.key(), revision));
+                }
+            }
+        }
+        CompactedDeletions summary = CompactedDeletions.of(database);
+        if (!deletions.isEmpty() || summary.entries().isEmpty()) { // an empty one may not be stored yet
+            summary.with(deletions).put(batch);
         }
     }
 

@@ -4,6 +4,7 @@ import io.trivet.statemachine.cache.ValueRef;
 import io.trivet.statemachine.changes.ChangeReader;
 import io.trivet.statemachine.changes.ChangesRequest;
 import io.trivet.statemachine.changes.ChangesResult;
+import io.trivet.statemachine.list.LastChangeScan;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
@@ -91,6 +92,15 @@ public final class HeldView implements AutoCloseable {
             }
         }
         return scan.result();
+    }
+
+    /** Does the next step of a scan. Returns false after {@link Store#replaceWith}: begin another scan. */
+    public boolean step(LastChangeScan scan) {
+        return ifHeld(live -> {
+                    scan.step(view);
+                    return scan;
+                })
+                != null;
     }
 
     /** Null if the view has ended. */

@@ -3,6 +3,7 @@ package io.trivet.statemachine;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.LongValues;
@@ -30,6 +31,7 @@ final class PublishedState {
     private volatile Accounts accounts = Accounts.NONE;
     private volatile @Nullable Migration migration;
     private volatile long recalled;
+    private volatile long clientCompacted;
     private volatile List<ChangeListener> listeners = List.of();
 
     PublishedState(StoreState state, Membership membership, int level, ClusterTime time) {
@@ -144,9 +146,19 @@ final class PublishedState {
         return state.firstChange(recalled);
     }
 
-    /** Publishes what only a migration, a restore and a takeover change. */
+    /** See {@link Store#clientCompacted}. */
+    long clientCompacted() {
+        return level >= Level.NINTH_RELEASE ? clientCompacted : Math.max(0, firstChange() - 1);
+    }
+
+    void publishClientCompacted(long revision) {
+        clientCompacted = revision;
+    }
+
+    /** Publishes what no ordinary write changes. */
     void publishRare(RowSource rows) {
         migration = Migration.of(rows);
         recalled = Meta.recalled(rows);
+        clientCompacted = Meta.clientCompacted(rows);
     }
 }

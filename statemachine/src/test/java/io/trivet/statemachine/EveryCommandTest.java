@@ -215,6 +215,7 @@ class EveryCommandTest {
                 store.revision(),
                 store.compactedRevision(),
                 store.firstChange(),
+                store.clientCompacted(),
                 store.wallMillis(),
                 store.level(),
                 store.membership(),

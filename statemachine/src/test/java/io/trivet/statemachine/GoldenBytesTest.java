@@ -626,6 +626,9 @@ class GoldenBytesTest {
         assertArrayEquals(
                 hex(head + root + compact),
                 ProposalCodec.encode(new Proposal(1, List.of(Write.ownCompaction(7, 9))), 9));
+        assertArrayEquals(
+                hex(head + root + "22" + "0000000000000007"),
+                ProposalCodec.encode(new Proposal(1, List.of(Write.ownCompaction(7, 10))), 10));
     }
 
     @Test

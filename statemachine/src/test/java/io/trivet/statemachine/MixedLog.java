@@ -154,7 +154,8 @@ final class MixedLog {
     }
 
     private Command compact() {
-        return new Command.Compact(Math.max(0, store.revision() + 1 - random.nextInt(4)));
+        boolean isAutomatic = store.level() >= Level.NINTH_RELEASE && random.nextBoolean();
+        return new Command.Compact(Math.max(0, store.revision() + 1 - random.nextInt(4)), isAutomatic);
     }
 
     private Command renewLock() {

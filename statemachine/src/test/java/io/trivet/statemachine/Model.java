@@ -56,6 +56,10 @@ final class Model {
     long term;
     long revision;
     long compacted;
+
+    /** The store can prove nothing about the changes up to this revision. */
+    long unprovable;
+
     long clock;
     int level = Level.OLDEST;
 
@@ -155,7 +159,12 @@ final class Model {
             revision = level >= 5 ? Math.max(1, revision) : revision;
             return new Outcome.LevelRaised(revision, level);
         }
-        compacted = Math.max(compacted, Math.min(revision, ((Command.Compact) command).revision()));
+        Command.Compact compact = (Command.Compact) command;
+        long target = Math.min(revision, compact.revision());
+        if (!compact.isAutomatic() && (level >= 10 || target > compacted)) {
+            unprovable = Math.max(unprovable, target);
+        }
+        compacted = Math.max(compacted, target);
         return new Outcome.Compacted(revision, compacted);
     }
 

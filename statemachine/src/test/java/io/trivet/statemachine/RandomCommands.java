@@ -95,7 +95,8 @@ final class RandomCommands {
         byte[] key = KEYS.get(random.nextInt(KEYS.size()));
         int kind = random.nextInt(100);
         if (kind < 3) {
-            return new Command.Compact(random.nextLong(revisions + 5));
+            boolean isAutomatic = level >= Level.NINTH_RELEASE && random.nextInt(5) > 0;
+            return new Command.Compact(random.nextLong(revisions + 5), isAutomatic);
         }
         if (kind == 3 && random.nextInt(5) == 0) {
             return raiseTo(Math.max(Level.TRANSACTIONS, level + random.nextInt(Level.NEWEST - level + 1)));

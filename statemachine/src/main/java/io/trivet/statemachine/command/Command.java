@@ -542,18 +542,30 @@ public sealed interface Command {
      * Forgets everything that no read at {@code revision} or later can see. Changes no record and takes no revision.
      *
      * @param revision the oldest revision that stays readable; values above the store's revision mean the store's
-     *     revision, values at or below the compacted revision change nothing
+     *     revision, values at or below the compacted revision compact nothing
+     * @param isAutomatic whether the cluster has decided it, and no client. The store then keeps a summary, by which quiet watches go on
      */
-    record Compact(long revision) implements Command {
+    record Compact(long revision, boolean isAutomatic) implements Command {
         public Compact {
             Valid.counters(revision);
         }
 
         static final int KIND = 3;
+        static final int KIND_AUTOMATIC = 34;
+
+        /** A compaction that counts as a client's. */
+        public Compact(long revision) {
+            this(revision, false);
+        }
 
         @Override
         public void write(ByteWriter out) {
-            out.unsignedByte(KIND).counter(revision);
+            out.unsignedByte(isAutomatic ? KIND_AUTOMATIC : KIND).counter(revision);
+        }
+
+        @Override
+        public int level() {
+            return isAutomatic ? Level.NINTH_RELEASE : Level.OLDEST;
         }
 
         @Override

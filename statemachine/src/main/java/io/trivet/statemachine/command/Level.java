@@ -21,7 +21,8 @@ package io.trivet.statemachine.command;
  *   <li>the eighth release: a {@link MigrationStep.Abort} that deletes records takes a revision, the token of a
  *       {@link Command.Compact} is checked, and a token can have {@link Permission.Access#BACKUP}
  *   <li>the ninth release: a request to the leader for a change of the members or the leader names the client's token, and can change
- *       a member's address for clients; {@link Command.Expire} deletes old idempotency results
+ *       a member's address for clients; {@link Command.Expire} deletes old idempotency results; a {@link Command.Compact} can be automatic, and
+ *       the store notes how far clients have compacted
  * </ol>
  */
 public final class Level {

@@ -178,6 +178,7 @@ public final class ProposalCodec {
             case Command.DeleteToken.KIND -> new Command.DeleteToken(in.text());
             case Command.ChangeAccounts.KIND -> new Command.ChangeAccounts(in.counter(), AccountChange.read(in));
             case Command.Compact.KIND -> new Command.Compact(in.counter());
+            case Command.Compact.KIND_AUTOMATIC -> new Command.Compact(in.counter(), true);
             case Command.ChangeMembers.KIND -> new Command.ChangeMembers(Membership.read(in, false));
             case Command.ChangeMembers.KIND_WITH_OBSERVERS -> new Command.ChangeMembers(Membership.read(in, true));
             case Command.RaiseLevel.KIND -> Command.RaiseLevel.read(in);

@@ -29,7 +29,7 @@ public record Write(
      */
     public static Write ownCompaction(long revision, int level) {
         TokenVersion token = level >= Level.EIGHTH_RELEASE ? TokenVersion.ROOT : null;
-        return new Write(new Command.Compact(revision), token, null, null);
+        return new Write(new Command.Compact(revision, level >= Level.NINTH_RELEASE), token, null, null);
     }
 
     /** The {@link Level} that a cluster must have for this to get into its log. */

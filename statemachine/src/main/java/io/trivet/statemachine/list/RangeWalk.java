@@ -36,6 +36,7 @@ final class RangeWalk implements AutoCloseable {
 
     private byte[] key = {};
     private byte @Nullable [] row;
+    private boolean hasChangedSince;
 
     private final int maxSteps;
     private int steps;
@@ -85,9 +86,11 @@ final class RangeWalk implements AutoCloseable {
             skipNoted(first);
             findNoted();
         }
+        byte[] current = row;
         if (noted != null && !(countsOnly && wasCreated(row))) {
             row = isNoted ? history.rowAt(key, row, revision) : history.walkBack(row, revision);
         }
+        hasChangedSince = isNoted || row != current;
         steps++;
         return true;
     }
@@ -157,6 +160,11 @@ final class RangeWalk implements AutoCloseable {
     /** Its row at the revision, null when it had none. Where records are only counted, it may be any bytes. */
     byte @Nullable [] row() {
         return row;
+    }
+
+    /** Whether the key has changed after the revision. Valid only for a walk at the compacted revision that does not just count. */
+    boolean hasChangedSince() {
+        return hasChangedSince;
     }
 
     /** Whether it has looked at as many keys as it should. */

@@ -77,6 +77,12 @@ public final class Keys {
         return ByteBuffer.wrap(rowKey).getLong(Short.BYTES) & Long.MAX_VALUE;
     }
 
+    /** @param rowKey of a {@link #note} */
+    public static int notedOrdinal(byte[] rowKey) {
+        int at = Short.BYTES + Long.BYTES;
+        return rowKey.length == at ? 0 : ByteBuffer.wrap(rowKey).getInt(at);
+    }
+
     /** @param rowKey a row of {@code history}, at least 8 bytes long */
     public static long historyRevision(byte[] rowKey) {
         return ~ByteBuffer.wrap(rowKey).getLong(rowKey.length - Long.BYTES);

@@ -24,10 +24,14 @@ public final class Meta {
 
     public static final byte[] STATE = name("state");
 
+    /** The row of {@link CompactedDeletions}. */
+    static final byte[] DELETIONS = name("deletions");
+
     private static final byte[] FORMAT_NAME = name("format");
     private static final byte[] CLUSTER = name("cluster");
     private static final byte[] MEMBERS = name("members");
     private static final byte[] RECALLED = name("recalled");
+    private static final byte[] CLIENT_COMPACTED = name("client-compacted");
 
     private Meta() {}
 
@@ -112,6 +116,17 @@ public final class Meta {
         batch.clear(Family.HISTORY);
         batch.clear(Family.CHANGES);
         batch.delete(Family.META, RECALLED);
+        CompactedDeletions.clear(batch);
+    }
+
+    /** Notes the revision up to which a client has compacted. */
+    public static void putClientCompacted(Batch batch, long revision) {
+        putNumber(batch, CLIENT_COMPACTED, revision);
+    }
+
+    /** The revision of {@link #putClientCompacted}; 0 for none, as always before {@link Level#NINTH_RELEASE}. */
+    public static long clientCompacted(RowSource rows) {
+        return number(rows, CLIENT_COMPACTED, 0);
     }
 
     /** The revision that {@link #putRecalled} has noted, which may be compacted since; -1 for none. */
