@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * own store has not applied. So all writes would wait for its disk, while the followers hear it and ask for no election. It hands over:
  *
  * <ul>
- *   <li>when its log has not synced for an election timeout what a quorum has,
+ *   <li>when its log has not synced what a quorum has, for an election timeout and ten times as long as it usually takes,
  *   <li>when its store has been in one call for two election timeouts, and another voter has applied more,
  *   <li>when its syncs have been slow for five seconds, and those of a quorum are ten times as fast,
  *   <li>when its data is damaged. Such a node exits once the others commit entries without it: its repair may take long, or fail.
@@ -153,7 +153,7 @@ final class DiskMonitor {
     private boolean act(long now) {
         Damage damage = health.damage();
         long heldUp = cluster.heldUpNanos();
-        if (heldUp > patience.toNanos() && cluster.isLeader()) {
+        if (isHang(heldUp) && cluster.isLeader()) {
             cluster.handOver(null, Duration.ZERO); // the entries in flight wait for this disk
             LOG.warn(
                     "this node's disk has synced nothing for {} ms, while others did: another is to lead",
@@ -168,6 +168,11 @@ final class DiskMonitor {
             return false;
         }
         return true;
+    }
+
+    /** Where all disks are slow, the others often finish first. An election would then only add an outage, as votes are synced too. */
+    private boolean isHang(long heldUpNanos) {
+        return heldUpNanos > patience.toNanos() && DiskHealth.isSlow(Duration.ofNanos(heldUpNanos), health.syncTime());
     }
 
     private boolean isStoreStuck() {

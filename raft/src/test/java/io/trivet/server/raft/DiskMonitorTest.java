@@ -31,6 +31,7 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
             clock, this, health, (message, cause) -> done.add("exit"), Duration.ofSeconds(1), true, Runnable::run);
     private List<MemberView> followers = List.of(follower("b", 10, QUICK), follower("c", 10, QUICK));
     private boolean leads = true;
+    private Duration heldUp = Duration.ZERO;
 
     private static MemberView follower(String id, long applied, Duration syncTime) {
         NodeConfig.Address address = NodeConfig.Address.parse(id + ":1");
@@ -68,7 +69,7 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
 
     @Override
     public long heldUpNanos() {
-        return 0;
+        return heldUp.toNanos();
     }
 
     @Override
@@ -111,6 +112,20 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
         assertEquals(List.of("to b"), done);
         syncSlowly(6);
         assertEquals(List.of("to b", "to b"), done);
+    }
+
+    @Test
+    void when_allDisksAreSlowAndTheOthersFinishFirst_then_theLeaderStays_untilItsOwnHangs() {
+        Duration sync = Duration.ofSeconds(3);
+        followers = List.of(follower("b", 10, sync), follower("c", 10, sync));
+        run(3, () -> health.synced(sync.toNanos()));
+        heldUp = sync;
+        run(10, () -> health.synced(sync.toNanos()));
+        assertEquals(List.of(), done);
+
+        heldUp = sync.multipliedBy(11);
+        run(1, () -> {});
+        assertEquals(List.of("to any"), done);
     }
 
     @Test
