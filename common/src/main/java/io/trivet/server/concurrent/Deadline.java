@@ -75,6 +75,11 @@ public final class Deadline {
                 : this;
     }
 
+    /** Postpones it to this long from now, as far as its {@link QueueTimeout} allows. */
+    public Deadline postponedFor(Duration time) {
+        return postponedTo(begunNanos + (scheduler.nanoTime() + time.toNanos() - firstNanos));
+    }
+
     /** The whole milliseconds that are left, 0 once it has passed. */
     public long remainingMillis() {
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos - scheduler.nanoTime()));

@@ -13,24 +13,35 @@ import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The log as the running node provides it. */
 record ClusterLog(Scheduler scheduler, WriteQueue writes, Reads reads, ClusterClock clock, LogState log)
         implements ReplicatedLog {
 
-    /**
-     * Also tells a timed request what it has waited for. On the leader that is the disk while the log is writing, and otherwise
-     * the other members.
-     */
     @Override
     public CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
+        return timed(thread, () -> writes.propose(write, outcomeBytes, deadline, thread));
+    }
+
+    @Override
+    public CompletableFuture<Outcome> renew(Write write, Deadline deadline, BooleanSupplier canLive, Executor thread) {
+        return timed(thread, () -> writes.renew(write, deadline, canLive, thread));
+    }
+
+    /**
+     * Tells a timed request what its write has waited for. On the leader that is the disk while the log is writing, and otherwise
+     * the other members.
+     */
+    private CompletableFuture<Outcome> timed(Executor thread, Supplier<CompletableFuture<Outcome>> write) {
         if (!(thread instanceof TimedRequest) || !isLeader()) {
-            return TimedRequest.timed(thread, Wait.LEADER, () -> writes.propose(write, outcomeBytes, deadline, thread));
+            return TimedRequest.timed(thread, Wait.LEADER, write);
         }
         long begun = scheduler.nanoTime();
         long writing = log.writingNanos();
-        return writes.propose(write, outcomeBytes, deadline, thread).whenComplete((outcome, failure) -> {
+        return write.get().whenComplete((outcome, failure) -> {
             long nanos = scheduler.nanoTime() - begun;
             long disk = Math.max(0, Math.min(nanos, log.writingNanos() - writing));
             TimedRequest.waited(thread, Wait.DISK, disk);

@@ -7,6 +7,7 @@ import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,14 @@ public interface ReplicatedLog {
     default CompletableFuture<Outcome> propose(Write write, Deadline deadline, Executor thread) {
         return propose(write, 0, deadline, thread);
     }
+
+    /**
+     * Proposes the renewal of a lease or lock. A timeout would only cost its client that lease or lock, so the deadline is also postponed for as
+     * long as this node has the leader that the renewal waits for.
+     *
+     * @param canLive whether a response is still of use; asked after the deadline, on any thread, and must not block
+     */
+    CompletableFuture<Outcome> renew(Write write, Deadline deadline, BooleanSupplier canLive, Executor thread);
 
     /**
      * Completes once the store on this node holds every write that was acknowledged anywhere before this call. Fails

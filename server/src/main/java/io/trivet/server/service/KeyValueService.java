@@ -129,9 +129,16 @@ public final class KeyValueService {
     }
 
     private CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
-        return log.propose(write, outcomeBytes, deadline, thread)
-                .handle((outcome, failure) -> new WriteResult(outcome, failure, scheduler.nanoTime()))
+        CompletableFuture<Outcome> proposed = RenewalTime.isRenewal(write.command())
+                ? log.renew(write, deadline, renewalTime(write.command())::remains, thread)
+                : log.propose(write, outcomeBytes, deadline, thread);
+        return proposed.handle((outcome, failure) -> new WriteResult(outcome, failure, scheduler.nanoTime()))
                 .thenApplyAsync(this::outcome, thread);
+    }
+
+    private RenewalTime renewalTime(Command renewal) {
+        Supplier<Long> ttl = () -> fromStore(() -> RenewalTime.ttlMillis(renewal, store));
+        return new RenewalTime(scheduler, () -> DONE.thenApplyAsync(now -> ttl.get(), workers));
     }
 
     /** Does a transaction that cannot change anything, as a read. */

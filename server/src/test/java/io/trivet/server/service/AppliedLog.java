@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Has every write committed and applied at once, and notes those that were proposed. */
@@ -71,6 +72,11 @@ public class AppliedLog implements ReplicatedLog {
     public CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
         proposed.add(write.command());
         return losesWrites ? new CompletableFuture<>() : CompletableFuture.completedFuture(applyWrites(List.of(write)));
+    }
+
+    @Override
+    public CompletableFuture<Outcome> renew(Write write, Deadline deadline, BooleanSupplier canLive, Executor thread) {
+        return propose(write, 0, deadline, thread);
     }
 
     @Override

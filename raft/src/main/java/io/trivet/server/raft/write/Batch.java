@@ -109,7 +109,7 @@ final class Batch implements Iterable<PendingWrite> {
     Deadline deadline() {
         Deadline latest = first().deadline;
         for (PendingWrite write : pending) {
-            latest = latest.later(write.deadline);
+            latest = latest.later(write.deadlineForLeader());
         }
         return latest;
     }

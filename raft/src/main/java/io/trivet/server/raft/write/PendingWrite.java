@@ -9,6 +9,7 @@ import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,12 @@ final class PendingWrite {
     final boolean sharesEntry;
 
     Deadline deadline;
+
+    /** Fires at the deadline. */
+    volatile Scheduler.Timeout timeout = () -> {};
+
+    /** Whether the lease or lock that a local client renews can still live; null for other writes. */
+    @Nullable BooleanSupplier canLive;
 
     /** The level that the cluster needs for it. */
     final int level;
@@ -74,6 +81,11 @@ final class PendingWrite {
 
     void postpone(long movedAt) {
         deadline = deadline.postponedTo(movedAt);
+    }
+
+    /** How long the leader may take for it. The queue ends a renewal earlier if it has to. */
+    Deadline deadlineForLeader() {
+        return canLive == null ? deadline : deadline.latest();
     }
 
     boolean hasLostPatience() {

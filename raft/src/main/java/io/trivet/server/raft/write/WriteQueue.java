@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,9 @@ public final class WriteQueue {
 
     /** From when it first misses a leader, a write waits so many election timeouts: one until all notice, one to elect. */
     private static final int ELECTIONS = 2;
+
+    /** How often a renewal that is past its deadline checks whether it still has a leader. */
+    static final Duration RENEWAL_CHECK = Duration.ofMillis(100);
 
     private static final long SHORT_BYTES = 1 << 10;
 
@@ -106,6 +110,13 @@ public final class WriteQueue {
                 .thenApply(outcomes -> outcomes.get(0));
     }
 
+    /** Adds a client's renewal; see {@code ReplicatedLog.renew}. */
+    public CompletableFuture<Outcome> renew(Write write, Deadline deadline, BooleanSupplier canLive, Executor thread) {
+        PendingWrite renewal = new PendingWrite(List.of(write), 0, deadline, false, scheduler.nanoTime());
+        renewal.canLive = canLive;
+        return add(renewal, thread).thenApply(outcomes -> outcomes.get(0));
+    }
+
     /**
      * Adds the writes of another member's message: they are applied together, or none is. They are refused unless this node
      * leads; otherwise two nodes that disagree on the leader could send them back and forth.
@@ -134,6 +145,7 @@ public final class WriteQueue {
             isSendScheduled |= sends;
         }
         expireAt(deadline, write);
+        write.outcomes.whenComplete((outcomes, failure) -> write.timeout.cancel());
         if (sends) {
             Threads.execute(thread, this::sendReady);
         }
@@ -403,7 +415,10 @@ public final class WriteQueue {
     }
 
     private void expireAt(Deadline deadline, PendingWrite write) {
-        Scheduler.Timeout timeout = deadline.then(() -> {
+        write.timeout = deadline.then(() -> {
+            if (write.outcomes.isDone()) {
+                return;
+            }
             Deadline postponed = postpone(write);
             if (postponed.hasPassed()) {
                 expire(write);
@@ -411,18 +426,30 @@ public final class WriteQueue {
                 expireAt(postponed, write);
             }
         });
-        write.outcomes.whenComplete((outcomes, failure) -> timeout.cancel());
     }
 
-    /** A forwarded write ends with its message: only the connection knows whether the leader is silent, or this node busy. */
+    /**
+     * A forwarded write ends with its message: only the connection knows whether the leader is silent, or this node busy. A renewal lasts
+     * for as long as it has its leader, and what it renews can live.
+     */
     private synchronized Deadline postpone(PendingWrite write) {
         Window to = write.sentTo;
+        BooleanSupplier canLive = write.canLive;
         if (to == null || to.isHere) {
             write.postpone(movedAt);
-        } else {
+        } else if (canLive == null) {
             write.deadline = write.deadline.latest();
         }
+        if (canLive != null && hasLeader(write) && canLive.getAsBoolean()) {
+            write.deadline = write.deadline.postponedFor(RENEWAL_CHECK);
+        }
         return write.deadline;
+    }
+
+    /** Whether the leader that has a write, or will get it in its turn, still leads. */
+    private boolean hasLeader(PendingWrite write) {
+        Window to = Objects.requireNonNullElse(write.sentTo, window);
+        return to.leader != null && to.leader.equals(sender.leader()) && (write.sentTo != null || to.closedBy == null);
     }
 
     /**

@@ -143,6 +143,11 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
         return writes.propose(write, outcomeBytes, deadline, thread);
     }
 
+    @Override
+    public CompletableFuture<Outcome> renew(Write write, Deadline deadline, BooleanSupplier canLive, Executor thread) {
+        return writes.renew(write, deadline, canLive, thread);
+    }
+
     CompletableFuture<List<Outcome>> proposeForwarded(List<Write> forwarded, Duration timeout) {
         return writes.proposeForwarded(forwarded, Deadline.after(timeout, scheduler));
     }

@@ -1,0 +1,103 @@
+package io.trivet.server.raft.write;
+
+import static io.trivet.server.raft.write.TestQueue.OTHER;
+import static io.trivet.server.raft.write.TestQueue.THIRD;
+import static io.trivet.server.raft.write.TestQueue.put;
+import static io.trivet.server.raft.write.TestQueue.written;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.QueueTimeout;
+import io.trivet.statemachine.outcome.Outcome;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The queue does not look at a renewal's command, so puts stand for them. */
+class WriteQueueRenewalTest extends WriteQueueFixture {
+    private static final Duration LONGEST = Duration.ofSeconds(60);
+
+    private boolean canLive = true;
+    private boolean hasLeft;
+
+    @BeforeEach
+    void write() {
+        afterTheFirstWrite();
+    }
+
+    private CompletableFuture<Outcome> renew(int number) {
+        Deadline deadline = Deadline.after(TIMEOUT, new QueueTimeout(LONGEST, () -> hasLeft), node.clock);
+        return node.queue.renew(put(number), deadline, () -> canLive, Runnable::run);
+    }
+
+    private CompletableFuture<Outcome> lateRenewal() {
+        node.elect(OTHER);
+        CompletableFuture<Outcome> renewal = renew(1);
+        pass(TIMEOUT.multipliedBy(2));
+        assertFalse(renewal.isDone());
+        return renewal;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void when_theLeaderIsSlow_then_aRenewalWaitsForIt(boolean leadsItself) {
+        node.elect(leadsItself ? TestQueue.SELF : OTHER);
+        CompletableFuture<Outcome> put = propose(put(1));
+        CompletableFuture<Outcome> renewal = renew(2);
+        pass(TIMEOUT.multipliedBy(2));
+        assertEquals(UNKNOWN, failure(put));
+
+        sent.get(0).end();
+        pass(TIMEOUT.multipliedBy(2));
+        sent.get(1).end();
+        assertEquals(written(2), renewal.getNow(null));
+    }
+
+    @Test
+    void when_aRenewalIsForwarded_then_theLeaderMayTakeAsLongAsItWaits() {
+        node.elect(OTHER);
+        CompletableFuture<Outcome> renewal = renew(1);
+        assertEquals(LONGEST.toMillis(), sent.get(0).deadline().remainingMillis());
+
+        pass(LONGEST);
+        assertEquals(UNKNOWN, failure(renewal));
+    }
+
+    @Test
+    void when_thereIsNoLeader_then_aRenewalIsRefusedAsSoonAsAnyWrite() {
+        CompletableFuture<Outcome> renewal = renew(1);
+        pass(PATIENCE);
+        assertEquals(NO_LEADER, failure(renewal));
+    }
+
+    @Test
+    void when_itsLeaderHangsAndIsReplaced_then_aRenewalFailsAtTheUsualTimeout() {
+        node.elect(OTHER);
+        CompletableFuture<Outcome> renewal = renew(1);
+        node.elect(THIRD);
+        pass(TIMEOUT);
+        assertEquals(UNKNOWN, failure(renewal));
+    }
+
+    @Test
+    void when_theLeaderIsLostLater_then_aRenewalFailsThen() {
+        CompletableFuture<Outcome> renewal = lateRenewal();
+        node.elect(null);
+        pass(WriteQueue.RENEWAL_CHECK);
+        assertEquals(UNKNOWN, failure(renewal));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void when_itsLeaseIsOverOrItsClientGone_then_aRenewalFails(boolean isOver) {
+        CompletableFuture<Outcome> renewal = lateRenewal();
+        canLive = !isOver;
+        hasLeft = !isOver;
+        pass(WriteQueue.RENEWAL_CHECK);
+        assertEquals(UNKNOWN, failure(renewal));
+    }
+}
