@@ -4,6 +4,7 @@
  *   e     neither does a write to standard error
  *   r     no read of a table file returns
  *   s     each sync takes half a second
+ *   v     each sync takes three seconds
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -14,7 +15,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { POLL_MICROS = 10000, SLOW_MICROS = 500000, OFF = -1, SYNCS = 0, ERRORS = 'e', READS = 'r', SLOW = 's' };
+enum { POLL_MICROS = 10000, SLOW_MICROS = 500000, OFF = -1, SYNCS = 0, ERRORS = 'e', READS = 'r', SLOW = 's', VERY_SLOW = 'v' };
 
 static int mode(void) {
   const char *name = getenv("TRIVET_HANGINGDISK");
@@ -33,6 +34,7 @@ static int when_awake(const char *name, int fd) {
   int now;
   while ((now = mode()) == SYNCS || now == ERRORS) usleep(POLL_MICROS);
   if (now == SLOW) usleep(SLOW_MICROS);
+  if (now == VERY_SLOW) sleep(3);
   return ((int (*)(int))dlsym(RTLD_NEXT, name))(fd);
 }
 

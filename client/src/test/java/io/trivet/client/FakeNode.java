@@ -88,6 +88,13 @@ final class FakeNode implements AutoCloseable {
         return requests.take();
     }
 
+    /** Ends the {@link #SILENCE} on a connection; the first has the number 0. */
+    void respond(int connection, String response) throws IOException {
+        try (Socket socket = connections.get(connection)) {
+            socket.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
     int waiting() {
         return requests.size();
     }

@@ -44,7 +44,7 @@ class LockTest {
             Lock lock = client.lock("job", o -> o.ttl(TTL));
             clock.advance(TTL.dividedBy(3));
             node.take();
-            assertTrue(node.take().line().startsWith("PUT /v1/locks/job?token=43&"));
+            assertTrue(node.take().line().startsWith("PUT /v1/locks/job?token=43 "));
             assertTrue(lock.isHeld());
             Duration almostTheRest = Duration.ofMillis(3_500); // the loss is reported before the TTL is over
             LockLostException e =
@@ -56,13 +56,32 @@ class LockTest {
     }
 
     @Test
+    void when_aRenewalIsSlowerThanItsShareOfTheTimeout_then_itsResponseStillCounts() throws Exception {
+        try (FakeNode slow = new FakeNode(GRANTED, SILENCE, GRANTED);
+                FakeNode frozen = new FakeNode(SILENCE);
+                TrivetClient client = Clients.of(clock, TIMEOUT, slow.uri(), frozen.uri())) {
+            Lock lock = client.lock("job", o -> o.ttl(TTL));
+            slow.take();
+            clock.advance(TTL.dividedBy(3));
+            slow.take();
+            clock.advance(TTL.dividedBy(3));
+            assertTrue(frozen.take().line().startsWith("PUT "), "the next node is asked meanwhile");
+
+            slow.respond(1, GRANTED);
+            assertTrue(frozen.take().line().startsWith("PUT "), "the next renewal is due at once");
+            clock.advance(Duration.ofMillis(1_500));
+            assertTrue(lock.isHeld());
+        }
+    }
+
+    @Test
     void when_theClusterSaysThatItIsLost_then_theTaskIsInterruptedAtOnce() throws Exception {
         try (FakeNode node = new FakeNode(GRANTED, problem(409, "lock_lost", "not_applied"));
                 TrivetClient client = Clients.of(clock, TIMEOUT, node.uri())) {
             Lock lock = client.lock("job", o -> o.ttl(TTL));
             assertThrows(LockLostException.class, () -> lock.runWhileHeld(blocking(TTL.dividedBy(3))));
             node.take();
-            assertTrue(node.take().line().startsWith("PUT /v1/locks/job?token=43&"));
+            assertTrue(node.take().line().startsWith("PUT /v1/locks/job?token=43 "));
         }
     }
 

@@ -36,6 +36,10 @@ public final class Call {
     Duration wait = Duration.ZERO;
     Duration preparation = Duration.ZERO;
     boolean hasTimeoutParameter = true;
+
+    /** Null unless the call is {@link #hedged}. */
+    @Nullable Duration hedgedTimeout;
+
     private boolean isUrgent;
     private @Nullable Predicate<Answer> isEnough;
 
@@ -113,6 +117,22 @@ public final class Call {
     public Call urgent() {
         isUrgent = true;
         return this;
+    }
+
+    /**
+     * Keeps a slow attempt open while the next one begins, and takes the first response. So the call outlasts a slow disk, and leaves a frozen
+     * node as early as any other. It must be safe to repeat.
+     *
+     * @param total how long the call may take; its timeout only paces the attempts
+     */
+    Call hedged(Duration total) {
+        hedgedTimeout = total;
+        return withoutTimeoutParameter();
+    }
+
+    /** How long the call may take, with all its attempts. */
+    Duration total() {
+        return hedgedTimeout == null ? timeout : hedgedTimeout;
     }
 
     /** Each node is asked once, until one gives such an answer. Without this, nodes are asked until it makes no sense any more. */

@@ -3,6 +3,7 @@ package io.trivet.client.http;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
@@ -93,7 +94,7 @@ final class Exchange {
         URI node = next != null ? next : transport.nodes().current();
         next = null;
         long now = transport.nanoTime();
-        long left = failingSince + nanos(call.timeout) - now;
+        long left = failingSince + nanos(call.total()) - now;
         if (left <= 0) {
             end(
                     last != null
@@ -119,8 +120,11 @@ final class Exchange {
         if (answer.isDone()) {
             request.cancel();
         }
-        Future<?> timer = transport.after(isPart ? ASK_AGAIN : held.plus(time), () -> request.cancel());
-        request.answer().whenComplete((response, failure) -> {
+        CompletableFuture<HttpResponse<byte[]>> awaited =
+                call.hedgedTimeout == null ? request.answer() : hedge(request);
+        Runnable giveUp = call.hedgedTimeout == null ? request::cancel : () -> awaited.cancel(false);
+        Future<?> timer = transport.after(isPart ? ASK_AGAIN : held.plus(time), giveUp);
+        awaited.whenComplete((response, failure) -> {
             timer.cancel(false);
             if (answer.isDone()) { // no caller waits any more
                 return;
@@ -137,6 +141,20 @@ final class Exchange {
                 decide(response != null ? Answer.of(node, response) : none(request, failure, time));
             }
         });
+    }
+
+    /** Returns the response of a request, in a future that can be cancelled alone. A response that comes after that can still end the call. */
+    private CompletableFuture<HttpResponse<byte[]>> hedge(Request request) {
+        CompletableFuture<HttpResponse<byte[]>> awaited = request.answer().copy();
+        answer.whenComplete((given, failure) -> request.cancel());
+        awaited.exceptionallyCompose(givenUp -> request.answer().thenApply(late -> {
+            Answer given = Answer.of(request.node(), late);
+            if (given.isDecided()) {
+                answer.complete(given);
+            }
+            return late;
+        }));
+        return awaited;
     }
 
     private Request request(URI node, Duration time, Duration held) {
@@ -225,7 +243,7 @@ final class Exchange {
 
     private void pause(long millis) {
         Duration pause = Duration.ofMillis(millis);
-        if (last != null && transport.nanoTime() + pause.toNanos() - failingSince > nanos(call.timeout)) {
+        if (last != null && transport.nanoTime() + pause.toNanos() - failingSince > nanos(call.total())) {
             end(last);
         } else {
             transport.after(pause, this::attempt);

@@ -116,7 +116,7 @@ public final class LeasedLocks {
         }
         int size = Math.min(batchSize, entries.size());
         List<String> keys = entries.stream().limit(size).map(Entry::key).toList();
-        transport.send(requests.read(keys)).whenComplete((answer, failure) -> {
+        transport.send(lease.hedged(requests.read(keys))).whenComplete((answer, failure) -> {
             int status = failure == null ? answer.status() : 0;
             if (status == 200) {
                 List<Holder> holders = requests.holders(answer);

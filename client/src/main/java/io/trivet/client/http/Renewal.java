@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
-/** Renews a lease or lock after each third of its TTL, until its tenure ends. One request is in flight at a time. */
+/** Renews a lease or lock after each third of its TTL, until its tenure ends. One call is in flight at a time. */
 public final class Renewal {
     private static final Set<String> LOST = Set.of("lease_not_found", "lock_lost");
 
@@ -48,7 +48,7 @@ public final class Renewal {
             return;
         }
         long sent = transport.nanoTime();
-        transport.send(request.apply(tenure.timeout())).whenComplete((answer, failure) -> {
+        transport.send(tenure.hedged(request.apply(tenure.timeout()))).whenComplete((answer, failure) -> {
             if (answer != null && answer.status() == 200) {
                 tenure.renewed(sent);
                 schedule(untilDue());

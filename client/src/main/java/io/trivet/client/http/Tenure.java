@@ -13,6 +13,10 @@ import java.util.concurrent.Future;
 public final class Tenure {
     private static final long MIN_TIMEOUT_NANOS = Duration.ofMillis(100).toNanos();
     private static final long MAX_TIMEOUT_NANOS = Duration.ofSeconds(15).toNanos();
+
+    /** As the default of {@code limits.max_timeout}. */
+    private static final long MAX_HEDGED_NANOS = Duration.ofSeconds(60).toNanos();
+
     private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Transport transport;
@@ -62,6 +66,11 @@ public final class Tenure {
     /** The timeout for a request about the lease or lock. */
     public Duration timeout() {
         return Duration.ofNanos(Math.max(MIN_TIMEOUT_NANOS, Math.min(MAX_TIMEOUT_NANOS, leftNanos())));
+    }
+
+    /** Lets a request on which the tenure depends wait for a slow node, for as long as the tenure lasts. */
+    Call hedged(Call call) {
+        return call.hedged(Duration.ofNanos(Math.max(MIN_TIMEOUT_NANOS, Math.min(MAX_HEDGED_NANOS, leftNanos()))));
     }
 
     /** The pause after such a request has failed. */
