@@ -107,7 +107,7 @@ auth:
 
 limits:
   # The maximum size of a key.
-  max_key: 4096  # a size from 1B to 4096B
+  max_key: 32KiB  # a size from 1B to 128KiB
   # The maximum size of a value.
   max_value: 1536KiB  # a size from 1B to 16MiB
   # The maximum length of a content type.
@@ -128,11 +128,11 @@ limits:
   max_page: 1000  # an integer from 1 to 10000
   # How many long lists are read from the store concurrently, on one thread each; the others take turns.
   max_lists: 2  # an integer from 1 to 1000
-  # The maximum number of comparisons and operations in a transaction.
-  max_operations: 1000  # an integer from 1 to 10000
+  # The maximum number of comparisons and operations in a transaction. etcd's API counts them as etcd does.
+  max_operations: 1000  # an integer from 1 to 100000
   # The maximum size of a transaction request.
   max_transaction: 8MiB  # a size from 1KiB to 8MiB
-  # Memory for requests, as far as the heap allows; must fit the largest body, as JSON. Unread responses get as much.
+  # Memory for requests, as far as the heap allows; must fit the largest value, as JSON. Unread responses get as much.
   max_inflight_bytes: 64MiB  # a size from 1KiB to 1024GiB
   # How many forwarded writes may wait for a connection to the leader; more are rejected as overload.
   max_forwards: 4096  # an integer from 1 to 1000000

@@ -135,7 +135,7 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** A node may run in another program's JVM. {@link JRaftGlobals} restores the properties that it sets. */
+    /** A node may run in another program's JVM. {@link JRaftGlobals} and {@code UndertowGlobals} restore the properties that they set. */
     @Test
     void when_theProcessIsChanged_then_itIsByTheCommandLine() {
         String changes = "java\\.lang\\.System\\.(exit|set\\w+|clearProperty|getProperties|in|out|err)\\b.*"
@@ -148,7 +148,7 @@ class ArchitectureTest {
                 .accessTargetWhere(DescribedPredicate.describe(
                         "it belongs to the process",
                         access -> access.getTarget().getFullName().matches(changes)
-                                && !(access.getOriginOwner().isEquivalentTo(JRaftGlobals.class)
+                                && !(access.getOriginOwner().getSimpleName().matches("(JRaft|Undertow)Globals")
                                         && access.getName().equals("getProperties"))))
                 .orShould()
                 .dependOnClassesThat()

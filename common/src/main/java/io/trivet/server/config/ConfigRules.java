@@ -14,7 +14,6 @@ import static io.trivet.server.config.Settings.HTTP_KEY;
 import static io.trivet.server.config.Settings.HTTP_LISTEN;
 import static io.trivet.server.config.Settings.HTTP_TLS_OPTIONAL;
 import static io.trivet.server.config.Settings.MAX_INFLIGHT_BYTES;
-import static io.trivet.server.config.Settings.MAX_KEY;
 import static io.trivet.server.config.Settings.MAX_TIMEOUT;
 import static io.trivet.server.config.Settings.MAX_VALUE;
 import static io.trivet.server.config.Settings.MEMBER_HTTP;
@@ -187,20 +186,18 @@ final class ConfigRules {
     }
 
     private void checkMemory() {
-        Integer key = values.get(MAX_KEY);
         Integer value = values.get(MAX_VALUE);
         Long memory = values.get(MAX_INFLIGHT_BYTES);
-        if (key == null || value == null || memory == null) {
+        if (value == null || memory == null) {
             return;
         }
-        long longest = JSON_FACTOR * (key + value) + JSON_REST;
+        long longest = JSON_FACTOR * value + JSON_REST;
         if (memory < longest) {
             values.contradiction(
-                    shown(MAX_INFLIGHT_BYTES) + " must be at least " + longest + ", the longest request for "
-                            + shown(MAX_KEY) + " and " + shown(MAX_VALUE),
+                    shown(MAX_INFLIGHT_BYTES) + " must be at least " + longest + ", to hold " + shown(MAX_VALUE)
+                            + " as JSON",
                     MAX_INFLIGHT_BYTES,
-                    MAX_VALUE,
-                    MAX_KEY);
+                    MAX_VALUE);
         }
     }
 

@@ -28,10 +28,11 @@ public final class MemoryBudget {
 
     private static final int YIELDING = 2 * TRANSFERS + BUFFERS + SORTS;
 
-    /** One sort or result may be so large, and then exceeds its share. */
+    /** One sort, result or transaction may be so large, and then exceeds its share. */
     private static final int LARGEST_SORT = 15;
 
     private static final int LARGEST_RESULT = 7;
+    private static final int LARGEST_TRANSACTION = 50;
 
     private final long heap;
     private final long direct;
@@ -116,6 +117,11 @@ public final class MemoryBudget {
 
     public long largestResultBytes() {
         return share(LARGEST_RESULT);
+    }
+
+    /** How many comparisons and operations one transaction may have in all. Each takes about a KiB while it is decoded and applied. */
+    public long mostTransactionParts() {
+        return share(LARGEST_TRANSACTION) >> 10;
     }
 
     /** For large results, until they are encoded as responses. */

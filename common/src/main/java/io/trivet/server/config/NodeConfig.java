@@ -229,7 +229,10 @@ public record NodeConfig(
             int maxForwards,
             int rate,
             long maxStoreBytes,
-            long minFreeDiskBytes) {}
+            long minFreeDiskBytes) {
+        /** No configuration allows a longer key. */
+        public static final int HIGHEST_KEY_BYTES = 128 << 10;
+    }
 
     /**
      * How much of the past stays readable.

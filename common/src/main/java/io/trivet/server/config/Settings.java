@@ -243,8 +243,11 @@ public final class Settings {
     static final Setting<Boolean> OPEN_METRICS =
             setting("auth.open_metrics", yesOrNo(), "true", "Whether /metrics can be read without a token.");
 
-    static final Setting<Integer> MAX_KEY =
-            setting("limits.max_key", smallSize("1B", "4096B"), "4096", "The maximum size of a key.");
+    static final Setting<Integer> MAX_KEY = setting(
+            "limits.max_key",
+            smallSize("1B", (NodeConfig.Limits.HIGHEST_KEY_BYTES >> 10) + "KiB"),
+            "32KiB",
+            "The maximum size of a key.");
     static final Setting<Integer> MAX_VALUE =
             setting("limits.max_value", smallSize("1B", "16MiB"), "1536KiB", "The maximum size of a value.");
     static final Setting<Integer> MAX_CONTENT_TYPE = setting(
@@ -288,16 +291,16 @@ public final class Settings {
             "How many long lists are read from the store concurrently, on one thread each; the others take turns.");
     static final Setting<Integer> MAX_OPERATIONS = setting(
             "limits.max_operations",
-            integer(1, 10_000),
+            integer(1, 100_000),
             "1000",
-            "The maximum number of comparisons and operations in a transaction.");
+            "The maximum number of comparisons and operations in a transaction. etcd's API counts them as etcd does.");
     static final Setting<Integer> MAX_TRANSACTION = setting(
             "limits.max_transaction", smallSize("1KiB", "8MiB"), "8MiB", "The maximum size of a transaction request.");
     static final Setting<Long> MAX_INFLIGHT_BYTES = setting(
             "limits.max_inflight_bytes",
             size("1KiB", "1024GiB"),
             "64MiB",
-            "Memory for requests, as far as the heap allows; must fit the largest body, as JSON. Unread responses get as much.");
+            "Memory for requests, as far as the heap allows; must fit the largest value, as JSON. Unread responses get as much.");
     static final Setting<Integer> MAX_FORWARDS = setting(
             "limits.max_forwards",
             integer(1, 1_000_000),

@@ -230,12 +230,12 @@ class ConfigReportTest {
                         + " limits.max_timeout (2s)",
                 "limits: {max_timeout: 2s}");
         assertProblem(
-                "line 1  limits.max_value: limits.max_inflight_bytes (64MiB) must be at least 100691968, the longest"
-                        + " request for limits.max_key (4096) and limits.max_value (16MiB)",
+                "line 1  limits.max_value: limits.max_inflight_bytes (64MiB) must be at least 100667392, to hold"
+                        + " limits.max_value (16MiB) as JSON",
                 "limits: {max_value: 16MiB}");
         assertProblem(
-                "line 1  limits.max_inflight_bytes: limits.max_inflight_bytes (1MiB) must be at least 9465856, the"
-                        + " longest request for limits.max_key (4096) and limits.max_value (1536KiB)",
+                "line 1  limits.max_inflight_bytes: limits.max_inflight_bytes (1MiB) must be at least 9441280, to"
+                        + " hold limits.max_value (1536KiB) as JSON",
                 "limits: {max_inflight_bytes: 1MiB}");
     }
 

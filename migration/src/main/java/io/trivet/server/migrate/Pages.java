@@ -28,7 +28,7 @@ final class Pages {
     private static final int PAGE_KEYS = 2_000;
     private static final int MAX_KNOWN_BYTES = 8 << 20;
     private static final int NARROW_KEYS = 2_048;
-    private static final int MAX_PREFIX_BYTES = 4_096;
+    private static final int MAX_PREFIX_BYTES = RecordLimits.HIGHEST.maxKeyBytes();
 
     /** Sends one request. */
     interface Source {

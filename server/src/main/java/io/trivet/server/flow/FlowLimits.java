@@ -19,6 +19,9 @@ public final class FlowLimits {
     /** A body is in memory as it has arrived, and as it is decoded. */
     static final int BODY_COPIES = 2;
 
+    /** The path and query of a request are in memory as they have arrived, as Undertow has split them, and as keys and ranges. */
+    private static final int TARGET_COPIES = 4;
+
     /** What Undertow holds for a response of HTTP/2 that waits for its client: a buffer for a frame, and one for its header. */
     public static final int FRAME_BUFFER_BYTES = 32 << 10;
 
@@ -99,6 +102,11 @@ public final class FlowLimits {
         if (!holds) {
             throw new AssertionError("the limits of flow control contradict each other");
         }
+    }
+
+    /** What a request with a path and query of this length takes beyond {@link #REQUEST_BYTES}. That is nothing unless its keys are long. */
+    public static long headBytes(int targetLength) {
+        return Math.max(0, (long) TARGET_COPIES * targetLength - REQUEST_BYTES);
     }
 
     /** What a request takes with a body of this length. */

@@ -27,6 +27,7 @@ public final class RequestMemory {
 
     private final Transfers connection;
     private final NodeMemory memory;
+    private final long headBytes;
     private final Client client;
 
     private long bodyBytes;
@@ -40,7 +41,9 @@ public final class RequestMemory {
     private boolean isWorking;
     private boolean hasEnded;
 
-    public RequestMemory(Transfers connection, Client client) {
+    /** @param headBytes see {@link FlowLimits#headBytes} */
+    public RequestMemory(Transfers connection, long headBytes, Client client) {
+        this.headBytes = headBytes;
         this.connection = connection;
         this.memory = connection.memory;
         this.client = client;
@@ -53,7 +56,7 @@ public final class RequestMemory {
      * @param expected the length of its body, as far as that is known
      */
     public synchronized boolean buffer(long arrived, long expected) {
-        long more = FlowLimits.REQUEST_BYTES + arrived - bufferedBytes;
+        long more = FlowLimits.REQUEST_BYTES + headBytes + arrived - bufferedBytes;
         if (more <= 0 || request != null || hasEnded) {
             return true;
         }
@@ -70,19 +73,22 @@ public final class RequestMemory {
         return fits;
     }
 
+    private long bytesWith(long body) {
+        return headBytes + FlowLimits.requestBytes(body);
+    }
+
     private static boolean isSmall(long bodyBytes) {
         return bodyBytes <= FlowLimits.SMALL_BYTES;
     }
 
     /** Reserves memory for the request with a body of this length, unless it would have to wait. */
     public synchronized boolean tryReserve(long length) {
-        return holdRequest(connection.requests.tryReserve(FlowLimits.requestBytes(length)), length);
+        return holdRequest(connection.requests.tryReserve(bytesWith(length)), length);
     }
 
     /** Waits for that reservation. The result is false if the time is over or the client has left, and completes on the connection's thread. */
     public CompletableFuture<Boolean> reserve(long length) {
-        return await(connection.requests, FlowLimits.requestBytes(length))
-                .thenApply(granted -> holdRequest(granted, length));
+        return await(connection.requests, bytesWith(length)).thenApply(granted -> holdRequest(granted, length));
     }
 
     private synchronized boolean holdRequest(Pool.@Nullable Reservation granted, long length) {
@@ -119,7 +125,7 @@ public final class RequestMemory {
     public synchronized void settle(long length) {
         if (request != null && length < bodyBytes) {
             bodyBytes = length;
-            request.resize(FlowLimits.requestBytes(length));
+            request.resize(bytesWith(length));
         }
     }
 
@@ -129,7 +135,7 @@ public final class RequestMemory {
             return true;
         } else if (!isSmall(bodyBytes) && !memory.lastingBodies.tryTake(lastingBodyBytes())) {
             return false;
-        } else if (!memory.lasting().tryTake(FlowLimits.requestBytes(bodyBytes))) {
+        } else if (!memory.lasting().tryTake(bytesWith(bodyBytes))) {
             memory.lastingBodies.giveBack(lastingBodyBytes());
             return false;
         }
@@ -141,7 +147,7 @@ public final class RequestMemory {
     public synchronized void stay() {
         if (!isLasting) {
             memory.lastingBodies.take(lastingBodyBytes());
-            memory.lasting().take(FlowLimits.requestBytes(bodyBytes));
+            memory.lasting().take(bytesWith(bodyBytes));
             becomeLasting();
         }
     }
@@ -263,7 +269,7 @@ public final class RequestMemory {
         if (isLasting) {
             isLasting = false;
             memory.lastingBodies.giveBack(lastingBodyBytes());
-            memory.lasting().giveBack(FlowLimits.requestBytes(bodyBytes));
+            memory.lasting().giveBack(bytesWith(bodyBytes));
         }
     }
 

@@ -26,10 +26,10 @@ record BodyLimit(long bytes, String detail) {
         return new BodyLimit(bytes, "a transaction has at most " + bytes + " bytes");
     }
 
-    /** For a key and a value in JSON, which may need six bytes for one. */
+    /** For a key and a value in JSON, which may need six bytes for one. Memory bounds it as it does a transaction. */
     static BodyLimit ofSet(Limits limits) {
+        long bytes = 6L * (limits.maxKeyBytes() + limits.maxValueBytes()) + JSON_REST;
         return new BodyLimit(
-                6L * (limits.maxKeyBytes() + limits.maxValueBytes()) + JSON_REST,
-                ofValue(limits).detail());
+                Math.min(bytes, limits.maxInflightBytes()), ofValue(limits).detail());
     }
 }

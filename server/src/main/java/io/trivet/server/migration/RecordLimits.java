@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Which records of etcd a cluster takes. */
 public record RecordLimits(int maxKeyBytes, int maxValueBytes) {
     /** Those that no configuration exceeds. */
-    public static final RecordLimits HIGHEST = new RecordLimits(4096, 16 << 20);
+    public static final RecordLimits HIGHEST = new RecordLimits(NodeConfig.Limits.HIGHEST_KEY_BYTES, 16 << 20);
 
     public static RecordLimits of(NodeConfig.Limits limits) {
         return new RecordLimits(limits.maxKeyBytes(), limits.maxValueBytes());

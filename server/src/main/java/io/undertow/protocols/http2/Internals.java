@@ -27,6 +27,10 @@ public final class Internals {
     private static final VarHandle RESET_TIMES = field(RESETS.varType(), "entries");
     private static final VarHandle HEADER_COUNT = field(HpackEncoder.class, "entryPositionCounter");
     private static final VarHandle HEADER_TABLE = field(HpackEncoder.class, "evictionQueue");
+    private static final VarHandle FRAME = field(Http2Channel.class, "frameParser");
+    private static final VarHandle HEADER_BLOCK = field(Http2Channel.class, "continuationParser");
+    private static final VarHandle UNPARSED = field(Http2PushBackParser.class, "pushedBackData");
+    private static final VarHandle UNPARSED_OR_DUE = field(Http2PushBackParser.class, "remainingData");
     private static final Method HANDLE_UPGRADED = handleUpgraded();
 
     /** Makes something of a frame's header. */
@@ -67,6 +71,24 @@ public final class Internals {
     /** Whether a frame is a part of a block of headers, and not the last. */
     public static boolean isFollowed(FrameHeaderData parsed) {
         return ((Http2FrameHeaderParser) parsed).getContinuationParser() != null;
+    }
+
+    /**
+     * Lets Undertow go on to the CONTINUATION after a frame that ends within a header. It would wait for more of that frame for ever. The
+     * header's beginning stays with the parser of the block.
+     *
+     * @return whether it stood at the end of such a frame
+     */
+    public static boolean passSplitHeader(Http2Channel connection) {
+        Http2FrameHeaderParser frame = (Http2FrameHeaderParser) FRAME.get(connection);
+        Http2HeadersParser block = frame == null || frame.parser == null ? null : frame.getContinuationParser();
+        byte[] unparsed = block == null ? null : (byte[]) UNPARSED.get(block);
+        if (unparsed == null || unparsed.length != (int) UNPARSED_OR_DUE.get(block)) {
+            return false;
+        }
+        FRAME.set(connection, (Http2FrameHeaderParser) null);
+        HEADER_BLOCK.set(connection, block);
+        return true;
     }
 
     /** The header of a parsed frame. A block of headers counts as one HEADERS frame. */

@@ -52,6 +52,17 @@ class RequestMemoryTest implements RequestMemory.Client {
     }
 
     @Test
+    void when_aWaiterHasALongKey_then_thatCounts() {
+        assertEquals(0, FlowLimits.headBytes(1_000));
+        RequestMemory poll = new RequestMemory(connection, FlowLimits.headBytes(32 << 10), this);
+        requests.add(poll);
+        assertTrue(poll.tryReserve(0));
+        assertEquals(128 << 10, memory.requests.used());
+        assertTrue(poll.tryStay());
+        assertEquals(128 << 10, memory.lasting().used());
+    }
+
+    @Test
     void when_aClientLeavesWhileItWaits_then_itLeavesTheQueue() {
         fill(request -> request.tryReserve(MIB));
         RequestMemory put = request();
@@ -126,7 +137,7 @@ class RequestMemoryTest implements RequestMemory.Client {
     }
 
     private RequestMemory request() {
-        RequestMemory request = new RequestMemory(connection, this);
+        RequestMemory request = new RequestMemory(connection, 0, this);
         requests.add(request);
         return request;
     }

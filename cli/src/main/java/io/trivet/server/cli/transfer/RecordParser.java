@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.trivet.client.Keys;
+import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.config.ValueType;
 import io.trivet.server.text.Text;
 import java.io.ByteArrayOutputStream;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * recognises UTF-8, UTF-16 and UTF-32, with a byte-order mark or without.
  */
 final class RecordParser {
-    static final int MAX_KEY_BYTES = 4096;
+    static final int MAX_KEY_BYTES = Limits.HIGHEST_KEY_BYTES;
 
     /** No node accepts more, whatever its configuration. */
     private static final int MAX_VALUE_BYTES = 16 << 20;

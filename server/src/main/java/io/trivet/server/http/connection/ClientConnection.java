@@ -3,6 +3,7 @@ package io.trivet.server.http.connection;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.flow.NodeMemory;
+import io.trivet.server.flow.Quota;
 import io.trivet.server.flow.Transfers;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.protocols.http2.Http2Channel;
@@ -45,6 +46,7 @@ public final class ClientConnection {
     private final HttpOpenListener undertow;
     private final Duration bodyTimeout;
     private final Activity activity;
+    private final Quota lasting;
     private volatile @Nullable Http2Start http2Start;
     private @Nullable Http2Source http2Source;
     private @Nullable Http2Sink http2Sink;
@@ -66,6 +68,7 @@ public final class ClientConnection {
 
     private long askedAt;
     private long checkedAt;
+    private long headBuffers;
 
     /** Must be called before anything is read. */
     ClientConnection(
@@ -79,6 +82,7 @@ public final class ClientConnection {
         this.undertow = undertow;
         this.bodyTimeout = timeouts.body();
         this.activity = new Activity(scheduler);
+        this.lasting = memory.lasting();
         this.socket = SocketSource.of(channel);
         this.streams = new Http2Streams(activity);
         this.transfers = new Transfers(scheduler, memory, timeouts, new Link());
@@ -212,6 +216,10 @@ public final class ClientConnection {
 
     /** Must be called when a request has come. */
     public static void requestBegins(HttpServerExchange exchange) {
+        long headBytes = Flow.headBytes(exchange);
+        if (headBytes > 0 && !of(exchange).keepHeadBuffers(headBytes)) {
+            exchange.setPersistent(false);
+        }
         if (isHttp1(exchange)) {
             ClientConnection client = of(exchange);
             client.activity.begins();
@@ -220,6 +228,19 @@ public final class ClientConnection {
                         HTTPS); // Undertow does not know our TLS; over HTTP/2 the client names the scheme
             }
         }
+    }
+
+    /** Undertow's buffers for heads never shrink, so they count as lasting memory. Returns false if there is too little of it. */
+    private synchronized boolean keepHeadBuffers(long bytes) {
+        if (bytes > headBuffers && isOpen() && lasting.tryTakeSpare(bytes - headBuffers)) {
+            headBuffers = bytes;
+        }
+        return bytes <= headBuffers;
+    }
+
+    /** Returns the lasting memory of {@link #keepHeadBuffers}, once the connection is closed. */
+    synchronized long headBuffers() {
+        return headBuffers;
     }
 
     /** Must be called when a request is answered. */

@@ -83,6 +83,7 @@ public final class ClientConnections {
             @Nullable TlsConnections tls,
             HttpOpenListener undertow,
             NodeMemory memory) {
+        UndertowGlobals.load();
         Internals.check();
         this.scheduler = scheduler;
         this.http = config.http();
@@ -229,7 +230,7 @@ public final class ClientConnections {
         for (ClientConnection closed :
                 open.stream().filter(client -> !client.isOpen()).toList()) {
             if (open.remove(closed)) { // another thread may have been first
-                memory.lasting().giveBack(FlowLimits.CONNECTION_BYTES);
+                memory.lasting().giveBack(FlowLimits.CONNECTION_BYTES + closed.headBuffers());
             }
         }
     }

@@ -23,7 +23,7 @@ public final class Flow implements RequestMemory.Client {
     private Flow(HttpServerExchange exchange, Supplier<@Nullable Duration> deadline) {
         this.exchange = exchange;
         this.deadline = deadline;
-        this.memory = new RequestMemory(transfers(exchange), this);
+        this.memory = new RequestMemory(transfers(exchange), headBytes(exchange), this);
     }
 
     /**
@@ -41,6 +41,12 @@ public final class Flow implements RequestMemory.Client {
 
     public static RequestMemory memory(HttpServerExchange exchange) {
         return of(exchange).memory;
+    }
+
+    /** See {@link FlowLimits#headBytes}. */
+    static long headBytes(HttpServerExchange exchange) {
+        return FlowLimits.headBytes(
+                exchange.getRequestURI().length() + exchange.getQueryString().length());
     }
 
     public static Transfers transfers(HttpServerExchange exchange) {

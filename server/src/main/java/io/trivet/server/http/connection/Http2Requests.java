@@ -28,6 +28,7 @@ import org.xnio.channels.StreamSourceChannel;
  * <ul>
  *   <li>{@link Http2Streams} decides which frames Undertow handles.
  *   <li>A reset ends only its stream, and frees all that the stream held.
+ *   <li>A header may span frames, as the path with a long key does.
  *   <li>Header compression stays correct after 2^31 entries. A GOAWAY before that would fail all open requests of Java 17's HttpClient.
  *   <li>The reader of a body decides when its flow-control window opens.
  *   <li>{@code :authority} is not checked for gRPC, whose clients put there what they were given to find the servers, such as {@code
@@ -139,6 +140,9 @@ public final class Http2Requests extends Http2Channel {
         client.heard();
         following = null;
         FrameHeaderData parsed = super.parseFrame(received);
+        while (parsed == null && Internals.passSplitHeader(this) && received.hasRemaining()) {
+            parsed = super.parseFrame(received);
+        }
         if (parsed == null
                 || Internals.isFollowed(
                         parsed)) { // Undertow would take the headers so far for all, if a read ends there

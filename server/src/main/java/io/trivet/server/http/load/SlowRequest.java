@@ -29,7 +29,7 @@ record SlowRequest(
         Subject subject,
         long millis,
         Map<String, Long> waits) {
-    /** A key can have 4096 bytes, each of which can take six characters. */
+    /** A key can have thousands of bytes, each of which can take six characters. */
     private static final int MAX_LOGGED_SUBJECT = 1000;
 
     /** Members send each other their slow requests every ten seconds. */

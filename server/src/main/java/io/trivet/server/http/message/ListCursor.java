@@ -1,5 +1,6 @@
 package io.trivet.server.http.message;
 
+import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
@@ -19,7 +20,6 @@ import java.util.Base64;
  */
 public record ListCursor(ListRequest request, Consistency consistency) {
     private static final int VERSION = 1;
-    private static final int MAX_KEY = 4096;
     private static final int REVERSE = 1;
     private static final int WITHOUT_VALUE = 2;
     private static final int STALE = 4;
@@ -54,7 +54,10 @@ public record ListCursor(ListRequest request, Consistency consistency) {
             byte[] start = in.bytes();
             byte[] end = in.bytes();
             int prefixLength = Math.toIntExact(in.counter());
-            in.check(prefixLength <= start.length || ((flags & REVERSE) != 0 && prefixLength <= MAX_KEY), "its prefix");
+            in.check(
+                    prefixLength <= start.length
+                            || ((flags & REVERSE) != 0 && prefixLength <= Limits.HIGHEST_KEY_BYTES),
+                    "its prefix");
             Folding folding = new Folding(prefixLength, in.bytes());
             in.end();
             ListRequest request = new ListRequest(
