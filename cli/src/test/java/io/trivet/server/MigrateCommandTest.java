@@ -108,6 +108,24 @@ class MigrateCommandTest {
         requireRefusal("the cluster lacks later writes to this etcd: the key '2'", finish());
     }
 
+    @Test
+    void when_theFirstWriteFollowsAMigration_then_theRevisionBeforeItIsStillRead_withItsLongKeys() throws Exception {
+        etcd.send("PUT", "/v1/kv/" + "k".repeat(32 << 10), "long");
+        finish().succeeds();
+        requireReadableAfterAWrite();
+    }
+
+    /** Clients list anew after a migration or restore, and read their later pages at the revision of the first. */
+    private void requireReadableAfterAWrite() {
+        JsonNode first = call(node, "kv/range", ALL);
+        node.send("PUT", "/v1/kv/3", "new");
+        String atFirst =
+                ALL.replace("}", ",'revision':" + first.at("/header/revision").asLong() + "}");
+        assertEquals(
+                call(etcd, "kv/range", ALL).path("kvs"),
+                call(node, "kv/range", atFirst).path("kvs"));
+    }
+
     /** etcd may be lost at any moment, and a restore of the copy would then let the record expire at once. */
     @Test
     void when_aRecordIsFollowed_then_itsLeaseHasItsTtlAlready() throws Exception {
@@ -261,6 +279,7 @@ class MigrateCommandTest {
     @Test
     void when_aSnapshotOfEtcdIsRestored_then_itsRecordsAreThereAndAWatchBeginsAtOnce() throws Exception {
         call(etcd, "auth/user/add", "{'name':'ann','password':'a'}");
+        etcd.send("PUT", "/v1/kv/" + "k".repeat(32 << 10), "long");
         Path file = folder.resolve("snapshot.db");
         try (OutputStream out = Files.newOutputStream(file)) {
             for (String line : etcd.send("POST", "/v3/maintenance/snapshot", "{}")
@@ -271,7 +290,7 @@ class MigrateCommandTest {
             }
         }
         assertEquals(
-                31,
+                32,
                 JSON.readTree(trivet("snapshot", "inspect", "--json", file.toString())
                                 .out())
                         .path("keys")
@@ -295,6 +314,7 @@ class MigrateCommandTest {
                                     .setStartRevision(all.at("/header/revision").asLong()))
                             .build());
             assertTrue(WatchResponse.parseFrom(grpc.next(watch).message()).getCreated());
+            requireReadableAfterAWrite();
             node.send("PUT", "/v1/kv/2", "new");
             WatchResponse next = WatchResponse.parseFrom(grpc.next(watch).message());
             assertEquals(1, next.getEventsCount(), next::toString);

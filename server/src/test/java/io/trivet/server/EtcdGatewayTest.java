@@ -328,6 +328,13 @@ class EtcdGatewayTest {
     }
 
     @Test
+    void when_base64HasLineBreaks_andThePathIsOfV3Beta_then_itIsRead() throws Exception {
+        String put = "{\"key\":\"bGlu\\r\\nZXM=\\n\",\"value\":\"YW\\nJj\"}";
+        assertEquals(200, node.status("POST", "/v3beta/kv/put", put));
+        assertEquals("abc", node.send("GET", "/v1/kv/lines", null).body());
+    }
+
+    @Test
     void when_aKeyIsNotBase64_then_theErrorSaysSo() throws Exception {
         assertTrue(send("kv/range", "{'key':'hello'}").body().contains("written in base64"));
         assertFalse(send("kv/range", "{'limit':'many'}").body().contains("base64"));

@@ -314,27 +314,6 @@ class EtcdWatchTest {
     }
 
     @Test
-    @Tag("gate")
-    void when_aWatchIsQuietForLong_then_itsClientHearsHowFarItIs_beforeThatIsForgotten(@TempDir Path other)
-            throws Exception {
-        try (TestNode small = new TestNode(other, "retention.revisions=40");
-                RawGrpc client = new RawGrpc(small.port())) {
-            small.awaitReady();
-            int calls = client.begin(RawGrpc.WATCH);
-            client.send(calls, request(key("quiet")));
-            long created =
-                    client.next(calls).as(WatchResponse.parser()).getHeader().getRevision();
-            for (int i = 0; i < 20; i++) {
-                put(client, "busy", "x", 0);
-            }
-            WatchResponse progress = client.next(calls).as(WatchResponse.parser());
-            assertEquals(0, progress.getEventsCount());
-            assertEquals(0, progress.getWatchId());
-            assertTrue(progress.getHeader().getRevision() > created + 10, progress::toString);
-        }
-    }
-
-    @Test
     void when_theOnlyNodeHasTooManyWatches_then_theNewOneAloneIsRefused(@TempDir Path other) throws Exception {
         try (TestNode small = new TestNode(other, "limits.max_watches=1");
                 RawGrpc client = new RawGrpc(small.port())) {

@@ -502,11 +502,11 @@ class HttpContractTest {
 
     @Test
     void when_keyIsAtOrOverTheLimit_then_itIsTakenOrIs414() throws Exception {
-        assertEquals(201, send("PUT", "/v1/kv/" + "k".repeat(4096), "x").statusCode());
-        assertEquals(204, send("PUT", "/v1/kv/" + "%6b".repeat(4096), "x").statusCode(), "the same key");
-        assertProblem(414, "key_too_long", send("PUT", "/v1/kv/" + "k".repeat(4097), "x"));
-        assertProblem(414, "key_too_long", send("GET", "/get?key=" + "k".repeat(4097), null));
-        assertProblem(414, "key_too_long", send("GET", "/v1/kv/" + "%00".repeat(5000), null));
+        assertEquals(201, send("PUT", "/v1/kv/" + "k".repeat(32_768), "x").statusCode());
+        assertEquals(204, send("PUT", "/v1/kv/" + "%6b".repeat(32_768), "x").statusCode(), "the same key");
+        assertProblem(414, "key_too_long", send("PUT", "/v1/kv/" + "k".repeat(32_769), "x"));
+        assertProblem(414, "key_too_long", send("GET", "/get?key=" + "k".repeat(32_769), null));
+        assertProblem(414, "key_too_long", send("GET", "/v1/kv/" + "%00".repeat(33_000), null));
     }
 
     // ------------------------------------------------------------------ the node

@@ -108,6 +108,12 @@ class TakeoverTest extends ChangingCluster {
         takenOver("a1", "a2", "b1");
         awaitVoters("a1");
         assertEquals("acknowledged", read("a1", "k"));
+
+        // etcd's clients list anew, and read their later pages at the revision of the first.
+        String page = "{\"key\":\"aw==\",\"revision\":" + status("a1").path("revision") + "}";
+        write("a1", "k", "later");
+        Answer read = decided(() -> post("a1", "/v3/kv/range", page));
+        assertEquals(200, read.status(), read::text);
     }
 
     /** The decision is on the source's disk alone, and its first attempt at the log ended before the data folder has noted that. */

@@ -49,8 +49,12 @@ final class TestNode implements AutoCloseable {
     }
 
     TestNode(Path folder, LogLevels levels, String... overrides) throws Exception {
+        this(folder, levels, 1, overrides);
+    }
+
+    private TestNode(Path folder, LogLevels levels, int heapShares, String... overrides) throws Exception {
         Path data = Files.createDirectories(folder).resolve("data");
-        Host host = new Host((message, cause) -> fatal.set(message), Supervisor.NONE, levels, 1);
+        Host host = new Host((message, cause) -> fatal.set(message), Supervisor.NONE, levels, heapShares);
         cluster = new EmbeddedCluster("test", id -> data, FreePorts::one, host);
         nodeConfig = load(overrides);
         start();
@@ -62,6 +66,12 @@ final class TestNode implements AutoCloseable {
      */
     static TestNode settled(Path folder, String... overrides) throws Exception {
         return new TestNode(folder, overrides).after(EmbeddedCluster::awaitSettled);
+    }
+
+    /** A settled node that budgets for about this much heap. */
+    static TestNode withHeapShare(Path folder, long bytes) throws Exception {
+        int shares = (int) Math.max(1, Runtime.getRuntime().maxMemory() / bytes);
+        return new TestNode(folder, LogLevels.FIXED, shares).after(EmbeddedCluster::awaitSettled);
     }
 
     /** A node that serves linearizable reads. */

@@ -511,14 +511,14 @@ final class Dispatcher implements HttpHandler {
         throw starting ? ErrorAnswers.starting(waitsFor) : ErrorAnswers.noSuchRoute(path);
     }
 
-    /** The path as it was sent, without the scheme and host that a request to a proxy contains. */
+    /** The path as it was sent, without the scheme and host that a request to a proxy contains, and without an alias. */
     private static String rawPath(HttpServerExchange exchange) {
         String uri = exchange.getRequestURI();
         if (!exchange.isHostIncludedInRequestURI()) {
-            return uri;
+            return EtcdApi.withoutAlias(uri);
         }
         int authority = uri.indexOf("//") + 2;
         int slash = uri.indexOf('/', authority);
-        return slash < 0 ? "/" : uri.substring(slash);
+        return slash < 0 ? "/" : EtcdApi.withoutAlias(uri.substring(slash));
     }
 }

@@ -41,7 +41,12 @@ import org.xnio.channels.AcceptingChannel;
 
 /** The listener: Undertow with the API's handler and its limits. HTTP/1.0, HTTP/1.1 and HTTP/2, with and without TLS. */
 public final class HttpServer {
-    private static final int MAX_HEADER_BYTES = 64 * 1024;
+    /** What the head of a request may have beside its keys. */
+    private static final int HEADER_BYTES = 64 << 10;
+
+    /** A head may have two keys, such as the bounds of a range, and percent-encoding triples each. */
+    private static final int HEADER_BYTES_PER_KEY_BYTE = 2 * 3;
+
     private static final int MAX_HEADERS = 100;
     // in 30 s, for each connection
     private static final int BACKLOG = 1000;
@@ -91,7 +96,8 @@ public final class HttpServer {
         NodeConfig.Http http = config.http();
         scrape = new MetricsHandler(metrics, scrapes);
         authenticator = new Authenticator(scheduler, config.auth());
-        HttpOpenListener opened = new HttpOpenListener(new DefaultByteBufferPool(true, BUFFER_BYTES), options(http));
+        HttpOpenListener opened =
+                new HttpOpenListener(new DefaultByteBufferPool(true, BUFFER_BYTES), options(http, config.limits()));
         metrics.gauge(
                 "trivet.http.unread.bytes", "Responses that clients have not read yet", memory.responses(), Pool::used);
         metrics.gauge(
@@ -138,7 +144,8 @@ public final class HttpServer {
                 .getMap();
     }
 
-    private static OptionMap options(NodeConfig.Http http) {
+    private static OptionMap options(NodeConfig.Http http, NodeConfig.Limits limits) {
+        int maxHeaderBytes = HEADER_BYTES + HEADER_BYTES_PER_KEY_BYTE * limits.maxKeyBytes();
         return OptionMap.builder()
                 .set(UndertowOptions.BUFFER_PIPELINED_DATA, true)
                 .set(UndertowOptions.ENABLE_HTTP2, true)
@@ -151,9 +158,9 @@ public final class HttpServer {
                 .set(UndertowOptions.ALLOW_UNESCAPED_CHARACTERS_IN_URL, true)
                 // BodyReader has a limit for each route; Undertow's default would cut off every body over 2 MiB.
                 .set(UndertowOptions.MAX_ENTITY_SIZE, -1L)
-                .set(UndertowOptions.MAX_HEADER_SIZE, MAX_HEADER_BYTES)
+                .set(UndertowOptions.MAX_HEADER_SIZE, maxHeaderBytes)
                 .set(UndertowOptions.MAX_HEADERS, MAX_HEADERS)
-                .set(UndertowOptions.MAX_PARAMETERS, MAX_HEADER_BYTES) // each call says itself what is too much
+                .set(UndertowOptions.MAX_PARAMETERS, HEADER_BYTES) // each call says itself what is too much
                 .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, (int)
                         http.requestHeaderTimeout().toMillis())
                 // Proxies and gRPC clients cancel many; a cancelled request keeps its reservation until its work ends.
@@ -185,7 +192,11 @@ public final class HttpServer {
         authenticator.use(services.tokens());
         List<Route> routes =
                 new ArrayList<>(Routes.of(services, authenticator, load, scrape, monitor, answers, config));
-        EtcdMethods etcd = new EtcdMethods(answers, memory.budget(), dispatcher.etcdCalls());
+        EtcdMethods etcd = new EtcdMethods(
+                answers,
+                memory.budget(),
+                dispatcher.etcdCalls(),
+                () -> services.cluster().own().leader() != null);
         EtcdApi.addTo(etcd, services, authenticator, config);
         routes.addAll(Routes.ofEtcd(services, etcd));
         dispatcher.awaitDataOf(services.cluster());

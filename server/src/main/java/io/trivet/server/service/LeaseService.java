@@ -49,8 +49,8 @@ public final class LeaseService {
     }
 
     /** Reads the ids of all leases, in their order. */
-    public CompletableFuture<List<Long>> ids(Duration timeout, Executor thread) {
-        return keys.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> {
+    public CompletableFuture<List<Long>> ids(ReadOptions options, Executor thread) {
+        return keys.whenFresh(options, thread, workers, () -> {
             List<Long> ids = new ArrayList<>();
             for (List<Lease> page = next(0); !page.isEmpty(); page = next(ids.get(ids.size() - 1))) {
                 page.forEach(lease -> ids.add(lease.id()));
@@ -66,8 +66,8 @@ public final class LeaseService {
 
     /** See {@link StoreView#mayUseLease}. */
     public CompletableFuture<Boolean> mayUse(
-            long id, String token, List<KeyRange> writable, Duration timeout, Executor thread) {
-        return ask(timeout, thread, view -> view.mayUseLease(id, token, writable));
+            long id, String token, List<KeyRange> writable, ReadOptions options, Executor thread) {
+        return keys.whenFresh(options, thread, workers, () -> keys.view(view -> view.mayUseLease(id, token, writable)));
     }
 
     private <T> CompletableFuture<T> ask(Duration timeout, Executor thread, Function<StoreView, T> question) {

@@ -161,6 +161,11 @@ public final class ListService implements AutoCloseable {
         return store.compactedRevision();
     }
 
+    /** See {@link Store#clientCompacted}. */
+    public long clientCompacted() {
+        return store.clientCompacted();
+    }
+
     /** The cluster's time, by which records end. */
     public long clusterMillis() {
         return keys.clusterMillis();

@@ -59,6 +59,12 @@ public final class ClientWrites {
 
     /** Does a transaction through the log, or where it cannot change anything as a linearizable read. */
     public CompletableFuture<Outcome> transact(Request request, Command.Transaction transaction) {
+        return transact(request, transaction, Consistency.LINEARIZABLE);
+    }
+
+    /** @param consistency applies if the transaction is a read */
+    public CompletableFuture<Outcome> transact(
+            Request request, Command.Transaction transaction, Consistency consistency) {
         if (transaction.isWrite() || LockGuard.isIn(request)) {
             return write(request, transaction);
         }
@@ -67,8 +73,7 @@ public final class ClientWrites {
         return whenAllowed(
                         request,
                         new Write(transaction),
-                        () -> keys.read(
-                                transaction, request.readOptions(Consistency.LINEARIZABLE, 0), request.executor()))
+                        () -> keys.read(transaction, request.readOptions(consistency, 0), request.executor()))
                 .thenApply(outcome -> {
                     authorization.requireCurrent();
                     return outcome;
@@ -93,7 +98,8 @@ public final class ClientWrites {
         Authorization authorization = request.authorization();
         String token = authorization.caller().token();
         List<KeyRange> writable = authorization.keys(Access.WRITE_ONLY);
-        return leases.mayUse(lease, token, writable, request.timeout(), request.executor())
+        return leases.mayUse(
+                        lease, token, writable, request.readOptions(Consistency.LINEARIZABLE, 0), request.executor())
                 .thenAccept(allowed -> {
                     if (!allowed) {
                         throw authorization.mayNotUseLease();

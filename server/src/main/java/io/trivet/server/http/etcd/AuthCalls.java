@@ -9,6 +9,7 @@ import io.trivet.etcd.AuthStatusResponse;
 import io.trivet.etcd.AuthenticateRequest;
 import io.trivet.etcd.AuthenticateResponse;
 import io.trivet.server.auth.Authenticator;
+import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.access.AccountWrites;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
@@ -48,7 +49,7 @@ final class AuthCalls {
         this.headers = headers;
     }
 
-    void addTo(EtcdMethods methods) {
+    void addTo(EtcdMethods methods, Limits limits) {
         EtcdService open = AUTH.with(Rule.OPEN);
         methods.add(
                 open.read("Authenticate", "authenticate"),
@@ -70,7 +71,7 @@ final class AuthCalls {
                                 .setHeader(headers.now())
                                 .build()));
         new UserCalls(authenticator.passwords(), tokens, accounts, headers).addTo(methods);
-        new RoleCalls(tokens, accounts, headers).addTo(methods);
+        new RoleCalls(tokens, accounts, headers).addTo(methods, limits);
     }
 
     private static @Nullable AccountChange enable(Accounts all) {

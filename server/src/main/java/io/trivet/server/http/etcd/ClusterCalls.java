@@ -18,6 +18,7 @@ import io.trivet.etcd.StatusRequest;
 import io.trivet.etcd.StatusResponse;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.http.access.Rule;
+import io.trivet.server.http.access.Services;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
@@ -25,7 +26,11 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.service.ClusterService;
+import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.ReadOptions.Consistency;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@code etcdserverpb.Cluster} and {@code etcdserverpb.Maintenance}, as far as clients have use for them, and gRPC's question whether a node serves. */
@@ -33,12 +38,17 @@ final class ClusterCalls {
     static final EtcdService MAINTENANCE =
             new EtcdService("etcdserverpb.Maintenance", "/v3/maintenance/", Rule.OPERATE, EtcdApi.REST);
 
+    /** For calls that concern only this node, and need no quorum. */
+    static final EtcdService LOCAL_MAINTENANCE = MAINTENANCE.with(Rule.OPERATE_ALONE);
+
     private final ClusterService cluster;
+    private final KeyValueService keys;
     private final AnswerHeaders headers;
     private final long quotaBytes;
 
-    ClusterCalls(ClusterService cluster, AnswerHeaders headers, long quotaBytes) {
-        this.cluster = cluster;
+    ClusterCalls(Services services, AnswerHeaders headers, long quotaBytes) {
+        this.cluster = services.cluster();
+        this.keys = services.keys();
         this.headers = headers;
         this.quotaBytes = quotaBytes;
     }
@@ -51,7 +61,7 @@ final class ClusterCalls {
         methods.add(state.read("Status", "status"), StatusRequest.getDefaultInstance(), this::status);
         methods.add(state.read("Alarm", "alarm"), AlarmRequest.getDefaultInstance(), this::alarms);
         methods.add(
-                MAINTENANCE.read("Defragment", "defragment"),
+                LOCAL_MAINTENANCE.read("Defragment", "defragment"),
                 DefragmentRequest.getDefaultInstance(),
                 (request, asked) -> CompletableFuture.completedFuture(DefragmentResponse.getDefaultInstance()));
         methods.add(
@@ -63,6 +73,17 @@ final class ClusterCalls {
     }
 
     private CompletableFuture<MemberListResponse> members(Request request, MemberListRequest asked) {
+        return asked.getLinearizable()
+                ? afterBarrier(request, () -> members(request))
+                : CompletableFuture.completedFuture(members(request));
+    }
+
+    private <T> CompletableFuture<T> afterBarrier(Request request, Supplier<T> read) {
+        return keys.whenFresh(
+                request.readOptions(Consistency.LINEARIZABLE, 0), request.executor(), request.executor(), read);
+    }
+
+    private MemberListResponse members(Request request) {
         MemberListResponse.Builder answer = MemberListResponse.newBuilder().setHeader(headers.now());
         String scheme = request.isEncrypted() ? "https://" : "http://";
         for (Member member : cluster.members()) {
@@ -73,7 +94,7 @@ final class ClusterCalls {
                     .addClientURLs(scheme + member.http())
                     .setIsLearner(!cluster.hasVote(member)));
         }
-        return CompletableFuture.completedFuture(answer.build());
+        return answer.build();
     }
 
     private long id(@Nullable String nodeId) {
@@ -110,25 +131,28 @@ final class ClusterCalls {
             throw EtcdErrors.ALARMS_ARE_AUTOMATIC.exception();
         }
         if (asked.getAction() != AlarmAction.GET) {
-            return CompletableFuture.completedFuture(
-                    AlarmResponse.newBuilder().setHeader(headers.now()).build());
+            return afterBarrier(
+                    request,
+                    () -> AlarmResponse.newBuilder().setHeader(headers.now()).build());
         }
-        return cluster.status().thenApply(status -> {
-            AlarmResponse.Builder answer = AlarmResponse.newBuilder().setHeader(headers.at(status.revision()));
-            for (MemberView member : status.members()) {
-                if (!member.status().shortage().isEmpty() && asked.getAlarm() != AlarmType.CORRUPT) {
-                    answer.addAlarms(AlarmMember.newBuilder()
-                            .setMemberID(id(member.member().id()))
-                            .setAlarm(AlarmType.NOSPACE));
-                }
-                if (member.status().isSuspect() && asked.getAlarm() != AlarmType.NOSPACE) {
-                    answer.addAlarms(AlarmMember.newBuilder()
-                            .setMemberID(id(member.member().id()))
-                            .setAlarm(AlarmType.CORRUPT));
-                }
-            }
-            return answer.build();
-        });
+        return afterBarrier(request, cluster::status)
+                .thenCompose(Function.identity())
+                .thenApply(status -> {
+                    AlarmResponse.Builder answer = AlarmResponse.newBuilder().setHeader(headers.at(status.revision()));
+                    for (MemberView member : status.members()) {
+                        if (!member.status().shortage().isEmpty() && asked.getAlarm() != AlarmType.CORRUPT) {
+                            answer.addAlarms(AlarmMember.newBuilder()
+                                    .setMemberID(id(member.member().id()))
+                                    .setAlarm(AlarmType.NOSPACE));
+                        }
+                        if (member.status().isSuspect() && asked.getAlarm() != AlarmType.NOSPACE) {
+                            answer.addAlarms(AlarmMember.newBuilder()
+                                    .setMemberID(id(member.member().id()))
+                                    .setAlarm(AlarmType.CORRUPT));
+                        }
+                    }
+                    return answer.build();
+                });
     }
 
     private CompletableFuture<MoveLeaderResponse> moveLeader(Request request, MoveLeaderRequest asked) {
@@ -146,8 +170,9 @@ final class ClusterCalls {
         if (!asked.getService().isEmpty()) {
             throw EtcdErrors.UNKNOWN_SERVICE.exception();
         }
+        boolean serves = cluster.localReadiness().ok() && !request.isLeaderless();
         return CompletableFuture.completedFuture(HealthCheckResponse.newBuilder()
-                .setStatus(cluster.readiness().ok() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)
+                .setStatus(serves ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)
                 .build());
     }
 }

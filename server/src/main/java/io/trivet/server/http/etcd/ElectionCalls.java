@@ -21,6 +21,7 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.service.ListService.Selected;
 import io.trivet.server.service.watch.WatchService;
 import io.trivet.statemachine.list.ListResult.Found;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -29,15 +30,18 @@ final class ElectionCalls {
     private final KeyQueue queue;
     private final WatchService watches;
     private final AnswerHeaders headers;
+    private final Duration leaderTimeout;
 
-    ElectionCalls(KeyQueue queue, WatchService watches, AnswerHeaders headers) {
+    /** @param leaderTimeout how long an observer that requires a leader waits for one */
+    ElectionCalls(KeyQueue queue, WatchService watches, AnswerHeaders headers, Duration leaderTimeout) {
+        this.leaderTimeout = leaderTimeout;
         this.queue = queue;
         this.watches = watches;
         this.headers = headers;
     }
 
     void addTo(EtcdMethods methods, Limits limits) {
-        int key = 2 * limits.maxKeyBytes() + EtcdApi.REST;
+        int key = EtcdApi.rangeBytes(limits);
         EtcdService election = new EtcdService("v3electionpb.Election", "/v3/election/", Rule.IN_HANDLER, key);
         EtcdService withValue = election.withMaxBytes(key + limits.maxValueBytes());
         methods.add(withValue.write("Campaign", "campaign"), CampaignRequest.getDefaultInstance(), this::campaign);
@@ -46,7 +50,7 @@ final class ElectionCalls {
         methods.addStream(
                 election.read("Observe", "observe"),
                 LeaderRequest.getDefaultInstance(),
-                (request, stream) -> new ObserveCall(request, this, watches, stream));
+                (request, stream) -> new ObserveCall(request, this, watches, stream, leaderTimeout));
         methods.add(election.write("Resign", "resign"), ResignRequest.getDefaultInstance(), this::resign);
     }
 

@@ -34,6 +34,7 @@ public final class EtcdApi {
     private static final HttpString TOKEN = new HttpString("token");
     private static final String BEARER = "Bearer ";
     private static final String GATEWAY = "/v3/";
+    private static final String OLD_GATEWAY = "/v3beta/";
 
     private static final int LATE = 408;
 
@@ -41,6 +42,11 @@ public final class EtcdApi {
     static final int REST = 4096;
 
     private EtcdApi() {}
+
+    /** The limit for a message that has a key range, and no value. */
+    static int rangeBytes(NodeConfig.Limits limits) {
+        return 2 * limits.maxKeyBytes() + REST;
+    }
 
     public static void addTo(EtcdMethods methods, Services services, Authenticator authenticator, NodeConfig config) {
         ClusterService cluster = services.cluster();
@@ -51,18 +57,24 @@ public final class EtcdApi {
         new LeaseCalls(services, writes, headers).addTo(methods);
         KeyQueue queue = new KeyQueue(services, writes);
         new LockCalls(queue, writes, headers).addTo(methods, config.limits());
-        new ElectionCalls(queue, services.watches(), headers).addTo(methods, config.limits());
-        new ClusterCalls(cluster, headers, config.limits().maxStoreBytes()).addTo(methods);
+        new ElectionCalls(queue, services.watches(), headers, config.raft().maxStalenessForEtcdWatches())
+                .addTo(methods, config.limits());
+        new ClusterCalls(services, headers, config.limits().maxStoreBytes()).addTo(methods);
         new HashCall(services, headers).addTo(methods);
         new SnapshotCall(services, config.http().idleTimeout()).addTo(methods);
         new MigrationCalls(services, config).addTo(methods);
-        new AuthCalls(services, authenticator, headers).addTo(methods);
+        new AuthCalls(services, authenticator, headers).addTo(methods, config.limits());
         MissingCalls.addTo(methods);
     }
 
     /** Whether a path is one of etcd's API: those of gRPC begin with the name of a service, which has a dot. */
     public static boolean has(String path) {
-        return path.startsWith(GATEWAY) || isGrpc(path);
+        return path.startsWith(GATEWAY) || path.startsWith(OLD_GATEWAY) || isGrpc(path);
+    }
+
+    /** Replaces the gateway's old prefix, which etcd still serves. Returns any other path as it is. */
+    public static String withoutAlias(String path) {
+        return path.startsWith(OLD_GATEWAY) ? GATEWAY + path.substring(OLD_GATEWAY.length()) : path;
     }
 
     private static boolean isGrpc(String path) {

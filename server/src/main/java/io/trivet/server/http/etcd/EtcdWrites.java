@@ -6,6 +6,7 @@ import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.ClusterService;
+import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Operation;
@@ -30,17 +31,27 @@ final class EtcdWrites {
         return inTurn(request, command).thenApply(ErrorAnswers::requirePossible);
     }
 
-    /** The same for a transaction, which need not change anything. */
-    CompletableFuture<Outcome.Transacted> transact(Request request, Command.Transaction transaction) {
-        return outcome(request, transaction)
+    /**
+     * The same for a transaction, which need not change anything.
+     *
+     * @param consistency applies if it only reads
+     */
+    CompletableFuture<Outcome.Transacted> transact(
+            Request request, Command.Transaction transaction, Consistency consistency) {
+        return outcome(request, transaction, consistency)
                 .thenApply(ended -> (Outcome.Transacted) ErrorAnswers.requirePossible(ended));
     }
 
     /** The same, but what it could not do is an outcome. */
     CompletableFuture<Outcome> outcome(Request request, Command.Transaction transaction) {
+        return outcome(request, transaction, Consistency.LINEARIZABLE);
+    }
+
+    private CompletableFuture<Outcome> outcome(
+            Request request, Command.Transaction transaction, Consistency consistency) {
         request.setSubjects(() -> subjects(transaction));
         if (!transaction.isWrite()) {
-            return writes.transact(request, transaction.inProtobuf());
+            return writes.transact(request, transaction.inProtobuf(), consistency);
         }
         // Below this level not all members understand how a transaction is answered, and answers are smaller.
         Command.Transaction whole = cluster.hasLevel(Level.FOURTH_RELEASE) ? transaction.inProtobuf() : transaction;

@@ -36,7 +36,10 @@ final class HashCall {
     }
 
     void addTo(EtcdMethods methods) {
-        methods.add(ClusterCalls.MAINTENANCE.read("HashKV", "hashkv"), HashKVRequest.getDefaultInstance(), this::hash);
+        methods.add(
+                ClusterCalls.LOCAL_MAINTENANCE.read("HashKV", "hashkv"),
+                HashKVRequest.getDefaultInstance(),
+                this::hash);
     }
 
     /** A node that can catches up first, so that all have the same revision when no client writes. */

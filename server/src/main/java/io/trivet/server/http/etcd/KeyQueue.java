@@ -109,7 +109,7 @@ final class KeyQueue {
 
     private CompletableFuture<QueueEntry> join(Request request, byte[] name, long lease, byte[] value) {
         byte[] id = Long.toHexString(lease).getBytes(StandardCharsets.US_ASCII);
-        byte[] key = Bytes.concat(name, SLASH, id);
+        byte[] key = request.checkedKey(Bytes.concat(name, SLASH, id));
         Lifetime lifetime = new Lifetime.OfLease(lease);
         Command.Transaction join = new Command.Transaction(
                 List.of(new Comparison.Exists(key, false)),

@@ -41,12 +41,10 @@ final class KeyValues {
         return key.toByteArray();
     }
 
-    /** A range that the client has given. Its start may be one byte longer than a key: the next page begins there. */
-    static KeyRange checkedRange(Request request, ByteString key, ByteString end) {
+    /** A range that the client has given. Its bounds may be longer than a key can be: such a key is simply absent. */
+    static KeyRange checkedRange(ByteString key, ByteString end) {
         if (key.isEmpty()) {
             throw EtcdErrors.EMPTY_KEY.exception();
-        } else if (key.size() > request.limits().maxKeyBytes() + (end.isEmpty() ? 0 : 1)) {
-            throw EtcdErrors.TOO_LARGE.exception();
         }
         return range(key, end);
     }

@@ -19,6 +19,7 @@ import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
+import io.trivet.server.http.etcd.rpc.LeaderNeed;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.KeyValueService;
@@ -63,9 +64,8 @@ final class KvCalls {
     }
 
     void addTo(EtcdMethods methods, Limits limits) {
-        int keys = 2 * limits.maxKeyBytes() + EtcdApi.REST;
-        int record = limits.maxKeyBytes() + limits.maxValueBytes() + EtcdApi.REST;
-        EtcdService kv = new EtcdService("etcdserverpb.KV", "/v3/kv/", Rule.IN_HANDLER, keys);
+        int record = EtcdApi.rangeBytes(limits) + limits.maxValueBytes();
+        EtcdService kv = new EtcdService("etcdserverpb.KV", "/v3/kv/", Rule.IN_HANDLER, record);
         methods.add(
                 kv.read("Range", "range"),
                 RangeRequest.getDefaultInstance(),
@@ -75,7 +75,7 @@ final class KvCalls {
                 kv.read("RangeStream"),
                 RangeRequest.getDefaultInstance(),
                 (request, asked) -> range(request, asked).thenApply(RangeAnswer::inMessages));
-        methods.add(kv.withMaxBytes(record).write("Put", "put"), PutRequest.getDefaultInstance(), this::put);
+        methods.add(kv.write("Put", "put"), PutRequest.getDefaultInstance(), this::put);
         methods.add(kv.write("DeleteRange", "deleterange"), DeleteRangeRequest.getDefaultInstance(), this::delete);
         methods.add(
                 kv.withMaxBytes(limits.maxTransactionBytes()).write("Txn", "txn"),
@@ -88,7 +88,7 @@ final class KvCalls {
     }
 
     private CompletableFuture<RangeAnswer> range(Request request, RangeRequest asked) {
-        KeyRange range = KeyValues.checkedRange(request, asked.getKey(), asked.getRangeEnd());
+        KeyRange range = KeyValues.checkedRange(asked.getKey(), asked.getRangeEnd());
         RangeFilter filter = RangeFilters.of(asked);
         request.setSubjects(() -> List.of(Subject.ofRange(range)));
         request.authorization().require(Access.READ, range);
@@ -143,16 +143,21 @@ final class KvCalls {
 
     private <A> CompletableFuture<A> transact(
             Request request, Operation operation, BiFunction<OperationResult, ResponseHeader, A> answer) {
-        return writes.transact(request, new Command.Transaction(List.of(), List.of(operation), List.of()))
+        return writes.transact(
+                        request,
+                        new Command.Transaction(List.of(), List.of(operation), List.of()),
+                        Consistency.LINEARIZABLE)
                 .thenApply(done -> answer.apply(done.results().get(0), headers.at(done.revision())));
     }
 
     private CompletableFuture<TxnResponse> transact(Request request, TxnRequest asked) {
-        Command.Transaction transaction = new Transactions(request).transaction(asked);
+        Command.Transaction transaction =
+                new Transactions(request).transaction(asked, keys.memory().budget());
         if (!transaction.isWrite()) {
             request.setOnlyReads();
         }
-        return writes.transact(request, transaction)
+        Consistency consistency = LeaderNeed.isSerializable(asked) ? Consistency.STALE : Consistency.LINEARIZABLE;
+        return writes.transact(request, transaction, consistency)
                 .thenApply(done -> TransactionAnswer.of(done, headers.at(done.revision())));
     }
 
@@ -161,7 +166,7 @@ final class KvCalls {
         request.authorization().require(Access.WRITE, KeyRange.ALL);
         ReadOptions options = ReadOptions.linearizable(request.timeout());
         return keys.whenFresh(options, request.executor(), request.executor(), () -> {
-                    if (revision <= CompactedRevision.of(lists)) {
+                    if (revision <= CompactedRevision.byClients(lists)) {
                         throw EtcdErrors.COMPACTED.exception();
                     } else if (revision > lists.revision()) {
                         throw EtcdErrors.FUTURE_REVISION.exception();

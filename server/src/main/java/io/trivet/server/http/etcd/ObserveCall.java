@@ -5,18 +5,16 @@ import io.trivet.etcd.LeaderRequest;
 import io.trivet.etcd.LeaderResponse;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
+import io.trivet.server.http.etcd.rpc.LeaderNeed;
 import io.trivet.server.http.etcd.rpc.MessageStream;
 import io.trivet.server.http.etcd.rpc.StreamedCall;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.WatchRequest;
-import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.server.service.watch.WatchService;
-import io.trivet.server.service.watch.WatchedKeys;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Permission.Access;
 import java.time.Duration;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** {@code v3electionpb.Election/Observe}: tells who leads, and each change of it. Of changes that follow quickly it tells the last. */
@@ -28,6 +26,9 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
     private final ElectionCalls elections;
     private final WatchService watches;
     private final MessageStream<LeaderRequest> stream;
+
+    /** Null unless the client requires a leader. */
+    private final @Nullable Duration leaderTimeout;
 
     private @Nullable LeaderRequest asked;
     private @Nullable Watch watch;
@@ -42,7 +43,13 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
     private boolean isReading;
     private boolean isClosed;
 
-    ObserveCall(Request request, ElectionCalls elections, WatchService watches, MessageStream<LeaderRequest> stream) {
+    ObserveCall(
+            Request request,
+            ElectionCalls elections,
+            WatchService watches,
+            MessageStream<LeaderRequest> stream,
+            Duration leaderTimeout) {
+        this.leaderTimeout = LeaderNeed.isStated(request) ? leaderTimeout : null;
         this.request = request;
         this.elections = elections;
         this.watches = watches;
@@ -57,9 +64,12 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
         asked = message;
         KeyRange keys = KeyQueue.keys(message.getName().toByteArray());
         request.authorization().require(Access.READ, keys);
-        WatchRequest changes =
-                new WatchRequest(new WatchedKeys(Set.of(), Set.of(), keys), Start.NOW, 0, false, Long.MAX_VALUE);
-        watches.openHere(changes, WatchCall.watcher(request, keys, true), null, watches.here(request.executor()))
+        WatchRequest changes = WatchRequest.resumable(keys, 0, false);
+        watches.openHere(
+                        changes,
+                        WatchCall.watcher(request, keys, true),
+                        leaderTimeout,
+                        watches.here(request.executor()))
                 .whenComplete((opened, failure) -> stream.execute(() -> begin(opened, failure)));
     }
 

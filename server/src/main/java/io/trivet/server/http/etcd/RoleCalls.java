@@ -13,6 +13,7 @@ import io.trivet.etcd.AuthRoleListResponse;
 import io.trivet.etcd.AuthRoleRevokePermissionRequest;
 import io.trivet.etcd.AuthRoleRevokePermissionResponse;
 import io.trivet.etcd.ResponseHeader;
+import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.access.AccountWrites;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
@@ -52,9 +53,8 @@ final class RoleCalls {
         this.headers = headers;
     }
 
-    void addTo(EtcdMethods methods) {
-        // The ends of a range are two keys, which may be long.
-        EtcdService auth = AuthCalls.AUTH.withMaxBytes(4 * EtcdApi.REST);
+    void addTo(EtcdMethods methods, Limits limits) {
+        EtcdService auth = AuthCalls.AUTH.withMaxBytes(EtcdApi.rangeBytes(limits) + 3 * EtcdApi.REST);
         methods.add(
                 auth.write("RoleAdd", "role/add"),
                 AuthRoleAddRequest.getDefaultInstance(),

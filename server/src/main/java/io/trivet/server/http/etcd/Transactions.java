@@ -1,12 +1,12 @@
 package io.trivet.server.http.etcd;
 
-import com.google.protobuf.ByteString;
 import io.trivet.etcd.Compare;
 import io.trivet.etcd.DeleteRangeRequest;
 import io.trivet.etcd.PutRequest;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RequestOp;
 import io.trivet.etcd.TxnRequest;
+import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.StatusException;
 import io.trivet.server.http.message.Request;
@@ -27,33 +27,43 @@ import java.util.Set;
 final class Transactions {
     private final Request request;
 
-    /** How many more comparisons and operations there may be. */
-    private int left;
+    /** How many more comparisons and operations there may be, over all levels. */
+    private long partsLeft;
 
     Transactions(Request request) {
         this.request = request;
-        this.left = request.limits().maxOperations();
     }
 
-    /** @throws StatusException when the transaction is not valid */
-    Command.Transaction transaction(TxnRequest asked) {
-        Command.Transaction whole = translated(asked);
+    /**
+     * @param memory limits all levels together, though never to less than the three lists of one
+     * @throws StatusException when the transaction is not valid
+     */
+    Command.Transaction transaction(TxnRequest asked, MemoryBudget memory) {
+        partsLeft =
+                Math.max(memory.mostTransactionParts(), 3L * request.limits().maxOperations());
+        Command.Transaction whole = translated(asked, request.limits().maxOperations());
         WrittenKeys.requireDistinct(asked);
         return whole;
     }
 
-    private Command.Transaction translated(TxnRequest asked) {
-        left -= asked.getCompareCount() + asked.getSuccessCount() + asked.getFailureCount();
+    /** @param allowed as in etcd, the longest list of a level counts against it, and each nested transaction gets the rest */
+    private Command.Transaction translated(TxnRequest asked, int allowed) {
+        int left =
+                allowed - Math.max(asked.getCompareCount(), Math.max(asked.getSuccessCount(), asked.getFailureCount()));
+        partsLeft -= asked.getCompareCount() + asked.getSuccessCount() + asked.getFailureCount();
         if (left < 0) {
             throw EtcdErrors.TOO_MANY_OPERATIONS.exception();
+        } else if (partsLeft < 0) {
+            throw EtcdErrors.TOO_LARGE.exception();
         }
         List<Comparison> compare = new ArrayList<>(asked.getCompareCount());
         asked.getCompareList().forEach(one -> compare.add(comparison(one)));
-        return new Command.Transaction(compare, operations(asked.getSuccessList()), operations(asked.getFailureList()));
+        return new Command.Transaction(
+                compare, operations(asked.getSuccessList(), left), operations(asked.getFailureList(), left));
     }
 
     private Comparison comparison(Compare asked) {
-        KeyRange range = range(asked.getKey(), asked.getRangeEnd());
+        KeyRange range = KeyValues.checkedRange(asked.getKey(), asked.getRangeEnd());
         Relation relation = switch (asked.getResult()) {
             case EQUAL -> Relation.EQUAL;
             case GREATER -> Relation.GREATER;
@@ -72,29 +82,27 @@ final class Transactions {
         };
     }
 
-    private KeyRange range(ByteString key, ByteString end) {
-        return KeyValues.checkedRange(request, key, end);
-    }
-
-    private List<Operation> operations(List<RequestOp> asked) {
+    private List<Operation> operations(List<RequestOp> asked, int left) {
         List<Operation> operations = new ArrayList<>(asked.size());
-        asked.forEach(one -> operations.add(operation(one)));
+        asked.forEach(one -> operations.add(operation(one, left)));
         return operations;
     }
 
-    private Operation operation(RequestOp asked) {
+    private Operation operation(RequestOp asked, int left) {
         return switch (asked.getRequestCase()) {
             case REQUEST_RANGE -> select(asked.getRequestRange());
             case REQUEST_PUT -> put(asked.getRequestPut());
             case REQUEST_DELETE_RANGE -> delete(asked.getRequestDeleteRange());
-            case REQUEST_TXN -> new Operation.Nested(translated(asked.getRequestTxn()));
+            case REQUEST_TXN -> new Operation.Nested(translated(asked.getRequestTxn(), left));
             case REQUEST_NOT_SET -> throw EtcdErrors.KEY_NOT_FOUND.exception(); // as etcd calls it
         };
     }
 
     private Operation select(RangeRequest asked) {
         return new Operation.Select(
-                range(asked.getKey(), asked.getRangeEnd()), Math.max(0, asked.getRevision()), RangeFilters.of(asked));
+                KeyValues.checkedRange(asked.getKey(), asked.getRangeEnd()),
+                Math.max(0, asked.getRevision()),
+                RangeFilters.of(asked));
     }
 
     Operation.Put put(PutRequest asked) {
@@ -133,7 +141,7 @@ final class Transactions {
     }
 
     Operation delete(DeleteRangeRequest asked) {
-        KeyRange range = range(asked.getKey(), asked.getRangeEnd());
+        KeyRange range = KeyValues.checkedRange(asked.getKey(), asked.getRangeEnd());
         return asked.getRangeEnd().isEmpty()
                 ? new Operation.Delete(range.start(), asked.getPrevKv())
                 : new Operation.DeleteRange(range, 0, asked.getPrevKv());

@@ -18,6 +18,7 @@ import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
+import io.trivet.server.http.etcd.rpc.LeaderNeed;
 import io.trivet.server.http.etcd.rpc.MessageStream;
 import io.trivet.server.http.etcd.rpc.OrderedAnswers;
 import io.trivet.server.http.etcd.rpc.StreamedCall;
@@ -25,9 +26,7 @@ import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.watch.Watch;
-import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.server.service.watch.WatchService;
-import io.trivet.server.service.watch.WatchedKeys;
 import io.trivet.server.service.watch.Watcher;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Permission.Access;
@@ -50,8 +49,8 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     /** How often a client hears how far its quiet watches are, if it wants to. */
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
-    /** Clients send it if they would rather lose a watch than hear nothing while there is no leader. */
-    private static final String WANTS_LEADER = "hasleader";
+    /** Limits {@link #received}, whose messages may have long keys. */
+    private static final long MAX_RECEIVED_BYTES = 32 << 20;
 
     /** How long the watches of a call go on before it ends for lack of room: all nodes may be full, and its client goes round. */
     private static final Duration STAY_WHEN_FULL = Duration.ofSeconds(1);
@@ -87,6 +86,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     /** What the client has sent while a watch begins or is {@link #unfinished}: its messages are handled one after the other. */
     private final Queue<Runnable> received = new ArrayDeque<>(0);
 
+    private long receivedBytes;
     private boolean isBeginning;
     private boolean isClosed;
     private long nextId;
@@ -105,12 +105,12 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         this.cluster = services.cluster();
         this.headers = headers;
         this.stream = stream;
-        this.patience = "true".equals(request.header(WANTS_LEADER)) ? leaderPatience : null;
+        this.patience = LeaderNeed.isStated(request) ? leaderPatience : null;
         this.answers = new OrderedAnswers(stream);
     }
 
     static void addTo(EtcdMethods methods, Services services, AnswerHeaders headers, NodeConfig config) {
-        int keys = 2 * config.limits().maxKeyBytes() + EtcdApi.REST;
+        int keys = EtcdApi.rangeBytes(config.limits());
         Duration leaderPatience = config.raft().maxStalenessForEtcdWatches();
         methods.addStream(
                 new EtcdService("etcdserverpb.Watch", "/v3/", Rule.IN_HANDLER, keys).read("Watch", "watch"),
@@ -120,10 +120,16 @@ final class WatchCall implements StreamedCall<WatchRequest> {
 
     @Override
     public void received(WatchRequest message) {
-        if (received.size() == OrderedAnswers.MAX_PENDING) {
+        int bytes = message.getSerializedSize();
+        if (received.size() == OrderedAnswers.MAX_PENDING || receivedBytes + bytes > MAX_RECEIVED_BYTES) {
             throw EtcdErrors.TOO_MANY_PENDING.exception();
         }
-        received.add(handling(message));
+        Runnable handling = handling(message);
+        receivedBytes += bytes;
+        received.add(() -> {
+            receivedBytes -= bytes;
+            handling.run();
+        });
         handleReceived();
     }
 
@@ -174,8 +180,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         } else if (asked.getWatchId() != 0 && watches.containsKey(asked.getWatchId())) {
             throw EtcdErrors.DUPLICATE_WATCH.exception();
         }
-        var wanted = new io.trivet.server.service.watch.WatchRequest(
-                WatchedKeys.of(range), first == 0 ? Start.NOW : Start.AT_ANY, first, false, Long.MAX_VALUE);
+        var wanted = io.trivet.server.service.watch.WatchRequest.resumable(range, first, asked.getPrevKv());
         return service.openHere(wanted, watcher(now, range, watches.isEmpty()), patience, here);
     }
 

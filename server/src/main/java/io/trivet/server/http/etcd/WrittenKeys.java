@@ -1,13 +1,14 @@
 package io.trivet.server.http.etcd;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.DeleteRangeRequest;
 import io.trivet.etcd.RequestOp;
 import io.trivet.etcd.TxnRequest;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.StatusException;
-import io.trivet.statemachine.command.KeyRange;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,16 +19,19 @@ import java.util.Set;
  */
 final class WrittenKeys {
     private final Set<ByteString> put = new HashSet<>();
-    private final List<KeyRange> deleted = new ArrayList<>();
+    private final RangeSet<Key> deleted = TreeRangeSet.create();
+
+    private record Key(ByteString bytes) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            return ByteString.unsignedLexicographicalComparator().compare(bytes, other.bytes);
+        }
+    }
 
     private WrittenKeys(List<RequestOp> operations) {
         for (RequestOp operation : operations) {
             if (operation.hasRequestDeleteRange()) {
-                DeleteRangeRequest delete = operation.getRequestDeleteRange();
-                // As in etcd a zero byte is no end here, so a deletion of all that follow a key goes with any put.
-                byte[] start = delete.getKey().toByteArray();
-                ByteString end = delete.getRangeEnd();
-                deleted.add(end.isEmpty() ? KeyRange.ofKey(start) : new KeyRange(start, end.toByteArray()));
+                add(operation.getRequestDeleteRange());
             }
         }
         for (RequestOp operation : operations) {
@@ -57,9 +61,19 @@ final class WrittenKeys {
         deleted.addAll(otherwise.deleted);
     }
 
+    /** As in etcd a zero byte is no end here, so a deletion of all that follow a key goes with any put. */
+    private void add(DeleteRangeRequest delete) {
+        Key start = new Key(delete.getKey());
+        Key end = new Key(delete.getRangeEnd());
+        if (delete.getRangeEnd().isEmpty()) {
+            deleted.add(Range.singleton(start));
+        } else if (start.compareTo(end) < 0) {
+            deleted.add(Range.closedOpen(start, end));
+        }
+    }
+
     private void add(ByteString key) {
-        byte[] bytes = key.toByteArray();
-        if (!put.add(key) || deleted.stream().anyMatch(range -> range.contains(bytes))) {
+        if (!put.add(key) || deleted.contains(new Key(key))) {
             throw EtcdErrors.DUPLICATE_KEY.exception();
         }
     }

@@ -1,6 +1,7 @@
 package io.trivet.server.service.watch;
 
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.flow.FlowLimits;
@@ -50,6 +51,7 @@ final class StoreReads {
 
     private final RevisionViews views;
     private final RevisionSizes sizes;
+    private final Resumptions resumptions;
 
     private final Set<Watch> waiting = new LinkedHashSet<>();
     private boolean reading;
@@ -61,6 +63,7 @@ final class StoreReads {
         this.threads = scheduler.pool("trivet-watch-reads", THREADS);
         this.views = new RevisionViews(keys, store, threads);
         this.sizes = new RevisionSizes(views, threads);
+        this.resumptions = new Resumptions(keys, store, scheduler.pool("trivet-watch-scans", 1));
     }
 
     RevisionSizes sizes() {
@@ -181,7 +184,34 @@ final class StoreReads {
         Set<Watch> refused = group.stream()
                 .filter(watch -> watch.position().revision() <= compactedRevision)
                 .collect(Collectors.toSet());
-        take(refused).forEach(watch -> watch.compacted(compactedRevision));
+        take(refused).forEach(watch -> resumeOrEnd(watch, compactedRevision));
+    }
+
+    private void resumeOrEnd(Watch watch, long compactedRevision) {
+        WatchRequest.Resumption resumption = watch.resumption();
+        if (resumption == null) {
+            watch.compacted(compactedRevision);
+            return;
+        }
+        resumptions.lastChange(resumption.range(), watch).whenComplete((last, failure) -> {
+            if (failure == null) {
+                resume(watch, last.from(watch.position().revision(), resumption.needsPrevious()));
+            } else {
+                watch.fail(failure(Threads.unwrap(failure)));
+            }
+        });
+    }
+
+    private void resume(Watch watch, ChangesResult proven) {
+        if (proven instanceof ChangesResult.Page page) {
+            List<ChangeSet> sets = page.changes().isEmpty() ? List.of() : List.of(new ChangeSet(page.changes(), false));
+            synchronized (pages) {
+                pages.add(sets);
+            }
+            watch.found(sets, new ChangePosition(page.revision(), page.ordinal()));
+        } else if (proven instanceof ChangesResult.Compacted compacted) {
+            watch.compacted(compacted.compactedRevision());
+        }
     }
 
     /** Has a watch get the first records that the ranges had at a revision. */

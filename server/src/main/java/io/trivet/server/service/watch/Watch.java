@@ -351,6 +351,11 @@ public final class Watch implements AutoCloseable {
         }
     }
 
+    /** How it may pass compacted revisions; null if it may not, as within a revision. */
+    synchronized WatchRequest.@Nullable Resumption resumption() {
+        return hasPartOf(position.revision()) ? null : request.resumption();
+    }
+
     /** Says that the changes at its position are gone. A watch of the oldest ones goes on with those that are left. */
     synchronized void compacted(long compactedRevision) {
         if (request.start() == Start.OLDEST && position.equals(new ChangePosition(first, 0))) {

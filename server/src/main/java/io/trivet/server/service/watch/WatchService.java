@@ -9,6 +9,7 @@ import io.trivet.server.metrics.Metrics;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -140,20 +141,21 @@ public final class WatchService implements AutoCloseable {
     }
 
     /**
-     * Whether the client of a quiet watch must hear how far it is. Otherwise the past behind the last revision that the client
-     * knows may be forgotten by the time it has to begin the watch anew.
+     * Whether a quiet watch must send its progress unasked. That is so only until the cluster's level lets it resume at a compacted
+     * revision; see {@link Resumptions}.
      *
      * @param told the last revision of which the client has heard
      */
     public boolean mustTell(long told) {
-        return position() - told > maxUntold;
+        return store.level() < Level.NINTH_RELEASE && position() - told > maxUntold;
     }
 
     private Watch begin(WatchRequest request, long newest, Terms terms) {
         if (!terms.watcher().allowed().getAsBoolean()) {
             throw FailureException.tokenEnded();
         }
-        WatchStart start = WatchStart.of(request, newest, store.compactedRevision(), store.firstChange());
+        long firstChange = request.resumption() == null ? store.firstChange() : store.clientCompacted() + 1;
+        WatchStart start = WatchStart.of(request, newest, store.compactedRevision(), firstChange);
         try {
             quota.take(request.keys(), terms.watcher());
         } catch (FailureException full) {

@@ -16,7 +16,7 @@ import io.trivet.server.service.watch.WatchRequest.Start;
 record WatchStart(long newest, long first, boolean withState, boolean isReset, long until) {
 
     /**
-     * @param firstChange the first revision whose changes are known
+     * @param firstChange the first revision at which the watch may begin
      * @throws FailureException when there are no changes to begin with, any more or yet
      */
     static WatchStart of(WatchRequest request, long newest, long compacted, long firstChange) {

@@ -10,7 +10,8 @@
  *   <li>The apply thread hands its changes to {@code LiveChanges}. On its own thread, that finds a revision's watches in the {@code
  *       WatchIndex}, and adds the same {@code ChangeSet} to each live one.
  *   <li>A watch falls back to step 3 when its client is too slow, a revision is too large, or changes were dropped from memory.
- *   <li>It ends at its last revision, or when its client closes it. It fails when its next changes are compacted, its token no longer
+ *   <li>If the store has compacted the position of a watch of etcd's API, {@code Resumptions} tries to prove that the watch misses nothing.
+ *   <li>It ends at its last revision, or when its client closes it. It fails when it may miss compacted changes, its token no longer
  *       allows it, or the node shuts down. If it requires a leader, it also fails when the node has had none for too long.
  * </ol>
  *

@@ -2,6 +2,7 @@ package io.trivet.server.service.watch;
 
 import static io.trivet.testing.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -41,6 +42,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -136,6 +138,20 @@ class WatchServiceTest {
                 1_000,
                 Duration.ofDays(1),
                 metrics);
+    }
+
+    @Test
+    void when_theLevelLetsQuietWatchesResume_then_theyNeedNoProgressAnyMore() throws Exception {
+        log.apply(List.of(new Command.RaiseLevel(Level.EIGHTH_RELEASE)));
+        try (Watch watch = open(WatchedKeys.of(KeyRange.ALL), Long.MAX_VALUE)) {
+            watch.poll(() -> {});
+            watch.poll(() -> {});
+            log.apply(Collections.nCopies(300, new Command.Put(new byte[1], new byte[0], "", Condition.ALWAYS)));
+            Poll.until(() -> service.mustTell(1));
+
+            log.apply(List.of(new Command.RaiseLevel(Level.NINTH_RELEASE)));
+            assertFalse(service.mustTell(1));
+        }
     }
 
     @AfterEach

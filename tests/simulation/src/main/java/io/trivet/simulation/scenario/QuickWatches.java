@@ -5,8 +5,6 @@ import static io.trivet.simulation.scenario.Requests.put;
 
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.WatchRequest;
-import io.trivet.server.service.watch.WatchRequest.Start;
-import io.trivet.server.service.watch.WatchedKeys;
 import io.trivet.server.service.watch.Watcher;
 import io.trivet.simulation.cluster.SimulatedNode;
 import io.trivet.simulation.run.Run;
@@ -53,8 +51,7 @@ public final class QuickWatches implements Scenario {
     }
 
     private static void watch(SimulatedNode node, byte[] key, boolean[] isTold) {
-        WatchRequest request =
-                new WatchRequest(WatchedKeys.of(KeyRange.ofKey(key)), Start.NOW, 0, false, Long.MAX_VALUE);
+        WatchRequest request = WatchRequest.resumable(KeyRange.ofKey(key), 0, false);
         CompletableFuture<Long> here = node.watches().here(node.client());
         node.watches()
                 .openHere(request, new Watcher(() -> true, false), null, here)

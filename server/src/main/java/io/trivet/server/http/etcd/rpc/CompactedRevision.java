@@ -23,17 +23,20 @@ public final class CompactedRevision {
         return new Command.Compact(Math.max(1, etcds) - 1);
     }
 
-    /**
-     * That of this node: the oldest revision that a client may read. It is never above the current one, up to which a restore, a takeover
-     * and a migration compact.
-     */
+    /** The oldest revision that a client may read. The store can read its compacted revision, unless a client has asked it not to. */
     public static long of(ListService lists) {
         long ours = lists.compactedRevision();
+        return ours == 0 ? NONE : Math.max(ours, byClients(lists));
+    }
+
+    /** The revision of the clients' last compaction. Only that one counts against the next, as etcd does not compact by itself. */
+    public static long byClients(ListService lists) {
+        long ours = lists.clientCompacted();
         return ours == 0 ? NONE : Math.min(toEtcd(ours), lists.revision());
     }
 
     /**
-     * Refuses to read a compacted revision, even the last one, which our own API still reads.
+     * Refuses to read a revision that a client has compacted, even the last one, which our own API still reads.
      *
      * @param revision 0 for the current one
      */

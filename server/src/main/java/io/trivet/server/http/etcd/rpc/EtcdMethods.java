@@ -1,12 +1,6 @@
 package io.trivet.server.http.etcd.rpc;
 
 import com.google.protobuf.Message;
-import io.trivet.etcd.AuthenticateRequest;
-import io.trivet.etcd.HealthCheckRequest;
-import io.trivet.etcd.MemberListRequest;
-import io.trivet.etcd.RangeRequest;
-import io.trivet.etcd.SnapshotRequest;
-import io.trivet.etcd.StatusRequest;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.answer.AnswerLimits;
@@ -23,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 
 /** Collects the methods of etcd's API, each at its address over gRPC and at those of the JSON gateway. */
 public final class EtcdMethods {
@@ -51,10 +46,15 @@ public final class EtcdMethods {
     private final AnswerLimits streams;
     private final long maxJsonBytes;
     private final CallMetrics metrics;
+    private final BooleanSupplier hasLeader;
     private final List<EtcdMethod> all = new ArrayList<>();
 
-    /** @param streams for calls that last */
-    public EtcdMethods(AnswerLimits streams, MemoryBudget memory, CallMetrics metrics) {
+    /**
+     * @param streams for calls that last
+     * @param hasLeader whether this node knows a leader
+     */
+    public EtcdMethods(AnswerLimits streams, MemoryBudget memory, CallMetrics metrics, BooleanSupplier hasLeader) {
+        this.hasLeader = hasLeader;
         this.maxJsonBytes = memory.largestResultBytes() / 2;
         this.streams = streams;
         this.metrics = metrics;
@@ -88,7 +88,11 @@ public final class EtcdMethods {
      */
     public <Q extends Message> void add(
             Signature signature, Q prototype, Call<Q, Response> overGrpc, Call<Q, Response> inJson) {
-        addGateway(signature, request -> inJson.answer(request, GatewayJson.message(request.body(), prototype)));
+        addGateway(signature, request -> {
+            Q message = GatewayJson.message(request.body(), prototype);
+            requireLeader(request, message);
+            return inJson.answer(request, message);
+        });
         addGrpc(signature, prototype, overGrpc);
     }
 
@@ -97,21 +101,19 @@ public final class EtcdMethods {
         int maxBytes = signature.maxBytes();
         addGrpc(signature, maxBytes + GrpcMessages.HEADER_BYTES, request -> {
             Q message = GrpcMessages.decode(request.body(), prototype, request.header("grpc-encoding"), maxBytes);
-            if (request.isLeaderless() && needsLeader(message)) {
-                throw EtcdErrors.NO_LEADER.exception();
-            }
+            requireLeader(request, message);
             return overGrpc.answer(request.withTimeout(GrpcTimeout.of(request)), message);
         });
     }
 
-    /** The others are what a client asks that makes serializable reads. */
-    private static boolean needsLeader(Message message) {
-        return !((message instanceof RangeRequest range && range.getSerializable())
-                || message instanceof AuthenticateRequest
-                || message instanceof StatusRequest
-                || message instanceof SnapshotRequest
-                || message instanceof MemberListRequest
-                || message instanceof HealthCheckRequest);
+    /** A call that needs a leader anyway may wait for an election, unless this node is cut off. */
+    private void requireLeader(Request request, Message message) {
+        boolean isRefused = LeaderNeed.isImplied(message)
+                ? request.isLeaderless()
+                : LeaderNeed.isStated(request) && (request.isLeaderless() || !hasLeader.getAsBoolean());
+        if (isRefused) {
+            throw EtcdErrors.NO_LEADER.exception();
+        }
     }
 
     /** An answer over gRPC that is one message. */

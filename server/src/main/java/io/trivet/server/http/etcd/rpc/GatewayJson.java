@@ -26,6 +26,8 @@ public final class GatewayJson {
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
+    private static final CharMatcher LINE_BREAKS = CharMatcher.anyOf("\r\n");
+
     private GatewayJson() {}
 
     /** Reads the message of a body; an empty body is one without fields. */
@@ -44,7 +46,7 @@ public final class GatewayJson {
             while (values.hasNextValue()) {
                 Message.Builder message = prototype.newBuilderForType();
                 JsonNode json = values.nextValue();
-                removePadding(json, prototype.getDescriptorForType());
+                normalizeBase64(json, prototype.getDescriptorForType());
                 PARSER.merge(json.toString(), message);
                 @SuppressWarnings("unchecked")
                 M whole = (M) message.build();
@@ -62,18 +64,18 @@ public final class GatewayJson {
         }
     }
 
-    /** Base64 may have any padding, but the parser takes only the exact one, or none. */
-    private static void removePadding(JsonNode json, Descriptor type) {
+    /** Base64 may have line breaks and any padding. The parser takes no line break, and only the exact padding or none. */
+    private static void normalizeBase64(JsonNode json, Descriptor type) {
         if (json.isArray()) {
-            json.forEach(element -> removePadding(element, type));
+            json.forEach(element -> normalizeBase64(element, type));
         } else if (json instanceof ObjectNode object) {
             for (FieldDescriptor field : type.getFields()) {
                 String name = object.has(field.getName()) ? field.getName() : field.getJsonName();
                 JsonNode value = object.path(name);
                 if (field.getType() == FieldDescriptor.Type.MESSAGE) {
-                    removePadding(value, field.getMessageType());
+                    normalizeBase64(value, field.getMessageType());
                 } else if (field.getType() == FieldDescriptor.Type.BYTES && value.isTextual()) {
-                    object.put(name, CharMatcher.is('=').trimTrailingFrom(value.textValue()));
+                    object.put(name, CharMatcher.is('=').trimTrailingFrom(LINE_BREAKS.removeFrom(value.textValue())));
                 }
             }
         }

@@ -1,0 +1,109 @@
+package io.trivet.server.service.watch;
+
+import io.trivet.server.service.KeyValueService;
+import io.trivet.statemachine.HeldView;
+import io.trivet.statemachine.Store;
+import io.trivet.statemachine.changes.LastChange;
+import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.list.LastChangeScan;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Scans the ranges of watches whose positions are compacted, for their {@link LastChange}. Scans take turns step by step. Watches of the same
+ * range share one, as thousands resume at once after a node has failed. Thread-safe; no method blocks.
+ */
+final class Resumptions {
+    private record Bounds(ByteBuffer start, @Nullable ByteBuffer end) {
+        static Bounds of(KeyRange range) {
+            byte[] end = range.end();
+            return new Bounds(ByteBuffer.wrap(range.start()), end == null ? null : ByteBuffer.wrap(end));
+        }
+    }
+
+    private final KeyValueService keys;
+    private final Store store;
+    private final Executor thread;
+
+    /** Only {@link #thread} uses it. */
+    private final Map<Bounds, SharedScan> running = new HashMap<>();
+
+    /** @param thread a single one, which may wait for the disk */
+    Resumptions(KeyValueService keys, Store store, Executor thread) {
+        this.keys = keys;
+        this.store = store;
+        this.thread = thread;
+    }
+
+    /** The result may be older than the call, which makes it no less true. It may never come if the watch is closed. */
+    CompletableFuture<LastChange> lastChange(KeyRange range, Watch watch) {
+        return CompletableFuture.supplyAsync(() -> join(range, watch), thread).thenCompose(scan -> scan.result);
+    }
+
+    private SharedScan join(KeyRange range, Watch watch) {
+        SharedScan scan = running.get(Bounds.of(range));
+        if (scan == null) {
+            scan = new SharedScan(range);
+            running.put(Bounds.of(range), scan);
+            thread.execute(scan::step);
+        }
+        scan.watches.add(watch);
+        return scan;
+    }
+
+    private final class SharedScan {
+        final CompletableFuture<LastChange> result = new CompletableFuture<>();
+        final List<Watch> watches = new ArrayList<>(1);
+        private final KeyRange range;
+        private LastChangeScan scan;
+        private @Nullable HeldView view;
+
+        SharedScan(KeyRange range) {
+            this.range = range;
+            this.scan = new LastChangeScan(range, RecentChanges.MAX_SET_BYTES);
+        }
+
+        void step() {
+            try {
+                watches.removeIf(Watch::isClosed);
+                LastChange found = watches.isEmpty() ? null : advance();
+                if (found == null && !watches.isEmpty()) {
+                    thread.execute(this::step);
+                    return;
+                }
+                end();
+                if (found != null) {
+                    result.complete(found);
+                }
+            } catch (RuntimeException | Error e) { // otherwise its watches would wait for ever
+                result.completeExceptionally(e);
+                end();
+            }
+        }
+
+        private @Nullable LastChange advance() {
+            HeldView held = view != null ? view : keys.fromStore(store::hold);
+            view = held;
+            if (!keys.fromStore(() -> held.step(scan))) { // a snapshot has replaced the store
+                held.close();
+                view = null;
+                scan = new LastChangeScan(range, RecentChanges.MAX_SET_BYTES);
+            }
+            return scan.result();
+        }
+
+        private void end() {
+            running.remove(Bounds.of(range));
+            if (view != null) {
+                view.close();
+                view = null;
+            }
+        }
+    }
+}
