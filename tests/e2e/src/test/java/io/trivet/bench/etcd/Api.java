@@ -11,6 +11,7 @@ import io.trivet.etcd.LeaseLeasesResponse;
 import io.trivet.etcd.LeaseStatus;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.ResponseHeader;
+import io.trivet.testing.Poll;
 import java.net.URI;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -41,6 +42,7 @@ final class Api implements AutoCloseable {
     private final List<URI> nodes;
     private final List<ManagedChannel> channels;
     private int turn;
+    private long begun;
     private @Nullable WatchStream watches;
     private @Nullable Stream<String> lines;
     private Inbox inbox = new Inbox();
@@ -81,6 +83,7 @@ final class Api implements AutoCloseable {
             send(0, "LeaseRevoke", "ID: " + lease.getID());
         }
         turn = 0;
+        begun = System.nanoTime();
         numbers.begin(upToDate(0).getRevision());
     }
 
@@ -91,6 +94,7 @@ final class Api implements AutoCloseable {
      *   <li>{@code Watch} sends a request on the script's stream of watches, and has no answer.
      *   <li>{@code Receive 3} waits for three events or other messages of that stream. The watches may take turns as they
      *       like.
+     *   <li>{@code Quiet 6} lets the script last six seconds, so that a message which comes by a timer is noticed.
      *   <li>{@code GET /version} and {@code POST /v3/kv/range {"key":"<a>"}} are calls over HTTP, where {@code <a>} is a in
      *       Base64. {@code OPEN} is a POST whose answer has no end: {@code Receive} takes its lines.
      *   <li>Everything else is a call over gRPC.
@@ -107,6 +111,11 @@ final class Api implements AutoCloseable {
                 yield Map.of();
             }
             case "Receive" -> inbox.receive(Integer.parseInt(step.text()));
+            case "Quiet" -> {
+                long end = begun + TimeUnit.SECONDS.toNanos(Integer.parseInt(step.text()));
+                Poll.until("the time has passed", () -> System.nanoTime() - end > 0);
+                yield Map.of();
+            }
             case "OPEN" -> {
                 lines = gateway.open(nodes.get(turn), step, inbox);
                 yield Map.of();
@@ -116,9 +125,9 @@ final class Api implements AutoCloseable {
         };
     }
 
-    /** What came on the stream of watches that no step has asked for. */
+    /** What came on the script's streams that no step has asked for. */
     Map<String, String> surplus() {
-        return watches == null ? Map.of() : watches.surplus(request -> send(turn, "Put", request));
+        return watches == null ? inbox.takeAll(fields -> true) : watches.surplus(request -> send(turn, "Put", request));
     }
 
     /** The revision of each node, as the script counts. */
@@ -152,7 +161,8 @@ final class Api implements AutoCloseable {
         try {
             Message request = numbers.toSystem(Rpc.request(step.verb(), step.text()));
             Iterator<Message> messages = call(turn, step.verb(), request);
-            while (messages.hasNext()) {
+            for (int count = 1; messages.hasNext(); count++) {
+                answer.put("messages", Integer.toString(count));
                 answer.putAll(Fields.of(received.apply(messages.next()), numbers));
             }
             answer.put("grpc-status", "OK");

@@ -1,10 +1,13 @@
 package io.trivet.bench.etcd;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Maps;
 import io.trivet.testing.Rounds;
 import io.trivet.torture.workload.Seed;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -43,6 +46,18 @@ class EtcdDifferenceIT {
     @Tag("gate:etcd")
     Stream<DynamicTest> scripts() {
         return Systems.tests(comparison);
+    }
+
+    @Test
+    @Tag("gate:etcd")
+    void when_theQuorumIsLost_then_theSameCallsAreServed() {
+        CompletableFuture<Map<String, String>> etcd = CompletableFuture.supplyAsync(Systems::etcdWithoutQuorum);
+        Map<String, String> actual = Systems.trivetWithoutQuorum();
+        Map<String, String> expected = etcd.join();
+        expected.put(WithoutQuorum.LINEARIZABLE_MEMBERS, WithoutQuorum.REFUSED);
+        expected.put(WithoutQuorum.ONLY_COMPARISONS, WithoutQuorum.REFUSED);
+
+        assertEquals(Map.of(), Maps.difference(expected, actual).entriesDiffering());
     }
 
     @ParameterizedTest

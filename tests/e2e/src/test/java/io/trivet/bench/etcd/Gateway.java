@@ -43,6 +43,7 @@ final class Gateway {
             answer.put(
                     "Content-Type",
                     response.headers().firstValue("Content-Type").orElse("none"));
+            answer.put("messages", Long.toString(response.body().lines().count()));
             response.body()
                     .lines()
                     .forEach(line -> fields(line).forEach((name, value) -> answer.put("body" + name, value)));

@@ -96,7 +96,12 @@ record KnownDifference(String script, String call, String field, String etcd, St
                     "these codes say more"),
             new KnownDifference("More operations", "Txn .*", ANY, ANY, ANY, "limits.max_operations is larger"),
             new KnownDifference(
-                    "Larger requests|Long keys", ANY, ANY, ANY, ANY, "limits.* count keys and values, not requests"),
+                    "Larger requests|A put of a key above the limit",
+                    ANY,
+                    ANY,
+                    ANY,
+                    ANY,
+                    "limits.* count keys and values, not requests"),
             new KnownDifference(
                     "The revision before the compacted one, in a transaction",
                     "Txn .*",

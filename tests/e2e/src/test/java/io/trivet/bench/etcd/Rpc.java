@@ -28,6 +28,8 @@ import io.trivet.etcd.DefragmentRequest;
 import io.trivet.etcd.DefragmentResponse;
 import io.trivet.etcd.DeleteRangeRequest;
 import io.trivet.etcd.DeleteRangeResponse;
+import io.trivet.etcd.HashKVRequest;
+import io.trivet.etcd.HashKVResponse;
 import io.trivet.etcd.HealthCheckRequest;
 import io.trivet.etcd.HealthCheckResponse;
 import io.trivet.etcd.LeaderRequest;
@@ -92,6 +94,7 @@ public final class Rpc {
         add("Maintenance/Status", StatusRequest.getDefaultInstance(), StatusResponse.getDefaultInstance());
         add("Maintenance/Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.getDefaultInstance());
         add("Maintenance/Defragment", DefragmentRequest.getDefaultInstance(), DefragmentResponse.getDefaultInstance());
+        add("Maintenance/HashKV", HashKVRequest.getDefaultInstance(), HashKVResponse.getDefaultInstance());
         add("Auth/AuthStatus", AuthStatusRequest.getDefaultInstance(), AuthStatusResponse.getDefaultInstance());
         add("Auth/Authenticate", AuthenticateRequest.getDefaultInstance(), AuthenticateResponse.getDefaultInstance());
         add("Auth/AuthEnable", AuthEnableRequest.getDefaultInstance(), Empty.getDefaultInstance());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.bench.cluster.EtcdCluster;
+import io.trivet.bench.load.failover.Failure;
 import io.trivet.junit.TrivetCluster;
 import io.trivet.torture.it.InProcess;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
@@ -40,10 +42,32 @@ final class Systems implements AutoCloseable {
         return api(cluster.endpoints());
     }
 
+    /** Its scripts are long beside the revisions that it retains by number, and short beside {@code retention.min_age}. */
     Api trivet(int nodes) {
-        TrivetCluster cluster = InProcess.cluster(nodes).start();
+        TrivetCluster cluster =
+                InProcess.cluster(nodes).set("retention.revisions", 4).start();
         ends.push(cluster::close);
         return api(InProcess.uris(cluster));
+    }
+
+    /** See {@link WithoutQuorum#served}. */
+    static Map<String, String> etcdWithoutQuorum() {
+        try (EtcdCluster cluster = EtcdCluster.layOut(FOLDER, "etcd-without-quorum", 3)) {
+            cluster.startAll();
+            cluster.awaitHealthy(PATIENCE);
+            return WithoutQuorum.served(
+                    cluster.endpoints(), () -> List.of(1, 2).forEach(member -> Failure.CRASH.strike(cluster, member)));
+        }
+    }
+
+    static Map<String, String> trivetWithoutQuorum() {
+        try (TrivetCluster cluster =
+                TrivetCluster.nodes(3).set("raft.election_timeout", "2s").start()) {
+            return WithoutQuorum.served(
+                    InProcess.uris(cluster),
+                    () -> List.of(1, 2)
+                            .forEach(member -> cluster.nodes().get(member).stop()));
+        }
     }
 
     private Api api(List<URI> nodes) {
