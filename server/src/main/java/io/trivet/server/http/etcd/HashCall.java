@@ -6,6 +6,7 @@ import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
+import io.trivet.server.http.etcd.rpc.LeaderNeed;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.ListService;
@@ -44,7 +45,12 @@ final class HashCall {
 
     /** A node that can catches up first, so that all have the same revision when no client writes. */
     private CompletableFuture<HashKVResponse> hash(Request request, HashKVRequest asked) {
-        Consistency consistency = cluster.readiness().ok() ? Consistency.LINEARIZABLE : Consistency.STALE;
+        return cluster.readiness().ok()
+                ? LeaderNeed.freshIfPossible(request, consistency -> hash(request, asked, consistency))
+                : hash(request, asked, Consistency.STALE);
+    }
+
+    private CompletableFuture<HashKVResponse> hash(Request request, HashKVRequest asked, Consistency consistency) {
         ReadOptions options = request.readOptions(consistency, Math.max(0, asked.getRevision()));
         return lists.read(KeyRange.ALL, RangeFilter.ALL, options, request.executor(), reader -> hash(reader, options))
                 .thenCompose(Function.identity());

@@ -19,19 +19,17 @@ import io.trivet.server.http.access.StreamAccess;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
+import io.trivet.server.http.etcd.rpc.LeaderNeed;
 import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.LeaseService.LeaseKeys;
-import io.trivet.server.service.ReadOptions;
-import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -178,15 +176,9 @@ final class LeaseCalls {
         return TimeUnit.MILLISECONDS.toSeconds(millis);
     }
 
-    /** etcd lists the leases that the member has. That is only the fallback here, for a node without a leader. */
     CompletableFuture<LeaseLeasesResponse> leases(Request request, LeaseLeasesRequest asked) {
-        ReadOptions stale = request.readOptions(Consistency.STALE, 0);
-        ReadOptions first = request.isLeaderless() ? stale : request.readOptions(Consistency.LINEARIZABLE, 0);
-        Executor thread = request.executor();
-        return leases.ids(first, thread)
-                .exceptionallyCompose(failure -> Failure.causeOf(failure) == Failure.Cause.NO_LEADER
-                        ? leases.ids(stale, thread)
-                        : CompletableFuture.failedFuture(failure))
+        return LeaderNeed.freshIfPossible(
+                        request, consistency -> leases.ids(request.readOptions(consistency, 0), request.executor()))
                 .thenApply(this::listed);
     }
 

@@ -12,7 +12,11 @@ import io.trivet.etcd.RequestOp;
 import io.trivet.etcd.SnapshotRequest;
 import io.trivet.etcd.StatusRequest;
 import io.trivet.etcd.TxnRequest;
+import io.trivet.server.failure.Failure;
 import io.trivet.server.http.message.Request;
+import io.trivet.server.service.ReadOptions.Consistency;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Which of etcd's calls need a leader. A node without a quorum serves the others, as etcd 3.6 does. Stateless. */
@@ -36,6 +40,17 @@ public final class LeaderNeed {
                 || message instanceof HashKVRequest
                 || message instanceof DefragmentRequest
                 || message instanceof HealthCheckRequest);
+    }
+
+    /** Does a read that etcd serves from the member's own state. It is linearizable here, unless this node has no leader. */
+    public static <T> CompletableFuture<T> freshIfPossible(
+            Request request, Function<Consistency, CompletableFuture<T>> read) {
+        return read.apply(request.isLeaderless() ? Consistency.STALE : Consistency.LINEARIZABLE)
+                .exceptionallyComposeAsync(
+                        failure -> Failure.causeOf(failure) == Failure.Cause.NO_LEADER
+                                ? read.apply(Consistency.STALE)
+                                : CompletableFuture.failedFuture(failure),
+                        request.executor());
     }
 
     /** Whether all operations are serializable ranges. Unlike in etcd, comparisons alone are not: their client has not asked for stale data. */
