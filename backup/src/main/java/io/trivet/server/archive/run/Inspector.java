@@ -6,8 +6,6 @@ import io.trivet.server.archive.bucket.Bucket.Item;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -95,7 +93,7 @@ final class Inspector {
                 session.id().prefix() + "base/",
                 ObjectName.basesFrom(session.id(), needed.get(0).name().after()),
                 listing);
-        bucket.list(log, log + LocalDate.ofInstant(first, ZoneOffset.UTC), listing);
+        bucket.list(log, ObjectName.day(session.id(), first), listing);
         return found;
     }
 
