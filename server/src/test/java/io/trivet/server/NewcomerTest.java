@@ -2,6 +2,7 @@ package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -123,6 +125,26 @@ class NewcomerTest extends ChangingCluster {
                 decided(() -> ask("n2", "PUT /v1/cluster/members/n2 {\"http\":\"moved:1\"}", operator))
                         .status());
         assertTrue(ask("n1", "GET /v1/cluster", operator).text().contains("moved:1"));
+    }
+
+    @Test
+    void when_aFollowerIsTakenForTheLeader_then_aTransferToItFails() throws Exception {
+        startAll("n1");
+        startObserver("n2", "n1");
+        NodeIdentity follower = NodeIdentity.decode(Files.readAllBytes(folder.resolve("n2/node.json")));
+
+        try (TestMembers member = new TestMembers()) {
+            member.transport.admitted(follower.formation().groupId(clusterId));
+            CompletableFuture<?> transfer = member.transport.ask(
+                    cluster.member("n2").raft(),
+                    Kind.ADMINISTER,
+                    PeerCodec.encode(AdminRequest.of(Kind.TRANSFER, TokenVersion.ROOT, "n2")),
+                    Deadline.after(Duration.ofSeconds(30), SystemScheduler.INSTANCE));
+
+            Throwable refusal =
+                    assertThrows(CompletionException.class, transfer::join).getCause();
+            assertEquals("this node does not lead", refusal.getMessage());
+        }
     }
 
     @Test

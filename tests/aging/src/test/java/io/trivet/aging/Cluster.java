@@ -130,12 +130,9 @@ final class Cluster {
         }
     }
 
-    /** A transfer within milliseconds of the last one can succeed without an effect, so it is repeated. */
     void transferTo(Node node) {
-        Poll.until("the node leads", () -> {
-            operate(() -> client.transferLeadership(node.config().nodeId()));
-            return node.isLeader();
-        });
+        operate(() -> client.transferLeadership(node.config().nodeId()));
+        veterans.await("the new leader", node::isLeader);
     }
 
     /** Repeats a call that is refused because the previous change has not ended yet. */

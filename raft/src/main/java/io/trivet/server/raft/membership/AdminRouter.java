@@ -57,10 +57,10 @@ public final class AdminRouter {
         if (member == null) {
             return CompletableFuture.failedFuture(
                     FailureException.unavailable(Cause.TRANSFER_FAILED, "no member has the id " + to));
+        } else if (!context.node().isLeader()) {
+            return CompletableFuture.failedFuture(FailureException.noLeader("this node does not lead"));
         } else if (to.equals(context.self())) {
-            if (context.node().isLeader()) {
-                context.placement().hold();
-            }
+            context.placement().hold();
             return CompletableFuture.completedFuture(null);
         }
         return transfer.start(member.raft(), deadline.halfRemaining(), deadline)
