@@ -5,6 +5,7 @@ import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.command.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,20 +19,23 @@ import org.jspecify.annotations.Nullable;
 final class PageCounts implements ChangeListener {
     private static final int MAX_PAGES = 1_000;
 
+    /** For the bounds of all ranges, which are as long as their clients like. */
+    static final int MAX_BYTES = 2 << 20;
+
     private record Rest(
             long revision, ByteBuffer start, @Nullable ByteBuffer end) {
         static Rest of(KeyRange range, long revision) {
             byte[] end = range.end();
             return new Rest(revision, ByteBuffer.wrap(range.start()), end == null ? null : ByteBuffer.wrap(end));
         }
+
+        int bytes() {
+            return start.capacity() + (end == null ? 0 : end.capacity());
+        }
     }
 
-    private final Map<Rest, Counted> counts = new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Rest, Counted> eldest) {
-            return size() > MAX_PAGES;
-        }
-    };
+    private final Map<Rest, Counted> counts = new LinkedHashMap<>();
+    private long bytes;
 
     /** A range that has so many records. */
     record Counted(KeyRange range, long count) {}
@@ -62,7 +66,14 @@ final class PageCounts implements ChangeListener {
     }
 
     synchronized void put(KeyRange range, long revision, long count) {
-        counts.put(Rest.of(range, revision), new Counted(range, count));
+        Rest rest = Rest.of(range, revision);
+        if (counts.putIfAbsent(rest, new Counted(range, count)) == null) {
+            bytes += rest.bytes();
+        }
+        for (Iterator<Rest> oldest = counts.keySet().iterator(); counts.size() > MAX_PAGES || bytes > MAX_BYTES; ) {
+            bytes -= oldest.next().bytes();
+            oldest.remove();
+        }
     }
 
     @Override
@@ -77,5 +88,6 @@ final class PageCounts implements ChangeListener {
     @Override
     public synchronized void replaced() {
         counts.clear();
+        bytes = 0;
     }
 }

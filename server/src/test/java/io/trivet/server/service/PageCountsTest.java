@@ -21,6 +21,17 @@ class PageCountsTest {
         assertNull(counts.find(range('z', 'x'), 7), "it begins behind its end");
     }
 
+    @Test
+    void when_boundsAreLong_then_theOldestCountsMakeRoom() {
+        PageCounts counts = new PageCounts();
+        KeyRange range = new KeyRange(new byte[PageCounts.MAX_BYTES / 2], null);
+        for (long revision = 1; revision <= 3; revision++) {
+            counts.put(range, revision, 9);
+        }
+        assertNull(counts.find(range, 1));
+        assertEquals(9, counts.find(range, 2).count());
+    }
+
     private static KeyRange range(char start, char end) {
         return new KeyRange(new byte[] {(byte) start}, new byte[] {(byte) end});
     }
