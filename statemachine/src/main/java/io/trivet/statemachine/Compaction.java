@@ -25,6 +25,9 @@ final class Compaction {
     private static final long MAX_REVISIONS = 2_000;
     private static final int MAX_NOTES = 20_000;
 
+    /** For the keys in those notes. */
+    private static final int MAX_NOTE_BYTES = 8 << 20;
+
     private Compaction() {}
 
     /** The last revision up to the target that has few deletions and long values before it; at least the next one. */
@@ -37,7 +40,10 @@ final class Compaction {
     /** @param notes where those of a revision begin */
     private static long lastWithFewNotes(View view, long first, long last, LongFunction<byte[]> notes) {
         try (Cursor rows = view.rows(Family.HISTORY, notes.apply(first), notes.apply(last + 1))) {
-            rows.skip(MAX_NOTES);
+            for (long count = 0, bytes = 0; rows.hasRow() && count < MAX_NOTES && bytes < MAX_NOTE_BYTES; count++) {
+                bytes += rows.value().length;
+                rows.next();
+            }
             return rows.hasRow() ? Math.max(first, Keys.notedRevision(rows.key()) - 1) : last;
         }
     }

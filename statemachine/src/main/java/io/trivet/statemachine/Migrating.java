@@ -43,6 +43,9 @@ final class Migrating {
     /** How many records, or leases, one step of an abort deletes. */
     private static final int ABORTED_AT_ONCE = 5_000;
 
+    /** From {@link Level#NINTH_RELEASE} on, it also ends after so many bytes of keys. */
+    private static final int ABORTED_KEY_BYTES = 8 << 20;
+
     private final Database database;
     private final ApplyBatch pending;
     private final Batch batch;
@@ -271,7 +274,9 @@ final class Migrating {
         try (View view = database.view();
                 Cursor rows = view.rows(Family.LATEST)) {
             if (rows.hasRow()) {
-                for (int left = ABORTED_AT_ONCE; left > 0 && rows.hasRow(); left--) {
+                long bytes = pending.level() >= Level.NINTH_RELEASE ? ABORTED_KEY_BYTES : Long.MAX_VALUE;
+                for (int left = ABORTED_AT_ONCE; left > 0 && bytes > 0 && rows.hasRow(); left--) {
+                    bytes -= rows.key().length;
                     pending.load(rows.key(), null);
                     rows.next();
                 }

@@ -170,6 +170,14 @@ class LastChangeTest {
     }
 
     @Test
+    void when_deletedKeysAreLong_then_aStepOfRetentionTakesFewOfThem() {
+        String key = "k".repeat(128 << 10);
+        IntStream.range(0, 100).forEach(i -> apply(put(key, "v"), delete(key)));
+        long step = store.view(view -> view.compactionStep(store.revision()));
+        assertTrue(step > 100 && step < 150, "8 MiB are 64 deletions, but the step ends at " + step);
+    }
+
+    @Test
     void when_allNeighboursChange_then_theWatchOfOneDeviceGoesOn() {
         apply(new Command.RaiseLevel(Level.NEWEST));
         long written = apply(put("device/1000/config", "v"));

@@ -278,6 +278,20 @@ class MigrationTest {
         assertEquals(List.of(0L, last, last + 1), List.of(store.keys(), store.revision(), store.firstChange()));
     }
 
+    @ParameterizedTest
+    @CsvSource({"9, 0", "10, 44"})
+    void when_keysAreLong_then_aStepOfAnAbortDeletesFewerAtLevel10(int level, long left) {
+        store.clear();
+        apply(new Command.RaiseLevel(level));
+        List<CopiedRecord> records = IntStream.range(100, 400)
+                .mapToObj(i -> record(i + "k".repeat(32_765), 1, 1, 1, 0, ""))
+                .toList();
+        step(new Begin(50));
+        step(new Copy(new Position(50, FIRST), new Position(50, null), records));
+        step(new Abort());
+        assertEquals(left, store.keys());
+    }
+
     @Test
     void when_anotherMigrationFollowsAnAbort_then_noCachedValueIsMixedUp() {
         ListRequest all = new ListRequest(

@@ -22,7 +22,7 @@ package io.trivet.statemachine.command;
  *       {@link Command.Compact} is checked, and a token can have {@link Permission.Access#BACKUP}
  *   <li>the ninth release: a request to the leader for a change of the members or the leader names the client's token, and can change
  *       a member's address for clients; {@link Command.Expire} deletes old idempotency results; a {@link Command.Compact} can be automatic, and
- *       the store notes how far clients have compacted
+ *       the store notes how far clients have compacted; a {@link MigrationStep.Abort} deletes fewer records if their keys are long
  * </ol>
  */
 public final class Level {
