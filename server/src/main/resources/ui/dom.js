@@ -47,6 +47,9 @@ export const button = (label, onclick, attributes) => element('button', { type: 
 // What cannot be seen, or has the text around it run the other way. Joiners are part of words and of emoji.
 const UNSEEN = /^ +| +$|(?![\u200c\u200d])[\p{Cc}\p{Cf}\p{Co}\p{Cn}\p{Zl}\p{Zp}]|(?! )\p{Zs}/gu
 
+// A browser needs 20 s to lay out an element for each byte of a long binary key. What follows so many parts is marked as one.
+const MOST_PARTS = 200
+
 /** A key, or a part of one, as people can read it and tell it from others. */
 export function nameOf(key) {
   const name = element('bdi', { class: 'name' })
@@ -55,11 +58,20 @@ export function nameOf(key) {
   if (text === '') escape('(no name)')
   let shown = 0
   const whole = text ?? key
-  for (const match of whole.matchAll(text === null ? /[^\x20-\x7e]/g : UNSEEN)) {
+  const unseen = text === null ? /[^\x20-\x7e]/g : UNSEEN
+  /** @type {(found: string) => string} */
+  const visible = found => {
+    const code = (found.codePointAt(0) ?? 0).toString(16)
+    if (found[0] === ' ') return '␣'.repeat(found.length)
+    return text === null ? `\\x${code.padStart(2, '0')}` : `\\u{${code}}`
+  }
+  for (const match of whole.matchAll(unseen)) {
     name.append(whole.slice(shown, match.index))
-    const code = match[0].codePointAt(0)
-    if (match[0][0] === ' ') escape('␣'.repeat(match[0].length))
-    else escape(text === null ? `\\x${code.toString(16).padStart(2, '0')}` : `\\u{${code.toString(16)}}`)
+    if (name.childNodes.length > MOST_PARTS) {
+      escape(whole.slice(match.index).replace(unseen, visible))
+      return name
+    }
+    escape(visible(match[0]))
     shown = match.index + match[0].length
   }
   name.append(whole.slice(shown))

@@ -66,6 +66,14 @@ class BrowserTest {
     }
 
     @Test
+    void when_aLongKeyIsBinary_then_itNeedsFewElements() {
+        assertEquals(201, node.status("PUT", "/v1/kv/binary/" + "%FFa".repeat(16_000) + "z", "v"));
+        browser.open(node.uri("/ui/#keys?in=binary/"));
+        browser.see("\\xffaz");
+        assertEquals("true", browser.run("return document.querySelectorAll('.escape').length < 1000"));
+    }
+
+    @Test
     void when_somebodyElseWasFaster_then_bothVersionsAreShown() {
         put("limits", "theirs=1");
         browser.open(node.uri("/ui/#keys?key=limits"));

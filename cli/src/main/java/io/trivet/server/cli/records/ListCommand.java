@@ -77,8 +77,11 @@ final class ListCommand extends RecordCommand {
                 } else if (chosen.isJson) {
                     terminal.printJson(KeyValueJson.of(record));
                 } else if (chosen.isTree) {
-                    terminal.println(
-                            String.join("\n", tree.lines(record.key())) + "  " + terminal.shortLine(record.value()));
+                    Iterator<String> lines = tree.lines(record.key(), "  " + terminal.shortLine(record.value()))
+                            .iterator();
+                    while (lines.hasNext()) {
+                        terminal.println(lines.next());
+                    }
                 } else {
                     terminal.println(Text.line(record.key()) + "\t" + terminal.shortLine(record.value()));
                 }

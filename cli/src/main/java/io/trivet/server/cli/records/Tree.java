@@ -1,8 +1,8 @@
 package io.trivet.server.cli.records;
 
 import io.trivet.server.text.Text;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Shows sorted keys as folders. It remembers the last key alone, however many there are. */
 final class Tree {
@@ -10,19 +10,15 @@ final class Tree {
 
     private String[] last = {};
 
-    /** The lines for a key: the folders that begin with it, and its own name. */
-    List<String> lines(String key) {
+    /** The lines for a key: the folders that begin with it, and its own name with a suffix. Their size grows with the square of its depth. */
+    Stream<String> lines(String key, String suffix) {
         String[] names = key.split("/", -1);
         int depth = 0;
         while (depth < Math.min(names.length, last.length) - 1 && names[depth].equals(last[depth])) {
             depth++;
         }
-        List<String> lines = new ArrayList<>();
-        for (; depth < names.length - 1; depth++) {
-            lines.add(INDENT.repeat(depth) + Text.line(names[depth]) + "/");
-        }
-        lines.add(INDENT.repeat(depth) + Text.line(names[depth]));
         last = names;
-        return lines;
+        return IntStream.range(depth, names.length)
+                .mapToObj(at -> INDENT.repeat(at) + Text.line(names[at]) + (at < names.length - 1 ? "/" : suffix));
     }
 }

@@ -41,11 +41,15 @@ class TextTest {
     @Test
     void when_keysHaveFolders_then_eachIsNamedOnce() {
         Tree tree = new Tree();
-        assertEquals(List.of("app/", "  db/", "    host"), tree.lines("app/db/host"));
-        assertEquals(List.of("    port"), tree.lines("app/db/port"));
-        assertEquals(List.of("  name"), tree.lines("app/name"));
-        assertEquals(List.of("app2/", "  name"), tree.lines("app2/name"));
-        assertEquals(List.of("top"), tree.lines("top"));
-        assertEquals(List.of("top/", "  /", "    "), tree.lines("top//"));
+        assertEquals(
+                List.of("app/", "  db/", "    host"),
+                tree.lines("app/db/host", "").toList());
+        assertEquals(List.of("    port"), tree.lines("app/db/port", "").toList());
+        assertEquals(List.of("  name"), tree.lines("app/name", "").toList());
+        assertEquals(List.of("app2/", "  name"), tree.lines("app2/name", "").toList());
+        assertEquals(List.of("top"), tree.lines("top", "").toList());
+        assertEquals(List.of("top/", "  /", "    "), tree.lines("top//", "").toList());
+        assertEquals(
+                "/", tree.lines("/".repeat(128 << 10), "").findFirst().orElseThrow(), "all lines would take 16 GiB");
     }
 }
