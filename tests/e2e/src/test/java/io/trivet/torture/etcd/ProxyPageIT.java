@@ -60,7 +60,8 @@ class ProxyPageIT {
         check(
                 start + temporary + page + "}\n",
                 List.of("nginx", "-e", file("log").toString(), "-c"),
-                grpc);
+                grpc,
+                32_000);
     }
 
     @Test
@@ -70,11 +71,14 @@ class ProxyPageIT {
                 .replace("bind :80", "bind " + http)
                 .replace("bind :443", "bind " + https)
                 .replace("/etc/haproxy/", folder + "/");
-        check(page, List.of("haproxy", "-db", "-f"), http);
+        check(page, List.of("haproxy", "-db", "-f"), http, 2_000);
     }
 
-    /** @param grpc where the proxy speaks gRPC without TLS */
-    private void check(String page, List<String> command, String grpc) throws IOException {
+    /**
+     * @param grpc where the proxy speaks gRPC without TLS
+     * @param keyBytes the length of binary keys that it must pass
+     */
+    private void check(String page, List<String> command, String grpc, int keyBytes) throws IOException {
         try (LocalCluster cluster = Clusters.start(ClusterSpec.of("proxy", 3).steady())) {
             String configuration = page;
             for (int i = 0; i < cluster.nodes().size(); i++) {
@@ -91,6 +95,9 @@ class ProxyPageIT {
                     .start();
             try {
                 call(grpc);
+                String key = "key=$(printf %%%%FF%%.0s $(seq %d)); ".formatted(keyBytes);
+                run(key + "curl -sf -d v http://" + http + "/v1/kv/$key");
+                run(key + "curl -sfG -d start=$key -d end=$key%FF http://" + http + "/v1/kv");
                 NodeProcess leader = cluster.awaitLeader(Clusters.PATIENCE);
                 leader.kill9();
                 cluster.awaitLeader(Clusters.PATIENCE, other -> other != leader);
