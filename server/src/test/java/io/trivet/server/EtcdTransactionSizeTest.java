@@ -10,6 +10,7 @@ import io.trivet.etcd.TxnRequest;
 import io.trivet.etcd.TxnResponse;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -29,6 +30,12 @@ class EtcdTransactionSizeTest {
                 .mapToObj(i -> RequestOp.newBuilder()
                         .setRequestPut(RawGrpc.putOf(prefix + i, ""))
                         .build())
+                .toList();
+    }
+
+    private static List<String> jsonPuts(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "{\"op\":\"put\",\"key\":\"v1/" + i + "\",\"value\":\"\"}")
                 .toList();
     }
 
@@ -80,15 +87,27 @@ class EtcdTransactionSizeTest {
                                     DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("" + i))));
             assertEquals(100_000, results(client, mixed.build()));
 
-            List<String> puts = IntStream.range(0, 100_000)
-                    .mapToObj(i -> "{\"op\":\"put\",\"key\":\"v1/" + i + "\",\"value\":\"\"}")
-                    .toList();
-            assertEquals(200, node.status("POST", "/v1/txn", "{\"then\":" + puts + "}"));
+            assertEquals(200, node.status("POST", "/v1/txn", "{\"then\":" + jsonPuts(100_000) + "}"));
             assertEquals(
                     "200000",
                     node.send("GET", "/v1/kv?count_only=true", null)
                             .body()
                             .replaceAll("(?s).*\"count\":(\\d+).*", "$1"));
+        }
+    }
+
+    @Test
+    void when_onlyOneTransactionFitsTheHeap_then_severalTakeTurns(@TempDir Path folder) throws Exception {
+        try (TestNode node = TestNode.withHeapShare(folder, 64 << 20);
+                RawGrpc client = new RawGrpc(node.port())) {
+            List<Integer> streams = new ArrayList<>();
+            for (int i = 0; i < 4; i++) {
+                streams.add(client.request(TXN, nested(40, 50)));
+            }
+            assertEquals(200, node.status("POST", "/v1/txn", "{\"then\":" + jsonPuts(1_000) + "}"));
+            for (int stream : streams) {
+                assertEquals(40, client.next(stream).as(TxnResponse.parser()).getResponsesCount());
+            }
         }
     }
 

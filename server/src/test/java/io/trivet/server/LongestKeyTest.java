@@ -15,6 +15,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,6 +108,26 @@ class LongestKeyTest {
             assertEquals(FIRST, event.getEvents(0).getKv().getKey().toStringUtf8());
             String watch = "/v1/watch?until=now&from=" + revision + "&key=" + encoded(FIRST);
             assertTrue(node.send("GET", watch, null).body().contains("\"value\":\"3\""));
+        }
+    }
+
+    @Test
+    void when_longHeadsWouldFillTheHeap_then_theirConnectionsAreNotKept(@TempDir Path folder) throws Exception {
+        List<RawHttp> kept = new ArrayList<>();
+        try (TestNode small = TestNode.withHeapShare(folder, 64 << 20)) {
+            RawHttp.Answer answer;
+            do {
+                assertTrue(kept.size() < 100, "20 MB of heads are kept");
+                RawHttp client = new RawHttp(small.port());
+                kept.add(client);
+                client.send("GET /v1/kv/k HTTP/1.1\r\nHost: localhost\r\nX-Long: " + "x".repeat(200_000) + "\r\n\r\n");
+                answer = client.read();
+                assertEquals(404, answer.status());
+            } while (!"close".equals(answer.header("connection")));
+        } finally {
+            for (RawHttp client : kept) {
+                client.close();
+            }
         }
     }
 

@@ -8,6 +8,9 @@ import java.util.Optional;
  * log come first. The rest is split by the percentages below, which add up to 100. Thread-safe.
  */
 public final class MemoryBudget {
+    /** About what a comparison or an operation takes while its transaction is decoded and applied. */
+    public static final int TRANSACTION_PART_BYTES = 1 << 10;
+
     private static final long MIB = 1 << 20;
 
     /** What an idle node needs, with space for the collector. */
@@ -119,9 +122,9 @@ public final class MemoryBudget {
         return share(LARGEST_RESULT);
     }
 
-    /** How many comparisons and operations one transaction may have in all. Each takes about a KiB while it is decoded and applied. */
+    /** How many comparisons and operations one transaction may have in all. */
     public long mostTransactionParts() {
-        return share(LARGEST_TRANSACTION) >> 10;
+        return share(LARGEST_TRANSACTION) / TRANSACTION_PART_BYTES;
     }
 
     /** For large results, until they are encoded as responses. */

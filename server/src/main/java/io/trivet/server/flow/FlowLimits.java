@@ -1,5 +1,6 @@
 package io.trivet.server.flow;
 
+import io.trivet.server.config.MemoryBudget;
 import java.time.Duration;
 
 /** The sizes and times of flow control that are not settings. Sizes are in bytes. */
@@ -19,8 +20,8 @@ public final class FlowLimits {
     /** A body is in memory as it has arrived, and as it is decoded. */
     static final int BODY_COPIES = 2;
 
-    /** The path and query of a request are in memory as they have arrived, as Undertow has split them, and as keys and ranges. */
-    private static final int TARGET_COPIES = 4;
+    /** The head of a request is in memory as it has arrived, as Undertow has split it, and as keys and ranges. */
+    private static final int HEAD_COPIES = 4;
 
     /** What Undertow holds for a response of HTTP/2 that waits for its client: a buffer for a frame, and one for its header. */
     public static final int FRAME_BUFFER_BYTES = 32 << 10;
@@ -104,9 +105,14 @@ public final class FlowLimits {
         }
     }
 
-    /** What a request with a path and query of this length takes beyond {@link #REQUEST_BYTES}. That is nothing unless its keys are long. */
-    public static long headBytes(int targetLength) {
-        return Math.max(0, (long) TARGET_COPIES * targetLength - REQUEST_BYTES);
+    /** What a request with a head of this length takes beyond {@link #REQUEST_BYTES}. That is nothing unless its keys or headers are long. */
+    public static long headBytes(int length) {
+        return Math.max(0, (long) HEAD_COPIES * length - REQUEST_BYTES);
+    }
+
+    /** The same for a transaction with so many comparisons and operations. */
+    static long transactionBytes(long parts) {
+        return Math.max(0, parts * MemoryBudget.TRANSACTION_PART_BYTES - REQUEST_BYTES);
     }
 
     /** What a request takes with a body of this length. */

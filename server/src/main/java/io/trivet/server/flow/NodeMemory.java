@@ -22,6 +22,9 @@ public final class NodeMemory {
     /** For requests with their bodies, until their work ends. */
     final Pool requests;
 
+    /** For decoded transactions, which can be a hundred times as large as their bodies. Those that hold it need no more of {@link #requests}. */
+    final Pool transactions;
+
     /** For what has arrived of requests and messages that have no reservation yet. */
     final Quota buffers;
 
@@ -33,6 +36,7 @@ public final class NodeMemory {
         this.budget = budget;
         this.lasting = new Quota(budget.mostLastingBytes());
         this.requests = new Pool(yielding(budget::transferBytes), FlowLimits.requestBytes(FlowLimits.SMALL_BYTES));
+        this.transactions = new Pool(yielding(budget::transferBytes), FlowLimits.SMALL_BYTES);
         this.responses =
                 new Pool(yielding(budget::transferBytes), FlowLimits.SMALL_BYTES + FlowLimits.FRAME_BUFFER_BYTES);
         this.sorts = new Pool(yielding(budget::sortBytes), FlowLimits.SMALL_BYTES);
@@ -52,7 +56,7 @@ public final class NodeMemory {
 
     /** The memory of requests that do not last, with and without a reservation. */
     public long requestBytes() {
-        return requests.used() + buffers.used();
+        return requests.used() + transactions.used() + buffers.used();
     }
 
     /** For what clients have not read yet. */

@@ -33,6 +33,7 @@ public final class RequestMemory {
     private long bodyBytes;
     private long bufferedBytes;
     private Pool.@Nullable Reservation request;
+    private Pool.@Nullable Reservation transaction;
     private Pool.@Nullable Reservation response;
     private volatile @Nullable CompletableFuture<Pool.@Nullable Reservation> wait;
 
@@ -127,6 +128,24 @@ public final class RequestMemory {
             bodyBytes = length;
             request.resize(bytesWith(length));
         }
+    }
+
+    /** Reserves memory for the decoded transaction with so many comparisons and operations, unless it would have to wait. May be called again. */
+    public synchronized boolean tryReserveTransaction(long parts) {
+        long bytes = FlowLimits.transactionBytes(parts);
+        return bytes == 0 || transaction != null || holdTransaction(connection.transactions.tryReserve(bytes));
+    }
+
+    /** Waits for that reservation. The result is as for {@link #reserve}. Must be called on the connection's thread. */
+    public CompletableFuture<Boolean> reserveTransaction(long parts) {
+        return await(connection.transactions, FlowLimits.transactionBytes(parts))
+                .thenApply(this::holdTransaction);
+    }
+
+    private synchronized boolean holdTransaction(Pool.@Nullable Reservation granted) {
+        transaction = granted;
+        releaseIfOver();
+        return granted != null;
     }
 
     /** Lets the request last as a stream or waiter. Returns false if too many do. May be called again. */
@@ -261,6 +280,10 @@ public final class RequestMemory {
         if (request != null) {
             request.close();
             request = null;
+        }
+        if (transaction != null) {
+            transaction.close();
+            transaction = null;
         }
         if (bufferedBytes > 0) {
             memory.buffers.giveBack(bufferedBytes);

@@ -49,6 +49,7 @@ public final class Transfers {
 
     final NodeMemory memory;
     final Pool.Account requests;
+    final Pool.Account transactions;
 
     private final Pool.Account responses;
     private final Scheduler scheduler;
@@ -71,6 +72,7 @@ public final class Transfers {
         this.timeouts = timeouts;
         this.link = link;
         this.requests = memory.requests.new Account();
+        this.transactions = memory.transactions.new Account();
         this.responses = memory.responses().new Account();
         this.progressNanos = scheduler.nanoTime();
     }

@@ -31,9 +31,10 @@ class RequestMemoryTest implements RequestMemory.Client {
         requests.forEach(RequestMemory::end);
         link.runTasks();
         assertEquals(
-                List.of(0L, 0L, 0L, 0L, 0L),
+                List.of(0L, 0L, 0L, 0L, 0L, 0L),
                 List.of(
                         memory.requests.used(),
+                        memory.transactions.used(),
                         memory.responses().used(),
                         memory.buffers.used(),
                         memory.lasting().used(),
@@ -49,6 +50,20 @@ class RequestMemoryTest implements RequestMemory.Client {
         assertTrue(memory.requests.used() > 2 * MIB);
 
         put.workEnds();
+    }
+
+    @Test
+    void when_aTransactionFillsTheirMemory_then_anotherLargeOneWaits_andSmallOnesPass() {
+        RequestMemory first = request();
+        RequestMemory second = request();
+        assertTrue(first.tryReserveTransaction(200_000));
+        assertFalse(second.tryReserveTransaction(200_000));
+        CompletableFuture<Boolean> reserved = second.reserveTransaction(200_000);
+        assertTrue(request().tryReserveTransaction(3) && request().tryReserveTransaction(50));
+
+        first.end();
+        link.runTasks();
+        assertTrue(reserved.getNow(false) && second.tryReserveTransaction(200_000));
     }
 
     @Test

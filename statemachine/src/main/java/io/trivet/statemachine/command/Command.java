@@ -198,6 +198,21 @@ public sealed interface Command {
             return Stream.concat(compare.stream(), own().flatMap(Operation::comparisons));
         }
 
+        /** How many comparisons and operations it has, over all levels. */
+        public long parts() {
+            return compare.size() + parts(then) + parts(otherwise);
+        }
+
+        private static long parts(List<Operation> operations) {
+            long parts = operations.size();
+            for (Operation operation : operations) {
+                parts += operation instanceof Operation.Nested nested
+                        ? nested.transaction().parts()
+                        : 0;
+            }
+            return parts;
+        }
+
         /** Whether it can change something; one that cannot need not be in the log. */
         public boolean isWrite() {
             return own().anyMatch(Operation::isWrite);

@@ -6,6 +6,7 @@ import io.trivet.server.flow.Transfers;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpServerConnection;
 import io.undertow.util.AttachmentKey;
+import io.undertow.util.HeaderValues;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -45,8 +46,15 @@ public final class Flow implements RequestMemory.Client {
 
     /** See {@link FlowLimits#headBytes}. */
     static long headBytes(HttpServerExchange exchange) {
-        return FlowLimits.headBytes(
-                exchange.getRequestURI().length() + exchange.getQueryString().length());
+        int length =
+                exchange.getRequestURI().length() + exchange.getQueryString().length();
+        for (HeaderValues header : exchange.getRequestHeaders()) {
+            length += header.getHeaderName().length();
+            for (int i = 0; i < header.size(); i++) {
+                length += header.get(i).length();
+            }
+        }
+        return FlowLimits.headBytes(length);
     }
 
     public static Transfers transfers(HttpServerExchange exchange) {

@@ -1,5 +1,7 @@
 package io.trivet.server.http.etcd;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.trivet.etcd.CompactionRequest;
 import io.trivet.etcd.CompactionResponse;
 import io.trivet.etcd.DeleteRangeRequest;
@@ -156,9 +158,21 @@ final class KvCalls {
         if (!transaction.isWrite()) {
             request.setOnlyReads();
         }
+        if (!request.tryReserve(transaction)) {
+            ByteString encoded = asked.toByteString();
+            return request.reserve(transaction).thenCompose(reserved -> transact(request, decode(encoded)));
+        }
         Consistency consistency = LeaderNeed.isSerializable(asked) ? Consistency.STALE : Consistency.LINEARIZABLE;
         return writes.transact(request, transaction, consistency)
                 .thenApply(done -> TransactionAnswer.of(done, headers.at(done.revision())));
+    }
+
+    private static TxnRequest decode(ByteString encoded) {
+        try {
+            return TxnRequest.parseFrom(encoded);
+        } catch (InvalidProtocolBufferException e) {
+            throw EtcdErrors.TOO_LARGE.exception(); // only JSON can be nested too deeply for this
+        }
     }
 
     private CompletableFuture<CompactionResponse> compact(Request request, CompactionRequest asked) {

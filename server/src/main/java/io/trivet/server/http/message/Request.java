@@ -9,6 +9,7 @@ import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.server.service.WaitingClient;
+import io.trivet.statemachine.command.Command;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpServerConnection;
 import io.undertow.util.AttachmentKey;
@@ -276,6 +277,25 @@ public final class Request {
                 executor(),
                 TimedRequest.Wait.MEMORY,
                 () -> Flow.memory(exchange).reserveResponse(Flow.responseBytes(exchange, bytes)));
+    }
+
+    /** As {@link io.trivet.server.flow.RequestMemory#tryReserveTransaction}. */
+    public boolean tryReserve(Command.Transaction transaction) {
+        return Flow.memory(exchange).tryReserveTransaction(transaction.parts());
+    }
+
+    /** Waits until {@link #tryReserve} succeeds, or fails with 503. The caller must drop the transaction meanwhile, and decode it anew. */
+    public CompletableFuture<Void> reserve(Command.Transaction transaction) {
+        long parts = transaction.parts();
+        return TimedRequest.timed(
+                        executor(),
+                        TimedRequest.Wait.MEMORY,
+                        () -> Flow.memory(exchange).reserveTransaction(parts))
+                .thenAccept(isGranted -> {
+                    if (!isGranted) {
+                        throw ErrorAnswers.overloaded("too many large transactions are under way on this node");
+                    }
+                });
     }
 
     /** Keeps this request out of the log of slow ones, as its answer takes its time by design. */

@@ -41,6 +41,9 @@ public final class TransactionHandler {
         if (!transaction.isWrite()) {
             request.setOnlyReads();
         }
+        if (!request.tryReserve(transaction)) {
+            return request.reserve(transaction).thenCompose(reserved -> transact(request));
+        }
         List<Operation> both = new ArrayList<>(transaction.then());
         both.addAll(transaction.otherwise());
         request.setSubjects(() -> Subject.of(transaction, both));
