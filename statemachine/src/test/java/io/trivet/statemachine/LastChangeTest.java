@@ -84,9 +84,13 @@ class LastChangeTest {
 
     private List<Changed> changes(KeyRange range) {
         List<Changed> all = new ArrayList<>();
-        model.keys.forEach((key, versions) -> versions.stream()
-                .filter(version -> range.contains(key.array()))
-                .forEach(version -> all.add(new Changed(key.array(), version))));
+        model.keys.forEach((buffer, versions) -> {
+            byte[] key = new byte[buffer.remaining()];
+            buffer.duplicate().get(key);
+            if (range.contains(key)) {
+                versions.forEach(version -> all.add(new Changed(key, version)));
+            }
+        });
         all.sort(Comparator.comparingLong((Changed one) -> one.version().revision())
                 .thenComparingInt(one -> one.version().ordinal()));
         return all;

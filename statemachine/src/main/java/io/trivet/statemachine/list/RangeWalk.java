@@ -90,7 +90,7 @@ final class RangeWalk implements AutoCloseable {
         if (noted != null && !(countsOnly && wasCreated(row))) {
             row = isNoted ? history.rowAt(key, row, revision) : history.walkBack(row, revision);
         }
-        hasChangedSince = isNoted || row != current;
+        hasChangedSince = isNoted || !Arrays.equals(row, current);
         steps++;
         return true;
     }
