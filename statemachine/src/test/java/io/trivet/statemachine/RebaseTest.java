@@ -55,7 +55,8 @@ class RebaseTest {
         return model;
     }
 
-    private static final List<String> OF_DATA = Stream.of("kept", "locks", "time", "lease", "waiter")
+    private static final List<String> OF_DATA = Stream.of(
+                    "kept", "locks", "time", "lease", "waiter", "client-compacted")
             .map(name -> Rows.hex(name.getBytes(StandardCharsets.US_ASCII)))
             .toList();
 
