@@ -202,7 +202,7 @@ class EtcdWebSocketTest {
         }
         for (int type : new int[] {RawWebSocket.TEXT, RawWebSocket.BINARY}) {
             try (RawWebSocket client = watch(node, "long", AS_ROOT)) {
-                client.send(type, " ".repeat(30_000) + "{}");
+                client.send(type, " ".repeat(140_000) + "{}");
                 awaitNoCall(node);
             }
         }
