@@ -37,8 +37,20 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- The API has JSpecify's annotations, but a program need not have that module. -->
+          <compilerArgs combine.children="append">
+            <arg>-Xlint:-exports</arg>
+          </compilerArgs>
+          <!-- This is for the tests. ModulePathTest runs the client as a module. -->
+          <useModulePath>false</useModulePath>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <useModulePath>false</useModulePath>
           <argLine>${argLine} "-Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts"</argLine>
         </configuration>
         <executions>
@@ -69,16 +81,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.trivet.client</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -140,7 +140,7 @@ final class AdminJson {
                 age.isNumber() ? Duration.ofMillis(Math.round(age.asDouble() * 1000)) : null,
                 all(json.path("members"), JsonNode::asText),
                 all(json.path("lost"), JsonNode::asText),
-                Map.copyOf(reasons));
+                reasons);
     }
 
     static LogLevels logLevels(JsonNode json) {
@@ -194,7 +194,7 @@ final class AdminJson {
                 optionalKey(json, "prefix"),
                 optionalKey(json, "start"),
                 Duration.ofMillis(json.path("millis").asLong()),
-                Map.copyOf(waits));
+                waits);
     }
 
     static ClusterHistory history(JsonNode json) {
@@ -233,7 +233,7 @@ final class AdminJson {
                         metric(json, "behind_seconds", i)));
             }
         }
-        return new ClusterHistory.Member(json.path("id").asText(), List.copyOf(samples));
+        return new ClusterHistory.Member(json.path("id").asText(), samples);
     }
 
     private static double metric(JsonNode json, String name, int index) {

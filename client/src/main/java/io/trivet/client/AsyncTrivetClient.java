@@ -14,17 +14,16 @@ import io.trivet.client.admin.StoreUsage;
 import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
 import io.trivet.client.http.Answer;
-import io.trivet.client.http.BodyBuffer;
 import io.trivet.client.http.Call;
 import io.trivet.client.http.Call.Kind;
+import io.trivet.client.http.Callbacks;
 import io.trivet.client.http.Download;
 import io.trivet.client.http.LogPageParser;
 import io.trivet.client.http.Transport;
+import io.trivet.client.http.wire.BodyBuffer;
+import io.trivet.client.http.wire.BodyStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.http.HttpResponse.ResponseInfo;
-import java.nio.channels.Channels;
-import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,21 +34,24 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of {@link TrivetClient} as futures, except {@code stream} and {@code lock}. That class describes them.
+ * The calls of {@link TrivetClient} as futures, except {@code stream}, {@code lock} and the recipes. That class describes them. Thread-safe.
  *
  * <pre>{@code
  * client.async().get("config/db").thenAccept(db -> reload(db));
  * }</pre>
  *
- * <p>Futures fail with a {@link TrivetException}. Cancelling one ends its call; a write may have been done all the same. What depends on
- * a future may block: no other call waits for it. At most 256 calls run at a time, and 10,000 wait for them; more fail at once.
+ * <p>A future fails with a {@link TrivetException}. Cancelling it cancels its call, but a write may still be applied. At most 256 calls run
+ * at a time, and 10,000 more are queued. Further ones fail at once.
+ *
+ * <p>Futures complete on the client's callback threads, so their dependent actions may block. That never delays a renewal or a blocking
+ * call. While 256 callbacks and listeners block, further futures and watches wait for one of them.
  */
 public final class AsyncTrivetClient {
     private static final String RECORDS = "/v1/kv";
@@ -72,13 +74,35 @@ public final class AsyncTrivetClient {
 
     private final Transport transport;
     private final Duration timeout;
+    private final @Nullable Callbacks callbacks;
 
-    AsyncTrivetClient(Transport transport, Duration timeout) {
+    /** @param callbacks completes the futures; null leaves that to the workers, for futures that the program never gets */
+    AsyncTrivetClient(Transport transport, Duration timeout, @Nullable Callbacks callbacks) {
         this.transport = transport;
         this.timeout = timeout;
+        this.callbacks = callbacks;
     }
 
-    private static <T> T filled(T options, Consumer<? super T> choice) {
+    /**
+     * Every call begins here.
+     *
+     * @param discard releases a result that its caller has given up
+     */
+    private <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> call, Consumer<T> discard) {
+        if (callbacks == null) {
+            return call.get();
+        } else if (callbacks.isFull()) {
+            return CompletableFuture.failedFuture(
+                    new TrivetException("too many results of this client wait for its blocked callbacks"));
+        }
+        return callbacks.deliver(call.get(), discard);
+    }
+
+    private <T> CompletableFuture<T> exchange(Call call, Function<Answer, T> result) {
+        return start(() -> transport.send(call, result), unwanted -> {});
+    }
+
+    static <T> T filled(T options, Consumer<? super T> choice) {
         choice.accept(options);
         return options;
     }
@@ -96,7 +120,7 @@ public final class AsyncTrivetClient {
 
     /** Sends a call whose response is JSON. */
     private <T> CompletableFuture<T> send(Call call, Function<JsonNode, T> result) {
-        return transport.send(call, answer -> result.apply(Json.body(done(answer))));
+        return exchange(call, answer -> result.apply(Json.body(done(answer))));
     }
 
     public CompletableFuture<Optional<KeyValue>> get(String key) {
@@ -107,9 +131,10 @@ public final class AsyncTrivetClient {
         GetOptions chosen = filled(new GetOptions(), options);
         Call call = new Call(Kind.READ, "GET", RECORDS + "/" + Json.path(key), chosen.timeoutOr(timeout));
         chosen.addTo(call);
-        return transport.send(call, answer -> {
+        KeyValue known = chosen.known();
+        return exchange(call, answer -> {
             if (answer.status() == 304) {
-                return Optional.ofNullable(chosen.known());
+                return Optional.ofNullable(known);
             } else if (answer.code().equals("key_not_found")) {
                 return Optional.empty();
             }
@@ -130,13 +155,13 @@ public final class AsyncTrivetClient {
     }
 
     public CompletableFuture<Long> put(String key, byte[] value, Consumer<WriteOptions> options) {
-        return put(key, value, BYTES, options);
+        return put(key, value.clone(), BYTES, options);
     }
 
     private CompletableFuture<Long> put(String key, byte[] value, String type, Consumer<WriteOptions> options) {
         WriteOptions chosen = filled(new WriteOptions(), options).contentTypeOr(type);
         Call call = write("PUT", RECORDS + "/" + Json.path(key), chosen).body(value);
-        return transport.send(call, answer -> done(answer).number("ETag"));
+        return exchange(call, answer -> done(answer).number("ETag"));
     }
 
     public CompletableFuture<String> append(String prefix, String value) {
@@ -152,13 +177,13 @@ public final class AsyncTrivetClient {
     }
 
     public CompletableFuture<String> append(String prefix, byte[] value, Consumer<WriteOptions> options) {
-        return append(prefix, value, BYTES, options);
+        return append(prefix, value.clone(), BYTES, options);
     }
 
     private CompletableFuture<String> append(String prefix, byte[] value, String type, Consumer<WriteOptions> options) {
         WriteOptions chosen = filled(new WriteOptions(), options).contentTypeOr(type);
         Call call = write("POST", RECORDS + "/" + Json.path(prefix), chosen).body(value);
-        return transport.send(call, answer -> {
+        return exchange(call, answer -> {
             String location = done(answer).headers().firstValue("Location").orElse("");
             return Json.key(location.substring(RECORDS.length() + 1));
         });
@@ -170,7 +195,7 @@ public final class AsyncTrivetClient {
 
     public CompletableFuture<Boolean> delete(String key, Consumer<WriteOptions> options) {
         WriteOptions chosen = filled(new WriteOptions(), options);
-        return transport.send(
+        return exchange(
                 write("DELETE", RECORDS + "/" + Json.path(key), chosen),
                 answer -> done(answer).number("Kv-Deleted") > 0);
     }
@@ -198,7 +223,7 @@ public final class AsyncTrivetClient {
     }
 
     private CompletableFuture<Long> deleted(Call call) {
-        return transport.send(call, answer -> done(answer).number("Kv-Deleted"));
+        return exchange(call, answer -> done(answer).number("Kv-Deleted"));
     }
 
     private Call write(String method, String path, WriteOptions options) {
@@ -223,11 +248,12 @@ public final class AsyncTrivetClient {
         return list(range, options, AsyncTrivetClient::page);
     }
 
-    /** As {@code list}, for tools that copy records: the copy of a lock would have no owner. */
+    /** Returns the first page of a list, and which of its records are locks. A tool that copies records should skip those. */
     public CompletableFuture<Page.WithLocks> listWithLocks(Range range) {
         return listWithLocks(range, o -> {});
     }
 
+    /** Returns the first page of a list with options, and which of its records are locks. */
     public CompletableFuture<Page.WithLocks> listWithLocks(Range range, Consumer<ListOptions> options) {
         return list(range, options, AsyncTrivetClient::pageWithLocks);
     }
@@ -236,7 +262,8 @@ public final class AsyncTrivetClient {
             Range range, Consumer<ListOptions> options, BiFunction<JsonNode, Integer, T> parser) {
         ListOptions chosen = filled(new ListOptions(), options);
         Call call = rangeRead(RECORDS, range, chosen);
-        return transport.send(call, answer -> parser.apply(Json.body(ok(answer)), chosen.limit()));
+        int limit = chosen.limit();
+        return exchange(call, answer -> parser.apply(Json.body(ok(answer)), limit));
     }
 
     private Call rangeRead(String path, Range range, ReadOptions<?> options) {
@@ -250,7 +277,7 @@ public final class AsyncTrivetClient {
         return next(page, AsyncTrivetClient::page);
     }
 
-    /** Continues {@link #listWithLocks}. */
+    /** Returns the next page of {@link #listWithLocks}. */
     public CompletableFuture<Page.WithLocks> nextWithLocks(Page page) {
         return next(page, AsyncTrivetClient::pageWithLocks);
     }
@@ -262,7 +289,7 @@ public final class AsyncTrivetClient {
         String[] next = page.next().split(":", 2);
         int limit = Integer.parseInt(next[0]);
         Call call = reading(RECORDS).query("cursor", next[1]);
-        return transport.send(
+        return exchange(
                 limit == 0 ? call : call.query("limit", next[0]), answer -> parser.apply(Json.body(ok(answer)), limit));
     }
 
@@ -273,7 +300,7 @@ public final class AsyncTrivetClient {
                 locks.add(Json.key(item, "key"));
             }
         }
-        return new Page.WithLocks(page(json, limit), Set.copyOf(locks));
+        return new Page.WithLocks(page(json, limit), locks);
     }
 
     private static Page page(JsonNode json, int limit) {
@@ -291,8 +318,7 @@ public final class AsyncTrivetClient {
 
     public CompletableFuture<Long> count(Range range, Consumer<ReadOptions<?>> options) {
         Call call = rangeRead(RECORDS, range, filled(new GetOptions(), options)).query("count_only", "true");
-        return transport.send(
-                call, answer -> Json.body(ok(answer)).path("count").asLong());
+        return exchange(call, answer -> Json.body(ok(answer)).path("count").asLong());
     }
 
     public CompletableFuture<TransactionResult> transact(Transaction transaction) {
@@ -302,7 +328,7 @@ public final class AsyncTrivetClient {
     public CompletableFuture<TransactionResult> transact(Transaction transaction, Consumer<WriteOptions> options) {
         Call call =
                 write("POST", "/v1/txn", filled(new WriteOptions(), options)).body(transaction.json());
-        return transport.send(call, answer -> new TransactionResult(transaction, Json.body(done(answer))));
+        return exchange(call, answer -> new TransactionResult(transaction, Json.body(done(answer))));
     }
 
     public CompletableFuture<String> transact(byte[] json) {
@@ -311,21 +337,22 @@ public final class AsyncTrivetClient {
 
     public CompletableFuture<String> transact(byte[] json, Consumer<WriteOptions> options) {
         Call call =
-                write("POST", "/v1/txn", filled(new WriteOptions(), options)).body(json);
-        return transport.send(call, answer -> new String(done(answer).body(), StandardCharsets.UTF_8));
+                write("POST", "/v1/txn", filled(new WriteOptions(), options)).body(json.clone());
+        return exchange(call, answer -> new String(done(answer).body(), StandardCharsets.UTF_8));
     }
 
-    /** The future completes once no change is missed any more. */
+    /** Starts a watch. The future completes once the watch is established, so that it sees all later writes. */
     public CompletableFuture<Watch> watch(Range range, Consumer<WatchEvent> listener) {
         return watch(range, o -> {}, listener);
     }
 
     public CompletableFuture<Watch> watch(Range range, Consumer<WatchOptions> options, Consumer<WatchEvent> listener) {
-        return Watch.open(transport, range, filled(new WatchOptions(), options), timeout, listener);
+        WatchOptions chosen = filled(new WatchOptions(), options).copy();
+        return start(() -> Watch.open(transport, range, chosen, timeout, listener), Watch::close);
     }
 
     public CompletableFuture<Lease> lease(Duration ttl) {
-        return Lease.grant(transport, ttl, timeout);
+        return start(() -> Lease.grant(transport, ttl, timeout), Lease::end);
     }
 
     public CompletableFuture<List<LeaseStatus>> leases() {
@@ -336,15 +363,14 @@ public final class AsyncTrivetClient {
         return find(LEASES, id, "lease_not_found", AdminJson::lease);
     }
 
-    /** A second renewal does no harm, so the call is retried. */
     public CompletableFuture<Boolean> renewLease(String id) {
         Call call = new Call(Kind.REPEATABLE_WRITE, "POST", LEASES + "/" + Json.path(id) + "/keepalive", timeout);
-        return transport.send(call, answer -> wasThere(answer, "lease_not_found"));
+        return exchange(call, answer -> wasThere(answer, "lease_not_found"));
     }
 
     public CompletableFuture<Boolean> endLease(String id) {
         Call call = write("DELETE", LEASES + "/" + Json.path(id), new WriteOptions());
-        return transport.send(call, answer -> wasThere(answer, "lease_not_found"));
+        return exchange(call, answer -> wasThere(answer, "lease_not_found"));
     }
 
     /** @param otherwise the code that says that there was nothing to end or renew */
@@ -353,25 +379,27 @@ public final class AsyncTrivetClient {
     }
 
     private <T> CompletableFuture<T> read(String path, Function<JsonNode, T> result) {
-        return transport.send(reading(path), answer -> result.apply(Json.body(ok(answer))));
+        return exchange(reading(path), answer -> result.apply(Json.body(ok(answer))));
     }
 
     private <T> CompletableFuture<Optional<T>> find(
             String path, String id, String missing, Function<JsonNode, T> result) {
-        return transport.send(
+        return exchange(
                 reading(path + "/" + Json.path(id)),
                 answer -> answer.code().equals(missing)
                         ? Optional.empty()
                         : Optional.of(result.apply(Json.body(ok(answer)))));
     }
 
-    /** Cancelling the future gives up the place in the queue. */
+    /** Waits for a lock for at most this time. Cancelling the future leaves the queue, or releases the lock if it was just granted. */
     public CompletableFuture<Optional<Lock>> tryLock(String key, Duration wait) {
         return tryLock(key, wait, o -> {});
     }
 
     public CompletableFuture<Optional<Lock>> tryLock(String key, Duration wait, Consumer<LockOptions> options) {
-        return new LockRequest(transport, key, filled(new LockOptions(), options), wait, timeout).send();
+        LockOptions chosen = filled(new LockOptions(), options).copy();
+        return start(
+                new LockRequest(transport, key, chosen, wait, timeout)::send, lock -> lock.ifPresent(Lock::release));
     }
 
     public CompletableFuture<LockList> locks(Range range) {
@@ -406,12 +434,11 @@ public final class AsyncTrivetClient {
         Call call = reading(CLUSTER)
                 .withoutTimeoutParameter()
                 .untilOneGives(answer -> answer.status() == 200 && AdminJson.hasLeader(answer));
-        return transport.send(call, answer -> AdminJson.status(ok(answer)));
+        return exchange(call, answer -> AdminJson.status(ok(answer)));
     }
 
     public CompletableFuture<Optional<String>> archiveTimeline() {
-        return transport.send(
-                reading(CLUSTER).withoutTimeoutParameter(), answer -> AdminJson.archiveTimeline(ok(answer)));
+        return exchange(reading(CLUSTER).withoutTimeoutParameter(), answer -> AdminJson.archiveTimeline(ok(answer)));
     }
 
     public CompletableFuture<Void> addMember(String id, String raft, String http) {
@@ -423,7 +450,10 @@ public final class AsyncTrivetClient {
     }
 
     private static ObjectNode member(String id, String raft, String http) {
-        return Json.object().put("id", id).put("raft", raft).put("http", http);
+        return Json.object()
+                .put("id", Objects.requireNonNull(id, "id"))
+                .put("raft", Objects.requireNonNull(raft, "raft"))
+                .put("http", Objects.requireNonNull(http, "http"));
     }
 
     public CompletableFuture<Void> promoteMember(String id) {
@@ -438,7 +468,9 @@ public final class AsyncTrivetClient {
 
     public CompletableFuture<Void> updateMember(String id, String http) {
         return change(
-                "PUT", CLUSTER + "/members/" + Json.path(id), Json.object().put("http", http));
+                "PUT",
+                CLUSTER + "/members/" + Json.path(id),
+                Json.object().put("http", Objects.requireNonNull(http, "http")));
     }
 
     public CompletableFuture<Void> removeMember(String id) {
@@ -446,11 +478,11 @@ public final class AsyncTrivetClient {
     }
 
     public CompletableFuture<Void> transferLeadership(String id) {
-        return change("POST", CLUSTER + "/leader", Json.object().put("to", id));
+        return change("POST", CLUSTER + "/leader", Json.object().put("to", Objects.requireNonNull(id, "id")));
     }
 
-    /** A second check does no harm, so the call is repeated. */
     public CompletableFuture<Long> check() {
+        // A second check does no harm.
         Call call = new Call(Kind.REPEATABLE_WRITE, "POST", CLUSTER + "/check", timeout);
         return send(call, json -> json.path("index").asLong());
     }
@@ -459,10 +491,10 @@ public final class AsyncTrivetClient {
         return takeover(reading(TAKEOVER));
     }
 
-    /** The same request again gets the same answer, so the call is repeated. */
     public CompletableFuture<Takeover> takeOver(List<String> lost) {
         ObjectNode body = Json.object();
-        lost.forEach(body.putArray("lost")::add);
+        List.copyOf(lost).forEach(body.putArray("lost")::add);
+        // The same request gets the same response again.
         return takeover(new Call(Kind.REPEATABLE_WRITE, "POST", TAKEOVER, timeout).body(Json.bytes(body)));
     }
 
@@ -496,8 +528,10 @@ public final class AsyncTrivetClient {
     }
 
     public CompletableFuture<LogLevels> changeLogLevel(String logger, String level, Duration ttl) {
-        return changeLogLevel(
-                Json.object().put("logger", logger).put("level", level).put("ttl", Json.duration(ttl)));
+        return changeLogLevel(Json.object()
+                .put("logger", Objects.requireNonNull(logger, "logger"))
+                .put("level", Objects.requireNonNull(level, "level"))
+                .put("ttl", Json.duration(ttl)));
     }
 
     public CompletableFuture<LogLevels> restoreLogLevels() {
@@ -518,18 +552,22 @@ public final class AsyncTrivetClient {
     }
 
     private CompletableFuture<Void> sendChange(Call call) {
-        return transport.send(call, answer -> {
+        return exchange(call, answer -> {
             done(answer);
             return null;
         });
     }
 
     public CompletableFuture<Token.Created> createToken(String name, Permission... allow) {
-        return createToken(AdminJson.allow(List.of(allow)).put("name", name));
+        return createToken(namedToken(name, allow));
     }
 
     public CompletableFuture<Token.Created> createToken(String name, Duration ttl, Permission... allow) {
-        return createToken(AdminJson.allow(List.of(allow)).put("name", name).put("ttl", Json.duration(ttl)));
+        return createToken(namedToken(name, allow).put("ttl", Json.duration(ttl)));
+    }
+
+    private static ObjectNode namedToken(String name, Permission... allow) {
+        return AdminJson.allow(List.of(allow)).put("name", Objects.requireNonNull(name, "name"));
     }
 
     private CompletableFuture<Token.Created> createToken(ObjectNode body) {
@@ -558,10 +596,10 @@ public final class AsyncTrivetClient {
         return send(call, AdminJson::token);
     }
 
-    /** A token ends once, so the call is repeated; if there is none then, an earlier attempt has ended it. */
     public CompletableFuture<Boolean> deleteToken(String id) {
+        // If a retry finds no token, an earlier attempt has revoked it.
         Call call = new Call(Kind.REPEATABLE_WRITE, "DELETE", TOKENS + "/" + Json.path(id), timeout);
-        return transport.send(call, answer -> wasThere(answer, "token_not_found") || answer.isUnsure());
+        return exchange(call, answer -> wasThere(answer, "token_not_found") || answer.isUnsure());
     }
 
     public CompletableFuture<LogPage> log(OptionalLong after, boolean isStale, Duration timeout) {
@@ -571,14 +609,14 @@ public final class AsyncTrivetClient {
         return download(
                 "the log",
                 isStale ? call.query("consistency", "stale") : call,
-                body::expecting,
+                answer -> body.expecting(answer.headers()),
                 timeout.dividedBy(3),
                 answer -> logPage(answer, body));
     }
 
     private static LogPage logPage(Answer answer, BodyBuffer body) {
         try {
-            return LogPageParser.parse(body.bytes());
+            return LogPageParser.parse(body.take());
         } catch (IOException e) {
             throw new TrivetException("the log from " + answer.node() + " " + e.getMessage(), 200, "", e);
         }
@@ -588,16 +626,16 @@ public final class AsyncTrivetClient {
         return reportArchive(incarnation, null, age, timeout);
     }
 
-    /** The age would be too low in a repeat, so each node is asked once at most. */
     public CompletableFuture<Void> reportArchive(
             String incarnation, @Nullable String timeline, @Nullable Duration age, Duration timeout) {
-        ObjectNode report = Json.object().put("incarnation", incarnation);
+        ObjectNode report = Json.object().put("incarnation", Objects.requireNonNull(incarnation, "incarnation"));
         if (timeline != null) {
             report.put("timeline", timeline);
         }
         if (age != null) {
             report.put("age", Json.duration(age));
         }
+        // The age would be too low in a retry, so each node is tried at most once.
         Call call = new Call(Kind.REPEATABLE_WRITE, "PUT", ARCHIVE, timeout)
                 .withoutTimeoutParameter()
                 .untilOneGives(answer -> !answer.isTemporary());
@@ -608,7 +646,7 @@ public final class AsyncTrivetClient {
         return sendChange(new Call(Kind.REPEATABLE_WRITE, "DELETE", ARCHIVE, timeout).withoutTimeoutParameter());
     }
 
-    /** The stream is written to by one thread at a time, and stays open. */
+    /** Writes a backup to the stream, from one callback thread at a time. The stream stays open. */
     public CompletableFuture<Long> backup(OutputStream out) {
         return backup(out, DIGESTS);
     }
@@ -630,44 +668,40 @@ public final class AsyncTrivetClient {
 
     private <T> CompletableFuture<T> backup(
             Call asked, OutputStream out, Duration patience, Function<Answer, T> result) {
-        return download("the backup", asked, info -> out, patience, result);
+        Objects.requireNonNull(out, "out");
+        return download("the backup", asked, answer -> out, patience, result);
     }
 
     /** A body may take any time, unless the node is silent for too long. */
     private <T> CompletableFuture<T> download(
             String what,
-            Call asked,
-            Function<ResponseInfo, OutputStream> target,
-            Duration patience,
+            Call call,
+            Function<Answer, OutputStream> target,
+            Duration silence,
             Function<Answer, T> result) {
-        AtomicReference<@Nullable Download> download = new AtomicReference<>();
-        Call call = asked.preparedIn(patience).receiver(info -> {
-            WritableByteChannel channel = Channels.newChannel(target.apply(info));
-            Download begun = new Download(transport, patience, piece -> {
-                while (piece.hasRemaining()) {
-                    channel.write(piece);
-                }
-            });
-            download.set(begun);
-            return begun;
-        });
-        CompletableFuture<Answer> answered = transport.send(call);
-        CompletableFuture<T> whole = answered.thenCompose(answer -> {
-            ok(answer);
-            return Objects.requireNonNull(download.get()).begin().handle((done, failure) -> {
-                if (failure != null) {
-                    throw new TrivetException(what + " was cut off" + Answer.reason(failure), 200, "", failure);
-                }
-                return result.apply(answer);
-            });
-        });
-        whole.whenComplete((revision, failure) -> {
-            answered.cancel(false);
-            Download begun = download.get();
-            if (begun != null) {
-                begun.end().cancel(false);
-            }
-        });
-        return whole;
+        call.preparedIn(Objects.requireNonNull(silence, "timeout")).streamed();
+        return start(
+                () -> {
+                    CompletableFuture<T> whole = new CompletableFuture<>();
+                    CompletableFuture<Answer> answered = transport.send(call);
+                    whole.whenComplete((done, failure) -> answered.cancel(false));
+                    answered.thenCompose(answer -> {
+                                BodyStream body = Objects.requireNonNull(ok(answer).stream());
+                                whole.whenComplete((done, failure) -> body.close());
+                                OutputStream out = target.apply(answer);
+                                CompletableFuture<Void> download = Download.start(transport, body, silence, out::write);
+                                whole.whenComplete((done, failure) -> download.cancel(false));
+                                return download.handle((done, failure) -> {
+                                    if (failure != null) {
+                                        throw new TrivetException(
+                                                what + " was cut off" + Answer.reason(failure), 200, "", failure);
+                                    }
+                                    return result.apply(answer);
+                                });
+                            })
+                            .whenComplete((done, failure) -> Callbacks.settle(whole, done, failure));
+                    return whole;
+                },
+                unwanted -> {});
     }
 }

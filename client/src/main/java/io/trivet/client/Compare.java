@@ -2,9 +2,10 @@ package io.trivet.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
- * What a transaction asks about a record before it does anything. Of a key without a record the numbers are 0.
+ * A condition of a {@link Transaction}. For a key without a record, the revisions and the version are 0. Immutable.
  *
  * <pre>{@code
  * Transaction.when(Compare.absent("owner"), Compare.value("state", "open"), Compare.version("votes", Relation.GE, 3))
@@ -13,7 +14,7 @@ import java.util.Locale;
 public final class Compare {
     private final ObjectNode json;
 
-    /** How a number has to be: equal, not equal, less than, less or equal, greater than, greater or equal. */
+    /** How the record's number must relate to the given one: equal, not equal, less than, less or equal, greater than, greater or equal. */
     public enum Relation {
         EQ,
         NE,
@@ -31,37 +32,37 @@ public final class Compare {
         return Json.put(Json.object(), "key", key);
     }
 
-    /** The key has a record. */
+    /** Holds if the key has a record. */
     public static Compare exists(String key) {
         return new Compare(about(key).put("exists", true));
     }
 
-    /** The key has no record. */
+    /** Holds if the key has no record. */
     public static Compare absent(String key) {
         return new Compare(about(key).put("exists", false));
     }
 
-    /** The key has this text. */
+    /** Holds if the value is this text. */
     public static Compare value(String key, String value) {
-        return new Compare(about(key).put("value", value));
+        return new Compare(about(key).put("value", Objects.requireNonNull(value, "value")));
     }
 
-    /** The key has this value. */
+    /** Holds if the value is these bytes. */
     public static Compare value(String key, byte[] value) {
         return new Compare(Json.put(about(key), "value", value));
     }
 
-    /** The revision that wrote the record. */
+    /** Compares the revision of the record's last write. */
     public static Compare modRevision(String key, Relation relation, long revision) {
         return number(key, "mod_revision", relation, revision);
     }
 
-    /** The revision that created the key; of a lock, its token. */
+    /** Compares the revision that created the key, which for a lock is its fencing token. */
     public static Compare createRevision(String key, Relation relation, long revision) {
         return number(key, "create_revision", relation, revision);
     }
 
-    /** How many times the record was written since then. */
+    /** Compares the number of writes since the key was created. */
     public static Compare version(String key, Relation relation, long version) {
         return number(key, "version", relation, version);
     }

@@ -3,7 +3,7 @@ package io.trivet.client;
 import io.trivet.client.http.Answer;
 
 /**
- * The condition of a write does not hold. Read the record again, and decide anew:
+ * The condition of a write did not hold, so nothing was written. Read the record again, and retry:
  *
  * <pre>{@code
  * while (true) {
@@ -12,7 +12,7 @@ import io.trivet.client.http.Answer;
  *         client.put("config/hosts", hosts.text() + " db4", o -> o.ifRevision(hosts.modRevision()));
  *         break;
  *     } catch (ConditionFailedException e) {
- *         // another client was quicker
+ *         // another client was faster
  *     }
  * }
  * }</pre>
@@ -20,12 +20,22 @@ import io.trivet.client.http.Answer;
 public final class ConditionFailedException extends TrivetException {
     private final long modRevision;
 
+    /**
+     * Creates an exception as for a node's response, with the status 412.
+     *
+     * @param modRevision the revision of the current record, or 0 if there is none
+     */
+    public ConditionFailedException(String message, long modRevision) {
+        super(message, 412, "precondition_failed");
+        this.modRevision = modRevision;
+    }
+
     ConditionFailedException(Answer answer) {
-        super(answer);
+        super(answer, "");
         this.modRevision = answer.number("ETag");
     }
 
-    /** The revision that wrote the current record; 0 when there is none. */
+    /** Returns the revision that wrote the current record, or 0 if there is none. */
     public long modRevision() {
         return modRevision;
     }

@@ -2,10 +2,11 @@ package io.trivet.client;
 
 import io.trivet.client.http.Call;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to read one record. A program follows a record like this:
+ * The options of a read of one record. This follows a record by long polling:
  *
  * <pre>{@code
  * KeyValue config = client.get("config/web").orElseThrow();
@@ -27,18 +28,18 @@ public final class GetOptions extends ReadOptions<GetOptions> {
         return this;
     }
 
-    /** If this is still the record, it is returned, and its value is not sent again. */
+    /** Passes the record that the program has. If it is still current, the call returns it, and the node does not send the value again. */
     public GetOptions known(KeyValue record) {
-        known = record;
+        known = Objects.requireNonNull(record, "record");
         return this;
     }
 
     /**
-     * Waits for so long at most: until there is another record than the {@link #known} one, or none; without that, until there is one. It
-     * comes on top of the timeout.
+     * Waits for at most this time until the {@link #known} record is changed or deleted. Without a known record, it waits until the key has
+     * one. The wait does not count toward the timeout.
      */
     public GetOptions waitFor(Duration time) {
-        wait = time;
+        wait = Objects.requireNonNull(time, "time");
         return this;
     }
 

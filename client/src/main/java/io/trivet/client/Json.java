@@ -1,6 +1,7 @@
 package io.trivet.client;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -24,7 +25,9 @@ final class Json {
     /** A value has up to 16 MiB, and a third more in base64. */
     private static final int MAX_TEXT = 24 << 20;
 
-    private static final ObjectMapper MAPPER = new ObjectMapper(factory());
+    /** Its errors must not quote a body, which may have a secret. */
+    private static final ObjectMapper MAPPER =
+            new ObjectMapper(factory().disable(JsonParser.Feature.INCLUDE_SOURCE_IN_LOCATION));
 
     /** Proxies change paths with parts that are empty, or dots. */
     private static final Pattern CHANGED_BY_PROXIES = Pattern.compile("^/|//|(^|/)\\.\\.?(/|$)");
@@ -116,7 +119,7 @@ final class Json {
         json.path(name).forEach(key -> keys.add(key.asText()));
         json.path(name + "_base64")
                 .forEach(key -> keys.add(Keys.of(Base64.getDecoder().decode(key.asText()))));
-        return keys;
+        return List.copyOf(keys);
     }
 
     static KeyValue record(JsonNode json) {
@@ -152,7 +155,7 @@ final class Json {
     static List<KeyValue> records(JsonNode list) {
         List<KeyValue> records = new ArrayList<>();
         list.forEach(item -> records.add(record(item)));
-        return records;
+        return List.copyOf(records);
     }
 
     static @Nullable Instant instant(@Nullable String text) {

@@ -4,24 +4,26 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record as it was at some revision.
+ * A record as it was at some revision. Immutable.
  *
  * <pre>{@code
  * KeyValue db = client.get("config/db").orElseThrow();
  * client.put("config/db", db.text() + ",db4", o -> o.ifRevision(db.modRevision()));
  * }</pre>
  *
- * @param key see {@link Keys} for those that are no text
- * @param value its bytes, not copied; none where only keys were asked for
- * @param modRevision the revision that wrote it, which is its entity tag
- * @param createRevision the revision that created the key; of a lock, its token
- * @param version how many times it was written since then, 1 for the first
- * @param modified when, by the leader's clock; null for records from before there was one
- * @param ttl how long it stays; null if for ever, or as long as its lease
- * @param lease the id of the lease that it ends with, null for none
+ * @param key the key; see {@link Keys} for binary ones
+ * @param value the value; empty if only keys were requested
+ * @param contentType the media type that the value was written with
+ * @param modRevision the revision of its last write, which is also its ETag
+ * @param createRevision the revision that created the key; for a lock, its fencing token
+ * @param version the number of writes since then, beginning with 1
+ * @param modified the time of its last write, by the leader's clock; null if release 0.1 wrote it
+ * @param ttl the time that was left until its expiry, when the node sent it; null if it has no TTL of its own
+ * @param lease the ID of its lease; null if it has none
  */
 public record KeyValue(
         String key,
@@ -34,12 +36,25 @@ public record KeyValue(
         @Nullable Duration ttl,
         @Nullable String lease) {
 
-    /** The value as text in UTF-8. */
+    /** Copies the value. */
+    public KeyValue {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(contentType, "contentType");
+        value = value.clone();
+    }
+
+    /** Returns a copy of the value. */
+    @Override
+    public byte[] value() {
+        return value.clone();
+    }
+
+    /** Returns the value, decoded as UTF-8. */
     public String text() {
         return new String(value, StandardCharsets.UTF_8);
     }
 
-    /** Whether the other is the same write, with the same value. */
+    /** Returns whether the other record has the same key, revision and value. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof KeyValue that
@@ -53,7 +68,7 @@ public record KeyValue(
         return key.hashCode() * 31 + Long.hashCode(modRevision);
     }
 
-    /** Without the value, which may be a secret. */
+    /** Returns the key and the revision. It leaves out the value, which may be a secret. */
     @Override
     public String toString() {
         return key + " of revision " + modRevision;

@@ -8,8 +8,8 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Keys that are no text. Keys are bytes, nearly always of text in UTF-8, so this client has strings for them. A byte that belongs to no
- * such text stands as one of the characters U+DC80 to U+DCFF, which no text has. So every key that the client returns can be given back
+ * Converts binary keys. The cluster stores keys as bytes, and this client represents them as strings. A byte that is not valid UTF-8
+ * becomes one of the characters U+DC80 to U+DCFF, which no valid text contains. So every key that the client returns can be passed back
  * to it.
  *
  * <pre>{@code
@@ -25,7 +25,7 @@ public final class Keys {
 
     private Keys() {}
 
-    /** The string for a key. */
+    /** Returns the string for a key's bytes. */
     public static String of(byte[] key) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(key);
@@ -41,9 +41,9 @@ public final class Keys {
     }
 
     /**
-     * The bytes of a key.
+     * Returns the bytes of a key.
      *
-     * @throws IllegalArgumentException when it has half of a surrogate pair, which stands for nothing
+     * @throws IllegalArgumentException if it has an unpaired surrogate that represents no byte
      */
     public static byte[] bytes(String key) {
         if (isText(key)) {
@@ -66,7 +66,7 @@ public final class Keys {
         return character >= 0xD800 && character <= 0xDFFF;
     }
 
-    /** Whether a key is text, and can stand in JSON as it is. */
+    /** Returns whether a key's bytes are valid UTF-8. */
     public static boolean isText(String key) {
         return key.codePoints().noneMatch(Keys::isSurrogate);
     }

@@ -17,13 +17,16 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * One TTL for many records and locks. The client renews it until it is closed, or this process exits. Then all its records are deleted in
- * one revision.
+ * one revision. Thread-safe.
  *
  * <pre>{@code
- * Lease lease = client.lease(Duration.ofSeconds(10));
- * client.put("services/web/a", "10.0.0.7:80", o -> o.lease(lease));
- * lease.lost().thenRun(this::register); // no node could be reached for ten seconds
+ * try (Lease lease = client.lease(Duration.ofSeconds(10))) {
+ *     client.put("imports/17/progress", "0%", o -> o.lease(lease));
+ *     runImport();
+ * }
  * }</pre>
+ *
+ * <p>A lease that is {@linkplain #lost lost} stays lost. For a record that comes back after an outage, use a {@link Registration}.
  */
 public final class Lease implements AutoCloseable {
     private static final String PATH = "/v1/leases";
@@ -113,14 +116,22 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    /** The lease's ID in the cluster. */
+    /** Returns the lease's ID in the cluster. */
     public String id() {
         return id;
     }
 
     /**
-     * Completes when the lease is lost. If renewals fail, that is before it can expire. A revocation is noticed at the next renewal. Never
-     * completes once the lease is closed.
+     * Returns whether the lease is neither closed nor {@linkplain #lost lost}. It cannot have expired while this is true. Once false, it
+     * stays false.
+     */
+    public boolean isAlive() {
+        return tenure.isAlive();
+    }
+
+    /**
+     * Returns a future that completes when the lease is lost, and never after it is closed. If renewals fail, that is before it can expire.
+     * A revocation is noticed at the next renewal.
      */
     public CompletableFuture<Void> lost() {
         return tenure.lost();
@@ -135,17 +146,21 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Revokes the lease, even if the client is closed meanwhile. Its locks are lost at once. Completes when its records are deleted, or
-     * after at most 15 s without a response. The client then retries until the lease expires.
+     * Revokes the lease, even if the client is closed meanwhile. Its locks are lost at once. The future completes when its records are
+     * deleted, or after at most 15 s without a response. The client then retries until the lease expires.
      */
     public CompletableFuture<Void> end() {
+        return transport.callbacks().observe(giveBack());
+    }
+
+    private CompletableFuture<Void> giveBack() {
         tenure.end(Tenure.End.RELEASED);
         return transport.giveBack(end(id, tenure.timeout()), answer -> null, tenure::isWithinTtl);
     }
 
-    /** Calls {@link #end()}, and waits for it. */
+    /** Revokes the lease as {@link #end()} does, and waits for that. An interrupted thread waits too, and stays interrupted. */
     @Override
     public void close() {
-        TrivetClient.awaitQuietly(end());
+        Blocking.close(giveBack(), Tenure.MAX_TIMEOUT);
     }
 }

@@ -2,9 +2,10 @@ package io.trivet.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.client.http.Call;
+import java.util.Objects;
 
 /**
- * What a list has, and how to read it.
+ * The options of a list.
  *
  * <pre>{@code
  * client.list(Range.prefix("users/"), o -> o.keysOnly().limit(1000));
@@ -25,27 +26,27 @@ public final class ListOptions extends ReadOptions<ListOptions> {
         return this;
     }
 
-    /** The maximum number of entries in a page, from 1 to 1000; 100 by default. */
+    /** Sets the maximum number of entries in a page, from 1 to 1000; 100 by default. */
     public ListOptions limit(int entries) {
         limit = entries;
         return this;
     }
 
-    /** The last key first. */
+    /** Lists the keys in descending order. */
     public ListOptions reverse() {
         isReverse = true;
         return this;
     }
 
-    /** Records without their values. */
+    /** Leaves out the values. */
     public ListOptions keysOnly() {
         hasKeysOnly = true;
         return this;
     }
 
-    /** With a prefix: groups the keys that have this delimiter after it into {@link Page#folders}. */
+    /** Groups the keys that contain this delimiter after the range's prefix into {@link Page#folders}. */
     public ListOptions delimiter(String text) {
-        delimiter = text;
+        delimiter = Objects.requireNonNull(text, "text");
         return this;
     }
 

@@ -5,12 +5,13 @@ import io.trivet.client.http.Renewal;
 import io.trivet.client.http.Tenure;
 import io.trivet.client.http.Transport;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that this process holds, and that the client renews until it is closed. It works alike with a TTL and on a lease. Thread-safe.
+ * A lock that this process holds. The client renews it until it is closed. It works the same with a TTL and on a lease. Thread-safe.
  *
  * <pre>{@code
  * client.lock("jobs/report").runWhileHeld(lock -> {
@@ -19,10 +20,15 @@ import org.jspecify.annotations.Nullable;
  * });
  * }</pre>
  *
- * <p>A process can be frozen, and go on after its lock has passed to another. So let all that it writes depend on the lock: here with
- * {@link WriteOptions#whileHeld}, elsewhere by a comparison of {@linkplain #token tokens}.
+ * <p>A paused process can resume after another has got its lock. So guard its writes: with {@link WriteOptions#whileHeld} in Trivet, and
+ * with the {@linkplain #token fencing token} in other systems.
+ *
+ * @see Election
  */
 public final class Lock implements AutoCloseable {
+    /** How long a call without a limit waits for a lock. */
+    static final Duration FOR_EVER = Duration.ofDays(365);
+
     private final Transport transport;
     private final String key;
     private final long token;
@@ -35,12 +41,13 @@ public final class Lock implements AutoCloseable {
     private final AtomicReference<@Nullable Thread> releaser = new AtomicReference<>();
 
     /**
-     * What to do while a lock is held.
+     * The work to do while a lock is held.
      *
-     * @param <E> what it throws
+     * @param <E> the exception that it may throw
      */
     @FunctionalInterface
     public interface Task<E extends Exception> {
+        /** Does the work. It should end soon after its thread is interrupted. */
         void run(Lock lock) throws E;
     }
 
@@ -68,16 +75,17 @@ public final class Lock implements AutoCloseable {
                 .urgent();
     }
 
+    /** Returns the lock's key. */
     public String key() {
         return key;
     }
 
-    /** The fencing token. Later holders have higher ones. */
+    /** Returns the fencing token. Each later holder has a higher one. */
     public long token() {
         return token;
     }
 
-    /** The header {@code Kv-Lock} for requests of others that are to be done only while this lock is held, such as curl. */
+    /** Returns the value of the header {@code Kv-Lock}, with which other HTTP clients guard their writes by this lock. */
     public String header() {
         return header(key, token);
     }
@@ -87,15 +95,15 @@ public final class Lock implements AutoCloseable {
     }
 
     /**
-     * Whether the lock is neither released nor {@linkplain #lost lost}. It cannot have expired while this is true, but another client may
-     * have deleted it since the last renewal. Once false, it stays false.
+     * Returns whether the lock is neither released nor {@linkplain #lost lost}. It cannot have expired while this is true, but another
+     * client may have deleted it since the last renewal. Once false, it stays false.
      */
     public boolean isHeld() {
         return tenure.isAlive();
     }
 
     /**
-     * Completes when the lock is lost, and never once it is released. The lock is lost
+     * Returns a future that completes when the lock is lost, and never after it is released. The lock is lost
      *
      * <ul>
      *   <li>at once, if its lease or the client is closed;
@@ -112,12 +120,13 @@ public final class Lock implements AutoCloseable {
      * interrupted.
      *
      * @throws LockLostException in those cases, however the task has ended; and without running the task if the lock is not held
-     * @throws E by the task
+     * @throws E if the task throws it
      */
     public <E extends Exception> void runWhileHeld(Task<E> task) throws E {
+        Objects.requireNonNull(task, "task");
         if (!isHeld()) {
             close();
-            throw new LockLostException(key, null);
+            throw lostException(null);
         }
         Thread thread = Thread.currentThread();
         Interruption interruption = new Interruption(thread);
@@ -143,8 +152,12 @@ public final class Lock implements AutoCloseable {
         boolean wasLost = interruption.end() || isTakenFrom(Thread.currentThread());
         close();
         if (wasLost) {
-            throw new LockLostException(key, failure);
+            throw lostException(failure);
         }
+    }
+
+    private LockLostException lostException(@Nullable Throwable cause) {
+        return new LockLostException("the lock " + key + " is no longer held", cause);
     }
 
     /** Interrupts a thread at most once, and not after what it was to interrupt. */
@@ -175,18 +188,22 @@ public final class Lock implements AutoCloseable {
     }
 
     /**
-     * Releases the lock, even if the client is closed meanwhile. Completes when others can have it, or after at most 15 s without a response.
-     * The client then retries in the background, until the lock or its lease expires.
+     * Releases the lock, even if the client is closed meanwhile. The future completes when others can have it, or after at most 15 s
+     * without a response. The client then retries in the background, until the lock or its lease expires.
      */
     public CompletableFuture<Void> release() {
+        return transport.callbacks().observe(giveBack());
+    }
+
+    private CompletableFuture<Void> giveBack() {
         releaser.compareAndSet(null, Thread.currentThread());
         tenure.end(Tenure.End.RELEASED);
         return transport.giveBack(call(key, token, "DELETE", tenure.timeout()), answer -> null, keeper::isWithinTtl);
     }
 
-    /** Calls {@link #release}, and waits for it. */
+    /** Releases the lock as {@link #release} does, and waits for that. An interrupted thread waits too, and stays interrupted. */
     @Override
     public void close() {
-        TrivetClient.awaitQuietly(release());
+        Blocking.close(giveBack(), Tenure.MAX_TIMEOUT);
     }
 }

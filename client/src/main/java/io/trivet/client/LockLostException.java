@@ -4,8 +4,8 @@ import io.trivet.client.http.Answer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock is not held any more: {@link Lock#runWhileHeld} was interrupted, or a write {@linkplain WriteOptions#whileHeld under the lock}
- * refused. Another client may have it.
+ * A lock is no longer held, and another client may have it. It is thrown by {@link Lock#runWhileHeld}, and by a write with
+ * {@link WriteOptions#whileHeld}.
  *
  * <pre>{@code
  * try {
@@ -16,12 +16,17 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class LockLostException extends TrivetException {
-    LockLostException(Answer answer) {
-        super(answer);
+    /** Creates an exception with the code {@code lock_lost}. */
+    public LockLostException(String message) {
+        this(message, null);
     }
 
-    /** @param cause what the loss has led to */
-    LockLostException(String key, @Nullable Throwable cause) {
-        super("the lock " + key + " is no longer held", 0, "lock_lost", cause);
+    /** Creates an exception with the code {@code lock_lost}, and what the interrupted task has thrown. */
+    public LockLostException(String message, @Nullable Throwable cause) {
+        super(message, 0, "lock_lost", cause);
+    }
+
+    LockLostException(Answer answer) {
+        super(answer, "");
     }
 }

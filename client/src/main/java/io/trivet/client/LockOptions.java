@@ -2,10 +2,11 @@ package io.trivet.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to hold a lock.
+ * The options of a lock.
  *
  * <pre>{@code
  * client.lock("web/leader", o -> o.value("10.0.0.7:80").ttl(Duration.ofSeconds(10)));
@@ -18,21 +19,28 @@ public final class LockOptions {
 
     LockOptions() {}
 
-    /** How long the lock outlives this process; 30 s by default. The client renews it after each third of that. */
+    /** Returns a copy that the program cannot change. */
+    LockOptions copy() {
+        LockOptions copy = new LockOptions().ttl(ttl).value(value);
+        copy.lease = lease;
+        return copy;
+    }
+
+    /** Sets how long the lock outlives this process; 30 s by default. The client renews it after each third of that. */
     public LockOptions ttl(Duration time) {
-        ttl = time;
+        ttl = Objects.requireNonNull(time, "time");
         return this;
     }
 
-    /** What others see at the key: who has the lock. */
+    /** Sets the value of the lock's record, which tells others who holds it. It is empty by default. */
     public LockOptions value(String text) {
-        value = text;
+        value = Objects.requireNonNull(text, "text");
         return this;
     }
 
     /** Gives the lock this lease's TTL instead of its own. One keepalive renews all the lease's locks, and one read checks up to 1,000. */
     public LockOptions lease(Lease newLease) {
-        lease = newLease;
+        lease = Objects.requireNonNull(newLease, "lease");
         return this;
     }
 

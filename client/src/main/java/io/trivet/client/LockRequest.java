@@ -4,6 +4,7 @@ import io.trivet.client.http.Answer;
 import io.trivet.client.http.Call;
 import io.trivet.client.http.Transport;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -30,9 +31,9 @@ final class LockRequest {
     LockRequest(Transport transport, String key, LockOptions options, Duration wait, Duration timeout) {
         this.transport = transport;
         this.start = transport.nanoTime();
-        this.key = key;
+        this.key = Objects.requireNonNull(key, "key");
         this.options = options;
-        this.wait = wait;
+        this.wait = Objects.requireNonNull(wait, "wait");
         this.timeout = timeout;
     }
 

@@ -3,19 +3,20 @@ package io.trivet.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * What a transaction does. Each operation sees what those before it did. It is also the name of its result:
+ * A step of a {@link Transaction}, which sees the effects of earlier steps. It is immutable, and also the handle for its result:
  *
  * <pre>{@code
  * Operation<Long> visitors = Operation.add("visitors", 1);
  * long number = client.transact(Transaction.when().then(visitors)).get(visitors);
  * }</pre>
  *
- * @param <T> what it results in
+ * @param <T> the type of its result
  */
 public final class Operation<T> {
     private final ObjectNode json;
@@ -26,24 +27,24 @@ public final class Operation<T> {
         this.result = result;
     }
 
-    /** Writes a record; results in its revision. */
+    /** Writes text. The result is the revision. */
     public static Operation<Long> put(String key, String value) {
         return put(key, value, o -> {});
     }
 
-    /** Writes a record, with a ttl, a lease or a content type; results in its revision. */
+    /** Writes text, with a TTL, a lease or a content type. The result is the revision. */
     public static Operation<Long> put(String key, String value, Consumer<WriteOptions> options) {
         Operation<Long> put = put(key, options);
-        put.json.put("value", value);
+        put.json.put("value", Objects.requireNonNull(value, "value"));
         return put;
     }
 
-    /** Writes a record of bytes; results in its revision. */
+    /** Writes bytes. The result is the revision. */
     public static Operation<Long> put(String key, byte[] value) {
         return put(key, value, o -> {});
     }
 
-    /** The same with options. */
+    /** Writes bytes, with a TTL, a lease or a content type. The result is the revision. */
     public static Operation<Long> put(String key, byte[] value, Consumer<WriteOptions> options) {
         Operation<Long> put = put(key, options);
         Json.put(put.json, "value", value);
@@ -55,36 +56,36 @@ public final class Operation<T> {
                 new Operation<>("put", result -> result.path("mod_revision").asLong()), "key", key, options);
     }
 
-    /** Writes a record at a new key, which sorts after those that were written before; results in the key. */
+    /** Writes text at a new key, which sorts after earlier ones with this prefix. The result is the key. */
     public static Operation<String> append(String prefix, String value) {
         return append(prefix, value, o -> {});
     }
 
-    /** The same with options. */
+    /** Appends text, with a TTL, a lease or a content type. The result is the key. */
     public static Operation<String> append(String prefix, String value, Consumer<WriteOptions> options) {
         Operation<String> append = new Operation<>("append", result -> Json.key(result, "key"));
-        append.json.put("value", value);
+        append.json.put("value", Objects.requireNonNull(value, "value"));
         return written(append, "prefix", prefix, options);
     }
 
-    /** The same with bytes. */
+    /** Appends bytes at a new key. The result is the key. */
     public static Operation<String> append(String prefix, byte[] value) {
         return append(prefix, value, o -> {});
     }
 
-    /** The same with options. */
+    /** Appends bytes, with a TTL, a lease or a content type. The result is the key. */
     public static Operation<String> append(String prefix, byte[] value, Consumer<WriteOptions> options) {
         Operation<String> append = new Operation<>("append", result -> Json.key(result, "key"));
         Json.put(append.json, "value", value);
         return written(append, "prefix", prefix, options);
     }
 
-    /** Adds to a number in decimal text, or to 0 where there is none; results in the sum. */
+    /** Adds to a value that is a decimal number. A missing record counts as 0. The result is the sum. */
     public static Operation<Long> add(String key, long by) {
         return add(key, by, o -> {});
     }
 
-    /** The same with a TTL or a lease. */
+    /** Adds to a number, with a TTL or a lease. The result is the sum. */
     public static Operation<Long> add(String key, long by, Consumer<WriteOptions> options) {
         Operation<Long> add =
                 new Operation<>("add", result -> result.path("value").asLong());
@@ -101,7 +102,7 @@ public final class Operation<T> {
         return operation;
     }
 
-    /** Deletes a record; results in whether there was one. */
+    /** Deletes a record. The result is whether it existed. */
     public static Operation<Boolean> delete(String key) {
         Operation<Boolean> delete =
                 new Operation<>("delete", result -> result.path("deleted").asLong() > 0);
@@ -109,7 +110,7 @@ public final class Operation<T> {
         return delete;
     }
 
-    /** Deletes all records of a range; results in how many there were. */
+    /** Deletes all records of a range. The result is their number. */
     public static Operation<Long> delete(Range range) {
         Operation<Long> delete =
                 new Operation<>("delete", result -> result.path("deleted").asLong());
@@ -117,7 +118,7 @@ public final class Operation<T> {
         return delete;
     }
 
-    /** Reads a record; results in it. */
+    /** Reads a record. The result is empty if the key has none. */
     public static Operation<Optional<KeyValue>> get(String key) {
         Operation<Optional<KeyValue>> get = new Operation<>("get", result -> {
             JsonNode found = result.path("record");
@@ -127,12 +128,12 @@ public final class Operation<T> {
         return get;
     }
 
-    /** Reads the first 100 records of a range; results in them. */
+    /** Lists the first 100 records of a range. */
     public static Operation<List<KeyValue>> list(Range range) {
         return list(range, o -> {});
     }
 
-    /** The same with options. */
+    /** Lists the records of a range, with another limit, in reverse, or without values. */
     public static Operation<List<KeyValue>> list(Range range, Consumer<ListOptions> options) {
         Operation<List<KeyValue>> list = new Operation<>("list", result -> Json.records(result.path("items")));
         range.forEach((name, bound) -> Json.put(list.json, name, bound));

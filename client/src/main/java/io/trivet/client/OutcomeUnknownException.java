@@ -1,10 +1,11 @@
 package io.trivet.client;
 
 import io.trivet.client.http.Answer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A write that may have been done, or may still be, at most once. The client has repeated it for as long as its timeout allows. To find
- * out, repeat it with the same {@linkplain WriteOptions#idempotencyKey idempotency key}, which you have to give from the start:
+ * A write may have been applied, or may still be, at most once. No response arrived before the timeout or an interrupt. To learn the
+ * outcome, retry with the same {@linkplain WriteOptions#idempotencyKey idempotency key}. The first attempt must have had that key too:
  *
  * <pre>{@code
  * Consumer<WriteOptions> once = o -> o.idempotencyKey("order-17");
@@ -16,11 +17,17 @@ import io.trivet.client.http.Answer;
  * }</pre>
  */
 public final class OutcomeUnknownException extends TrivetException {
-    OutcomeUnknownException(Answer answer) {
-        super("it may have been done, or may still be: ", answer);
+    /** Creates an exception without a status or code. */
+    public OutcomeUnknownException(String message) {
+        super(message);
     }
 
-    OutcomeUnknownException(String message, Throwable cause) {
-        super(message, 0, "", cause);
+    /** Creates an exception with a cause, and without a status or code. */
+    public OutcomeUnknownException(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+
+    OutcomeUnknownException(Answer answer) {
+        super(answer, "it may have been done, or may still be: ");
     }
 }

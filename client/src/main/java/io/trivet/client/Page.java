@@ -1,11 +1,12 @@
 package io.trivet.client;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a list. All pages of a list are of the same revision, whatever is written meanwhile.
+ * One page of a list. All pages of a list have the same revision, whatever is written meanwhile.
  *
  * <pre>{@code
  * Page page = client.list(Range.prefix("users/"));
@@ -14,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * @param revision of the store; {@code client.watch(range, o -> o.from(page.revision() + 1), …)} goes on behind it
- * @param folders with a delimiter, what keys have in common up to and with it
- * @param next where the next page begins, for the client; null when this is the last
+ * @param revision the revision of the store. A watch with {@code o.from(page.revision() + 1)} delivers all later changes
+ * @param items the records, sorted by key
+ * @param folders with a {@linkplain ListOptions#delimiter delimiter}, the common prefixes of the other keys, each ending with it
+ * @param next an opaque cursor for the next page; null on the last page
  */
 public record Page(
         long revision,
@@ -24,15 +26,28 @@ public record Page(
         List<String> folders,
         @Nullable String next) {
 
-    /** Whether there is another page. */
+    /** Copies the lists. */
+    public Page {
+        items = List.copyOf(items);
+        folders = List.copyOf(folders);
+    }
+
+    /** Returns whether there is another page. */
     public boolean hasMore() {
         return next != null;
     }
 
     /**
-     * A page of an export.
+     * A page that also says which of its records are locks.
      *
-     * @param locks the keys of its records that are locks; empty from a node before 0.8.0
+     * @param page the records
+     * @param locks the keys of those that are locks; empty from a node before 0.8.0
      */
-    public record WithLocks(Page page, Set<String> locks) {}
+    public record WithLocks(Page page, Set<String> locks) {
+        /** Copies the set. */
+        public WithLocks {
+            Objects.requireNonNull(page, "page");
+            locks = Set.copyOf(locks);
+        }
+    }
 }

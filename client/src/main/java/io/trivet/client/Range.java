@@ -1,10 +1,11 @@
 package io.trivet.client;
 
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys that stand together, as keys are sorted by their bytes.
+ * A contiguous range of keys, which are sorted by their bytes. Immutable.
  *
  * <pre>{@code
  * client.list(Range.prefix("users/"));
@@ -25,24 +26,24 @@ public final class Range {
         this.end = end;
     }
 
-    /** All keys. To delete them all, use {@code from("\0")}: a forgotten range must not empty a store. */
+    /** Returns all keys. A deletion refuses this range, to prevent accidents: use {@code from("\0")} to delete everything. */
     public static Range all() {
         return ALL;
     }
 
-    /** Keys that begin with this. */
+    /** Returns the keys with this prefix. */
     public static Range prefix(String prefix) {
-        return new Range(prefix, null, null);
+        return new Range(Objects.requireNonNull(prefix, "prefix"), null, null);
     }
 
-    /** This key, and those behind it. */
+    /** Returns the keys from this one on. */
     public static Range from(String start) {
-        return new Range(null, start, null);
+        return new Range(null, Objects.requireNonNull(start, "start"), null);
     }
 
-    /** Keys from one on, and before another. */
+    /** Returns the keys from {@code start}, inclusive, to {@code end}, exclusive. */
     public static Range between(String start, String end) {
-        return new Range(null, start, end);
+        return new Range(null, Objects.requireNonNull(start, "start"), Objects.requireNonNull(end, "end"));
     }
 
     void forEach(BiConsumer<String, String> bound) {

@@ -3,18 +3,19 @@ package io.trivet.client;
 import io.trivet.client.http.Call;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to read. Without options a read is linearizable: every write that was acknowledged before it is in the response.
+ * The options of a read. By default a read is linearizable: it sees every write that was acknowledged before it.
  *
  * <pre>{@code
  * client.get("config/db", o -> o.stale().maxStaleness(Duration.ofSeconds(2)));
  * client.count(Range.prefix("users/"), o -> o.revision(1234));
  * }</pre>
  *
- * @param <T> the options themselves
+ * @param <T> the type of these options
  */
 public abstract sealed class ReadOptions<T extends ReadOptions<T>> permits GetOptions, ListOptions {
     private final Map<String, String> query = new TreeMap<>();
@@ -30,12 +31,12 @@ public abstract sealed class ReadOptions<T extends ReadOptions<T>> permits GetOp
         return self();
     }
 
-    /** What the node has, which may be behind the others: answered at once, also while there is no leader. */
+    /** Reads the node's own data, which may lag behind the cluster. Such a read needs no leader. */
     public T stale() {
         return query("consistency", "stale");
     }
 
-    /** With {@link #stale}: at most so old. */
+    /** Limits a {@link #stale} read: it fails if the node's data may be older than this. */
     public T maxStaleness(Duration age) {
         return query("max_stale", Json.duration(age));
     }
@@ -46,14 +47,14 @@ public abstract sealed class ReadOptions<T extends ReadOptions<T>> permits GetOp
         return self();
     }
 
-    /** The state at a past revision. It fails with the code {@code compacted} once that revision is compacted. */
+    /** Reads at a past revision. The call fails with the code {@code compacted} if that revision is compacted. */
     public T revision(long revision) {
         return query("revision", String.valueOf(revision));
     }
 
-    /** How long the call may take, with all its retries. */
+    /** Sets the call's timeout, which includes all its retries. */
     public T timeout(Duration newTimeout) {
-        timeout = newTimeout;
+        timeout = Objects.requireNonNull(newTimeout, "timeout");
         return self();
     }
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * Several operations, of which all are done at one revision, or none. Which ones depends on what is there:
+ * Operations that are applied atomically, at one revision. Its conditions choose one of two lists:
  *
  * <pre>{@code
  * Operation<Optional<KeyValue>> winner = Operation.get("boss");
@@ -15,7 +15,7 @@ import java.util.List;
  * String boss = result.succeeded() ? "ann" : result.get(winner).orElseThrow().text();
  * }</pre>
  *
- * <p>It can be sent more than once. A key is put at most once in each list.
+ * <p>It is immutable, and can be sent more than once. Each list may put a key at most once.
  */
 public final class Transaction {
     private final List<Compare> compare;
@@ -28,17 +28,17 @@ public final class Transaction {
         this.otherwise = otherwise;
     }
 
-    /** All of this must hold; nothing always does. */
+    /** Begins a transaction with conditions that must all hold. Without any, it always succeeds. */
     public static Transaction when(Compare... compare) {
         return new Transaction(List.of(compare), List.of(), List.of());
     }
 
-    /** What to do if it holds. */
+    /** Returns a transaction with these operations for when all conditions hold. */
     public Transaction then(Operation<?>... operations) {
         return new Transaction(compare, List.of(operations), otherwise);
     }
 
-    /** What to do if it does not. */
+    /** Returns a transaction with these operations for when a condition does not hold. */
     public Transaction otherwise(Operation<?>... operations) {
         return new Transaction(compare, then, List.of(operations));
     }

@@ -2,9 +2,10 @@ package io.trivet.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.Objects;
 
 /**
- * What a transaction has done.
+ * The result of a transaction. Immutable.
  *
  * <pre>{@code
  * Operation<Long> stock = Operation.add("stock", -1);
@@ -21,22 +22,23 @@ public final class TransactionResult {
         this.operations = transaction.operations(succeeded());
     }
 
-    /** Whether all comparisons held, so that the first operations were done and not the others. */
+    /** Returns true if all conditions held and {@link Transaction#then} ran, and false if {@link Transaction#otherwise} ran. */
     public boolean succeeded() {
         return answer.path("succeeded").asBoolean();
     }
 
-    /** The store's revision of it all. */
+    /** Returns the store's revision after the transaction. */
     public long revision() {
         return answer.path("revision").asLong();
     }
 
     /**
-     * What an operation resulted in.
+     * Returns an operation's result.
      *
-     * @throws IllegalArgumentException when it was not done
+     * @throws IllegalArgumentException if the operation is not in the list that ran
      */
     public <T> T get(Operation<T> operation) {
+        Objects.requireNonNull(operation, "operation");
         for (int i = 0; i < operations.size(); i++) {
             if (operations.get(i) == operation) {
                 return operation.result(answer.path("results").path(i));

@@ -1,5 +1,9 @@
 package io.trivet.client;
 
+import static io.trivet.client.AsyncTrivetClient.filled;
+import static io.trivet.client.Blocking.read;
+import static io.trivet.client.Blocking.write;
+
 import io.trivet.client.admin.ClusterHistory;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
@@ -16,18 +20,14 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a cluster. A program needs one, for all its threads.
+ * A client of a cluster. It is thread-safe, and a program needs only one.
  *
  * <pre>{@code
  * try (TrivetClient client = TrivetClient.builder("http://10.0.0.1:8001", "http://10.0.0.2:8001").build()) {
@@ -37,140 +37,158 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>It asks one node, and when that fails the next. A call is repeated until its timeout is over if it had certainly no effect, or
- * cannot have a second one: reads, and writes with an idempotency key, which the client makes for each. What is still open then is an
- * {@link OutcomeUnknownException}; all other {@linkplain TrivetException failures} mean that nothing was changed.
+ * <p>It uses one node, and fails over to the next. It retries a call until the timeout, if that is safe. Writes carry an idempotency key, so
+ * they are applied at most once. A write without a response by then throws {@link OutcomeUnknownException}. After any other
+ * {@link TrivetException}, nothing has changed.
  *
- * <p>Calls block until the response arrives. A thread that is interrupted meanwhile gets an exception, and stays interrupted. {@link #async} has the
- * calls as futures. A client runs 256 calls at once and queues 10,000; more fail.
+ * <p>Calls block until the response arrives. A thread that is interrupted meanwhile gets an exception, and stays interrupted. {@link #async}
+ * has the calls as futures. A client runs 256 calls at once and queues 10,000; more fail.
+ *
+ * <p>It needs only its own threads, and not the common pool. They are daemons, so they do not keep the JVM running.
  */
 public final class TrivetClient implements AutoCloseable {
-    private static final Duration FOR_EVER = Duration.ofDays(365);
-
     private final Transport transport;
     private final AsyncTrivetClient async;
 
+    /** Its futures need no callback thread. */
+    private final AsyncTrivetClient calls;
+
+    private final Recipes recipes;
+
     TrivetClient(Transport transport, Duration timeout) {
         this.transport = transport;
-        this.async = new AsyncTrivetClient(transport, timeout);
+        this.async = new AsyncTrivetClient(transport, timeout, transport.callbacks());
+        this.calls = new AsyncTrivetClient(transport, timeout, null);
+        this.recipes = new Recipes(calls, transport, timeout);
     }
 
-    /** @param nodes such as {@code http://10.0.0.1:8001}; several, as one may fail */
+    /**
+     * Returns a builder for a client of these nodes.
+     *
+     * @param nodes URLs such as {@code http://10.0.0.1:8001}. Pass several, so that the client can fail over
+     */
     public static TrivetClientBuilder builder(String... nodes) {
         return new TrivetClientBuilder(nodes);
     }
 
-    /** The calls as futures, except {@code stream} and {@code lock}. */
+    /** Returns the same calls as futures, except {@code stream}, {@code lock} and the recipes. */
     public AsyncTrivetClient async() {
         return async;
     }
 
-    /** The record of a key, if it has one. */
+    /** Returns a key's record, or empty if it has none. */
     public Optional<KeyValue> get(String key) {
         return get(key, o -> {});
     }
 
-    /** The same, stale or of the past, or once it has changed. */
+    /** Returns a key's record, with options such as a stale read, a past revision or a wait for a change. */
     public Optional<KeyValue> get(String key, Consumer<GetOptions> options) {
-        return read(async.get(key, options));
+        return read(calls.get(key, options));
     }
 
-    /** Writes text; returns the revision of the new record. */
+    /** Writes text, and returns the revision of the new record. */
     public long put(String key, String value) {
         return put(key, value, o -> {});
     }
 
-    /** The same, on a condition, or for some time. */
+    /** Writes text, with options such as a condition or a TTL. Returns the revision of the new record. */
     public long put(String key, String value, Consumer<WriteOptions> options) {
-        return write(async.put(key, value, options));
+        return write(calls.put(key, value, options));
     }
 
-    /** The same with bytes. */
+    /** Writes bytes, and returns the revision of the new record. */
     public long put(String key, byte[] value) {
         return put(key, value, o -> {});
     }
 
-    /** The same with options. */
+    /** Writes bytes, with options such as a condition or a TTL. Returns the revision of the new record. */
     public long put(String key, byte[] value, Consumer<WriteOptions> options) {
-        return write(async.put(key, value, options));
+        return write(calls.put(key, value, options));
     }
 
     /**
-     * Writes text at a new key; returns that. It is the prefix and the revision in 20 digits, so that such keys sort as they were
-     * written.
+     * Writes text at a new key, and returns that key. It is the prefix and the revision in 20 digits, so such keys sort in the order of
+     * their writes.
      */
     public String append(String prefix, String value) {
-        return write(async.append(prefix, value));
+        return write(calls.append(prefix, value));
     }
 
-    /** The same with options. */
+    /** Appends text as {@link #append(String, String)} does, with options such as a TTL. */
     public String append(String prefix, String value, Consumer<WriteOptions> options) {
-        return write(async.append(prefix, value, options));
+        return write(calls.append(prefix, value, options));
     }
 
-    /** The same with bytes. */
+    /** Appends bytes as {@link #append(String, String)} does. */
     public String append(String prefix, byte[] value) {
         return append(prefix, value, o -> {});
     }
 
-    /** The same with options. */
+    /** Appends bytes as {@link #append(String, String)} does, with options such as a TTL. */
     public String append(String prefix, byte[] value, Consumer<WriteOptions> options) {
-        return write(async.append(prefix, value, options));
+        return write(calls.append(prefix, value, options));
     }
 
-    /** Deletes a record; returns whether there was one. */
+    /** Deletes a record, and returns whether it existed. */
     public boolean delete(String key) {
         return delete(key, o -> {});
     }
 
-    /** The same on a condition. */
+    /** Deletes a record, with options such as a condition. Returns whether it existed. */
     public boolean delete(String key, Consumer<WriteOptions> options) {
-        return write(async.delete(key, options));
+        return write(calls.delete(key, options));
     }
 
-    /** Deletes all records of a range, at one revision; returns how many. More than 100,000, or 64 MiB of them, are refused. */
+    /** Deletes all records of a range at one revision, and returns their number. More than 100,000 records or 64 MiB are refused. */
     public long delete(Range range) {
         return delete(range, o -> {});
     }
 
-    /** The same while a lock is held, or with an idempotency key. */
+    /** Deletes a range as {@link #delete(Range)} does, with options such as a lock or an idempotency key. */
     public long delete(Range range, Consumer<WriteOptions> options) {
-        return write(async.delete(range, options));
+        return write(calls.delete(range, options));
     }
 
-    /** Deletes so many records of a range, up to 100,000, from its start; returns how many there were. For ranges of any size. */
+    /**
+     * Deletes the first records of a range, and returns their number. Repeat it to delete a range of any size.
+     *
+     * @param records the maximum number, up to 100,000
+     */
     public long deleteFirst(int records, Range range) {
-        return write(async.deleteFirst(records, range));
+        return write(calls.deleteFirst(records, range));
     }
 
-    /** The same with options. */
+    /** Deletes the first records of a range, with options such as a lock or an idempotency key. Returns their number. */
     public long deleteFirst(int records, Range range, Consumer<WriteOptions> options) {
-        return write(async.deleteFirst(records, range, options));
+        return write(calls.deleteFirst(records, range, options));
     }
 
-    /** The first page of a list, sorted by key. */
+    /** Returns the first page of a range, sorted by key. */
     public Page list(Range range) {
         return list(range, o -> {});
     }
 
-    /** The same with other pages, or without values. */
+    /** Returns the first page of a range, with options such as the page size or the order. */
     public Page list(Range range, Consumer<ListOptions> options) {
-        return read(async.list(range, options));
+        return read(calls.list(range, options));
     }
 
     /**
-     * The next page, of the same revision. It fails with the code {@code compacted} once that revision is compacted, after five minutes or later.
+     * Returns the next page, at the same revision. It fails with the code {@code compacted} once that revision is compacted, which takes at
+     * least five minutes by default.
+     *
+     * @throws IllegalArgumentException if this is the last page
      */
     public Page next(Page page) {
-        return read(async.next(page));
+        return read(calls.next(page));
     }
 
-    /** All records of a range, of one revision. They are fetched a page at a time, as they are used. */
+    /** Returns all records of a range, at one revision. The stream fetches a page whenever it needs one. */
     public Stream<KeyValue> stream(Range range) {
         return stream(range, o -> {});
     }
 
-    /** The same with options. */
+    /** Returns all records of a range as {@link #stream(Range)} does, with options such as the page size or the order. */
     public Stream<KeyValue> stream(Range range, Consumer<ListOptions> options) {
         return Stream.iterate(
                         Optional.of(list(range, options)),
@@ -179,383 +197,395 @@ public final class TrivetClient implements AutoCloseable {
                 .flatMap(page -> page.orElseThrow().items().stream());
     }
 
-    /** How many records a range has. */
+    /** Returns the number of records in a range. */
     public long count(Range range) {
         return count(range, o -> {});
     }
 
-    /** The same, stale or of the past. */
+    /** Returns the number of records in a range, with options such as a stale read or a past revision. */
     public long count(Range range, Consumer<ReadOptions<?>> options) {
-        return read(async.count(range, options));
+        return read(calls.count(range, options));
     }
 
-    /** Does several things at once, or none of them. */
+    /** Applies a transaction atomically. */
     public TransactionResult transact(Transaction transaction) {
         return transact(transaction, o -> {});
     }
 
-    /** The same while a lock is held, or with an idempotency key. */
+    /** Applies a transaction atomically, with options such as a lock or an idempotency key. */
     public TransactionResult transact(Transaction transaction, Consumer<WriteOptions> options) {
-        return write(async.transact(transaction, options));
+        return write(calls.transact(transaction, options));
     }
 
-    /** Runs a transaction given in the HTTP API's JSON; returns the JSON response. */
+    /** Applies a transaction given in the HTTP API's JSON, and returns the JSON response. */
     public String transact(byte[] json) {
-        return write(async.transact(json));
+        return write(calls.transact(json));
     }
 
-    /** The same with options. */
+    /** Applies a transaction given in JSON, with options such as a lock or an idempotency key. Returns the JSON response. */
     public String transact(byte[] json, Consumer<WriteOptions> options) {
-        return write(async.transact(json, options));
+        return write(calls.transact(json, options));
     }
 
-    /** Delivers all changes from now on to a listener, in another thread, until the watch is closed. */
+    /** Delivers all later changes of a range to a listener, on a callback thread, until the watch is closed. */
     public Watch watch(Range range, Consumer<WatchEvent> listener) {
         return watch(range, o -> {}, listener);
     }
 
-    /** The same from another revision on, or with what there is. */
+    /** Watches a range, with options such as a past revision or the existing records. Those arrive after this returns. */
     public Watch watch(Range range, Consumer<WatchOptions> options, Consumer<WatchEvent> listener) {
-        return read(async.watch(range, options, listener));
+        return read(calls.watch(range, options, listener));
     }
 
-    /** A lease, which the client keeps alive. */
+    /** Creates a lease, which the client keeps alive until it is closed. */
     public Lease lease(Duration ttl) {
-        return write(async.lease(ttl));
+        return write(calls.lease(ttl));
     }
 
-    /** All leases, without their keys. */
+    /** Returns all leases, without their keys. */
     public List<LeaseStatus> leases() {
-        return read(async.leases());
+        return read(calls.leases());
     }
 
-    /** A lease of any client, with its keys; empty once it has ended. */
+    /** Returns any client's lease with its keys, or empty if it has expired or was revoked. */
     public Optional<LeaseStatus> leaseStatus(String id) {
-        return read(async.leaseStatus(id));
+        return read(calls.leaseStatus(id));
     }
 
-    /** Restarts the TTL of any client's lease, once; returns false if the lease no longer exists. */
+    /** Restarts the TTL of any client's lease, once. Returns false if the lease no longer exists. */
     public boolean renewLease(String id) {
-        return write(async.renewLease(id));
+        return write(calls.renewLease(id));
     }
 
-    /** Ends a lease of any client, and deletes its records; returns whether there was one. */
+    /** Revokes any client's lease, which deletes its records. Returns whether it existed. */
     public boolean endLease(String id) {
-        return write(async.endLease(id));
+        return write(calls.endLease(id));
     }
 
-    /** Waits for a lock, however long that takes. First come, first served. */
+    /** Waits for a lock, however long that takes. Waiters get it in the order of their arrival. */
     public Lock lock(String key) {
         return lock(key, o -> {});
     }
 
-    /** Waits for a lock, with a value that others see, another TTL or a lease. */
+    /** Waits for a lock, with options such as a value that others see, another TTL or a lease. */
     public Lock lock(String key, Consumer<LockOptions> options) {
-        return tryLock(key, FOR_EVER, options).orElseThrow();
+        return tryLock(key, Lock.FOR_EVER, options).orElseThrow();
     }
 
-    /** Waits for a lock for at most this time, which may be zero. Empty if another client still holds it. */
+    /** Waits for a lock for at most this time, which may be zero. Returns empty if another client still holds it. */
     public Optional<Lock> tryLock(String key, Duration wait) {
         return tryLock(key, wait, o -> {});
     }
 
-    /** The same with options. */
+    /** Waits for a lock for at most this time, with options such as a value, another TTL or a lease. */
     public Optional<Lock> tryLock(String key, Duration wait, Consumer<LockOptions> options) {
-        return write(async.tryLock(key, wait, options));
+        return write(calls.tryLock(key, wait, options));
     }
 
-    /** The first 100 locks and elections in a range that the token may read, with their holders and waiters. */
+    /**
+     * Enters a leader election, and returns at once. The task runs on the election's thread whenever this process leads.
+     *
+     * @param key the same for all candidates
+     * @param value what others see while this process leads, such as its address
+     * @param task this process leads until it returns. It must end when it is interrupted
+     */
+    public Election elect(String key, String value, Lock.Task<?> task) {
+        return elect(key, value, o -> {}, task);
+    }
+
+    /** Enters a leader election as {@link #elect(String, String, Lock.Task)} does, with another TTL or with listeners. */
+    public Election elect(String key, String value, Consumer<ElectionOptions> options, Lock.Task<?> task) {
+        return Election.start(recipes, key, value, filled(new ElectionOptions(), options), task);
+    }
+
+    /**
+     * Writes a record that exists while this process lives, and replaces any earlier record at the key. It returns once the record exists.
+     *
+     * @throws TrivetException if this first write fails. The client retries only after later failures
+     * @throws IllegalStateException if this client has an open registration with the same key and TTL
+     */
+    public Registration register(String key, String value) {
+        return register(key, value, o -> {});
+    }
+
+    /** Registers a record as {@link #register(String, String)} does, with another TTL or with listeners. */
+    public Registration register(String key, String value, Consumer<RegistrationOptions> options) {
+        return Registration.open(recipes, key, value, filled(new RegistrationOptions(), options));
+    }
+
+    /**
+     * Loads a range into a local cache, which then follows all changes. It returns once the cache is complete.
+     *
+     * @throws TrivetException if this first load fails. The client retries only after later failures
+     */
+    public Cache cache(Range range) {
+        return cache(range, o -> {});
+    }
+
+    /** Caches a range as {@link #cache(Range)} does, with listeners or another limit of staleness. */
+    public Cache cache(Range range, Consumer<CacheOptions> options) {
+        return Cache.open(recipes, range, filled(new CacheOptions(), options));
+    }
+
+    /** Returns the first 100 locks and elections in a range that the token may read, with their holders and waiters. */
     public LockList locks(Range range) {
         return locks(range, o -> {});
     }
 
-    /** The same with another limit, or as a stale read. The other options are only for records. */
+    /** Returns locks and elections, with another limit or as a stale read. The other options apply only to records. */
     public LockList locks(Range range, Consumer<ListOptions> options) {
-        return read(async.locks(range, options));
-    }
-
-    /** What fills the store: the 20 largest prefixes, of two levels after this one. The node scans all their keys, for up to a minute. */
-    public StoreUsage usage(String prefix) {
-        return read(async.usage(prefix));
+        return read(calls.locks(range, options));
     }
 
     /**
-     * The same with another depth and limit.
+     * Returns what fills the store: the 20 largest prefixes, up to two levels below this one. The node scans all their keys, for up to a
+     * minute.
+     */
+    public StoreUsage usage(String prefix) {
+        return read(calls.usage(prefix));
+    }
+
+    /**
+     * Returns what fills the store, with another depth and limit.
      *
-     * @param depth how many levels of prefixes, each up to the next slash: 0 to 20
-     * @param limit how many prefixes in all: 1 to 200
+     * @param depth the number of levels of prefixes, each up to the next slash: 0 to 20
+     * @param limit the number of prefixes in total: 1 to 200
      */
     public StoreUsage usage(String prefix, int depth, int limit) {
         return usage(prefix, depth, limit, o -> {});
     }
 
-    /** The same, also as a stale read. It cannot read a past revision. */
+    /** Returns what fills the store, with options such as a stale read. It cannot read a past revision. */
     public StoreUsage usage(String prefix, int depth, int limit, Consumer<ReadOptions<?>> options) {
-        return read(async.usage(prefix, depth, limit, options));
+        return read(calls.usage(prefix, depth, limit, options));
     }
 
-    /** The members, and who leads, as one node finds it. Each node is asked once, until one knows a leader. */
+    /** Returns the members and the leader, as one node sees them. Each node is tried once, until one knows a leader. */
     public ClusterStatus status() {
-        return read(async.status());
+        return read(calls.status());
     }
 
-    /** The timeline that an archiver has last reported to the responding node; empty if none has. It needs no quorum. */
+    /** Returns the timeline that an archiver has last reported to the responding node, or empty if none has. It needs no quorum. */
     public Optional<String> archiveTimeline() {
-        return read(async.archiveTimeline());
+        return read(calls.archiveTimeline());
     }
 
     /**
-     * Adds a node, which has a vote once it has caught up.
+     * Adds a node, which becomes a voter once it has caught up.
      *
      * @param raft its address for the other nodes, such as {@code 10.0.0.4:7001}
      * @param http its address for clients
      */
     public void addMember(String id, String raft, String http) {
-        write(async.addMember(id, raft, http));
+        write(calls.addMember(id, raft, http));
     }
 
     /**
-     * Adds a node that has all data and never votes.
+     * Adds an observer: a node that has all data and never votes.
      *
      * @param raft its address for the other nodes
      * @param http its address for clients
      */
     public void addObserver(String id, String raft, String http) {
-        write(async.addObserver(id, raft, http));
+        write(calls.addObserver(id, raft, http));
     }
 
-    /** Gives an observer a vote. */
+    /** Makes an observer a voter. */
     public void promoteMember(String id) {
-        write(async.promoteMember(id));
+        write(calls.promoteMember(id));
     }
 
-    /** Makes a node an observer, which has no vote. */
+    /** Makes a voter an observer. */
     public void demoteMember(String id) {
-        write(async.demoteMember(id));
+        write(calls.demoteMember(id));
     }
 
-    /** Changes the address at which clients are told to find a node. All members must run 0.9.0 or later. */
+    /** Changes a member's advertised address for clients. All members must run 0.9.0 or later. */
     public void updateMember(String id, String http) {
-        write(async.updateMember(id, http));
+        write(calls.updateMember(id, http));
     }
 
-    /** Removes a node, which has no vote afterwards. */
+    /** Removes a node from the cluster. */
     public void removeMember(String id) {
-        write(async.removeMember(id));
+        write(calls.removeMember(id));
     }
 
-    /** Makes another node the leader. */
+    /** Makes this member the leader. */
     public void transferLeadership(String id) {
-        write(async.transferLeadership(id));
+        write(calls.transferLeadership(id));
     }
 
     /**
-     * Has all members read their files and compare their replicas now. Returns as soon as they have begun, with the log index of the check.
+     * Starts an integrity check: all members verify their files and compare their replicas. Returns the log index of the check at once.
      * {@link #status} has the progress and the result of each member.
      */
     public long check() {
-        return write(async.check());
+        return write(calls.check());
     }
 
     /**
-     * What {@link #takeOver} would do now; changes nothing, and takes a few seconds. It fails with the code {@code majority_answers} while
-     * the cluster can elect a leader.
+     * Returns what {@link #takeOver} would do now. It changes nothing, and takes a few seconds. It fails with the code
+     * {@code majority_answers} while the cluster can elect a leader.
      */
     public Takeover takeoverPlan() {
-        return read(async.takeoverPlan());
+        return read(calls.takeoverPlan());
     }
 
     /**
-     * Makes the members that answer a cluster of their own, after the quorum is lost. Writes that only the lost members have are missing
-     * there. It returns when that is decided, and the cluster serves a few seconds later. The same call again returns the same takeover.
-     * After the code {@code not_settled}, call it again.
+     * Forms a new cluster of the reachable members, after the quorum is lost. <b>Writes that only the lost members have are lost.</b> It
+     * returns once the takeover is decided, and the cluster serves a few seconds later. A repeated call returns the same takeover. After the
+     * code {@code not_settled}, call it again.
      *
-     * @param lost all members that do not answer; they are left out for ever
+     * @param lost the IDs of all unreachable members, which are excluded for ever
      */
     public Takeover takeOver(List<String> lost) {
-        return write(async.takeOver(lost));
+        return write(calls.takeOver(lost));
     }
 
-    /** What makes the load of the node that answers. */
+    /** Returns the busiest clients and prefixes of the responding node. */
     public NodeLoad load() {
-        return read(async.load());
+        return read(calls.load());
     }
 
-    /** The load of the node that responds, followed by the last report of each other member. It needs no quorum. */
+    /** Returns the load of the responding node, followed by the last report of each other member. It needs no quorum. */
     public List<NodeLoad> clusterLoad() {
-        return read(async.clusterLoad());
+        return read(calls.clusterLoad());
     }
 
-    /** The metrics of all members and the leader changes of the last hour, as the node that responds has recorded them. */
+    /** Returns the metrics of all members and the leader changes of the last hour, as the responding node has recorded them. */
     public ClusterHistory history() {
-        return read(async.history());
+        return read(calls.history());
     }
 
-    /** The same, but only after this time. */
+    /** Returns the part of {@link #history()} after this time. */
     public ClusterHistory history(Instant after) {
-        return read(async.history(after));
+        return read(calls.history(after));
     }
 
-    /** The log levels of the node that answers. */
+    /** Returns the log levels of the responding node. */
     public LogLevels logLevels() {
-        return read(async.logLevels());
+        return read(calls.logLevels());
     }
 
     /**
-     * Changes a log level of one node for some time, and returns all that it has then.
+     * Changes a log level of the responding node for some time, and returns all its levels.
      *
      * @param logger such as {@code io.trivet}, or the name in a log line
      * @param level {@code OFF}, {@code ERROR}, {@code WARN}, {@code INFO}, {@code DEBUG} or {@code TRACE}
+     * @param ttl how long the change lasts
      */
     public LogLevels changeLogLevel(String logger, String level, Duration ttl) {
-        return write(async.changeLogLevel(logger, level, ttl));
+        return write(calls.changeLogLevel(logger, level, ttl));
     }
 
-    /** Has one node log at its configured levels again. */
+    /** Resets the responding node to its configured log levels, and returns them. */
     public LogLevels restoreLogLevels() {
-        return write(async.restoreLogLevels());
+        return write(calls.restoreLogLevels());
     }
 
     /**
-     * Makes a token that lasts for ever. It works through every node at once.
+     * Creates a token that never expires. All nodes accept it at once.
      *
-     * @param name for people; may be empty
+     * @param name a label for operators; may be empty
      */
     public Token.Created createToken(String name, Permission... allow) {
-        return write(async.createToken(name, allow));
+        return write(calls.createToken(name, allow));
     }
 
-    /** Makes a token that ends once this has passed. */
+    /** Creates a token that expires after this time. */
     public Token.Created createToken(String name, Duration ttl, Permission... allow) {
-        return write(async.createToken(name, ttl, allow));
+        return write(calls.createToken(name, ttl, allow));
     }
 
-    /** All tokens but that of the configuration. */
+    /** Returns all tokens except the root token of the configuration. */
     public List<Token> tokens() {
-        return read(async.tokens());
+        return read(calls.tokens());
     }
 
-    /** A token, unless it has ended. */
+    /** Returns a token, or empty if it has expired or was revoked. */
     public Optional<Token> token(String id) {
-        return read(async.token(id));
+        return read(calls.token(id));
     }
 
-    /** The token that this client has. */
+    /** Returns the token that this client uses. */
     public Token ownToken() {
-        return read(async.ownToken());
+        return read(calls.ownToken());
     }
 
-    /** Has a token allow this from now on, and nothing else. Its watches end. */
+    /** Replaces a token's permissions. Its open watches are closed, and reconnect with the new permissions. */
     public Token changeToken(String id, Permission... allow) {
-        return write(async.changeToken(id, allow));
+        return write(calls.changeToken(id, allow));
     }
 
-    /** Ends a token, through every node; returns whether there was one. */
+    /** Revokes a token, and returns whether it existed. */
     public boolean deleteToken(String id) {
-        return write(async.deleteToken(id));
+        return write(calls.deleteToken(id));
     }
 
     /**
-     * Writes a backup of the whole store, which {@code bin/restore} understands; returns its revision. If this fails, what was written is
-     * none. The stream stays open.
+     * Writes a backup of the whole store, for {@code trivet restore}, and returns its revision. After a failure, discard what was written.
+     * The stream stays open.
      */
     public long backup(OutputStream out) {
-        return read(async.backup(out));
-    }
-
-    /** The same from a node that may say nothing for so long; it reads all of its data before it sends any. */
-    public long backup(OutputStream out, Duration patience) {
-        return read(async.backup(out, patience));
+        return read(calls.backup(out));
     }
 
     /**
-     * Writes a backup of what a node has, also without a quorum. Returns for how long before it writes may be missing; empty if the node
-     * has had no leader since its start.
+     * Writes a backup as {@link #backup(OutputStream)} does.
+     *
+     * @param patience how long the node may send nothing; 10 minutes by default. It reads all its data before it sends any
+     */
+    public long backup(OutputStream out, Duration patience) {
+        return read(calls.backup(out, patience));
+    }
+
+    /**
+     * Writes a backup of one node's own data, which needs no quorum.
+     *
+     * @param patience how long the node may send nothing
+     * @return its staleness: it may lack the writes of this last period. Empty if the node has had no leader since its start
      */
     public Optional<Duration> staleBackup(OutputStream out, Duration patience) {
-        return read(async.staleBackup(out, patience));
+        return read(calls.staleBackup(out, patience));
     }
 
     /**
-     * Reads about 4 MiB of a node's log, for an archive. Fails with the code {@code compacted} when that node no longer has the entries;
+     * Reads about 4 MiB of a node's Raft log, for an archiver. It fails with the code {@code compacted} if that node no longer has the entries;
      * another member may.
      *
-     * @param after an index; empty for that of the node's last write
-     * @param isStale whether to take what the node has, also without a quorum. Otherwise the pages up to the first without more have every
-     *     write that was acknowledged before this call
-     * @param timeout for all attempts; a node may be silent for a third of it. A page that keeps coming may take longer
+     * @param after the log index after which to read; empty for the index of the node's last write
+     * @param isStale whether to read the node's own log, which needs no quorum. Otherwise the pages up to the first without
+     *     {@link LogPage#hasMore} have every write that was acknowledged before this call
+     * @param timeout for all attempts; a node may be silent for a third of it. A page that keeps arriving may take longer
      */
     public LogPage log(OptionalLong after, boolean isStale, Duration timeout) {
-        return read(async.log(after, isStale, timeout));
+        return read(calls.log(after, isStale, timeout));
     }
 
     /**
-     * Reports to one node how far an archive is complete, for its status and alerts. Needs no quorum. A node ignores the report unless it is
-     * of that {@linkplain LogPage#incarnation incarnation}.
+     * Reports an archive's age to one node, for its status and alerts. It needs no quorum.
      *
-     * @param age every write that was acknowledged until so long ago can be restored; null if the caller cannot vouch for the archive
+     * @param incarnation that of {@link LogPage#incarnation}. A node with another one ignores the report
+     * @param age every write that was acknowledged longer ago than this can be restored; null if the caller cannot guarantee that
      */
     public void reportArchive(String incarnation, @Nullable Duration age, Duration timeout) {
-        write(async.reportArchive(incarnation, age, timeout));
+        write(calls.reportArchive(incarnation, age, timeout));
     }
 
-    /** Also reports the archive's timeline, unless it is null. Nodes before 0.9.0 refuse one with the status 400. */
+    /** Reports an archive's age, and also its timeline unless that is null. Nodes before 0.9.0 refuse a timeline with the status 400. */
     public void reportArchive(String incarnation, @Nullable String timeline, @Nullable Duration age, Duration timeout) {
-        write(async.reportArchive(incarnation, timeline, age, timeout));
+        write(calls.reportArchive(incarnation, timeline, age, timeout));
     }
 
-    /** Has one node forget the archive, after archiving was stopped on purpose. Call it for each node. */
+    /** Clears one node's archive status and alerts, after archiving was stopped on purpose. Call it for each node. */
     public void forgetArchive() {
-        write(async.forgetArchive());
+        write(calls.forgetArchive());
     }
 
-    private static <T> T read(CompletableFuture<T> answer) {
-        return await(answer, e -> new TrivetException("interrupted before the answer came", 0, "", e));
-    }
-
-    private static <T> T write(CompletableFuture<T> answer) {
-        return await(
-                answer,
-                e -> new OutcomeUnknownException("interrupted before the answer came; it may have been done", e));
-    }
-
-    private static <T> T await(
-            CompletableFuture<T> answer, Function<InterruptedException, TrivetException> interrupted) {
-        try {
-            return answer.get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            if (answer.cancel(false)) {
-                throw interrupted.apply(e);
-            }
-            return await(answer, interrupted); // it came at that moment, and may be a lock that has to be released
-        } catch (ExecutionException e) {
-            throw failure(e);
-        }
-    }
-
-    /** With the trace of the thread that has called, and not of the one that got the answer. */
-    private static RuntimeException failure(ExecutionException e) {
-        Throwable cause = Objects.requireNonNull(e.getCause());
-        if (cause instanceof TrivetException exception) {
-            exception.fillInStackTrace();
-            return exception;
-        }
-        return new IllegalStateException(cause);
-    }
-
-    /** For what is tried alone, as it comes to pass by itself too. */
-    static void awaitQuietly(CompletableFuture<?> answer) {
-        try {
-            answer.get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException e) {
-            return;
-        }
-    }
-
-    /** Cancels all calls and watches. Leases and locks are lost at once, and expire after their TTL. */
+    /**
+     * Cancels all calls, and closes all watches and recipes, without waiting. Leases, locks and registrations are no longer renewed, and
+     * expire after their TTL. Close them first to release them at once.
+     */
     @Override
     public void close() {
         transport.close();

@@ -1,18 +1,20 @@
 package io.trivet.client;
 
+import io.trivet.client.http.BearerToken;
 import io.trivet.client.http.Transport;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a client. It reaches nodes directly, and not through a proxy that the JVM knows.
+ * Builds a client. The client connects to the nodes directly, and ignores the JVM's proxy settings.
  *
  * <pre>{@code
  * TrivetClient client = TrivetClient.builder("https://10.0.0.1:8001", "https://10.0.0.2:8001", "https://10.0.0.3:8001")
@@ -38,53 +40,63 @@ public final class TrivetClientBuilder {
         for (String node : nodes) {
             if (!NODE.matcher(node).matches()) {
                 throw new IllegalArgumentException(
-                        "a node is given as http://HOST:PORT or https://HOST:PORT, and not as " + node);
+                        "a node is given as http://HOST:PORT or https://HOST:PORT, and not as " + withoutSecrets(node));
             }
-            URI uri = URI.create(node.endsWith("/") ? node.substring(0, node.length() - 1) : node);
-            this.nodes.add(uri);
+            this.nodes.add(URI.create(node.endsWith("/") ? node.substring(0, node.length() - 1) : node));
         }
         if (this.nodes.isEmpty()) {
             throw new IllegalArgumentException("give at least one node");
         }
     }
 
+    /** A user with a password, or a query, may be an attempt to pass the token. */
+    private static String withoutSecrets(String url) {
+        return url.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@").replaceFirst("(?s)([?#]).*", "$1***");
+    }
+
     /**
-     * The timeout of a call with all its retries, unless the call sets its own; 15 s by default. Each attempt gets a third of it.
+     * Sets the timeout of a call with all its retries, unless the call sets its own; 15 s by default. Each attempt gets a third of it.
      */
     public TrivetClientBuilder timeout(Duration newTimeout) {
-        timeout = newTimeout;
+        timeout = Objects.requireNonNull(newTimeout, "timeout");
         return this;
     }
 
-    /** The timeout for connecting to one node, including the TLS handshake; 2 s by default. */
+    /** Sets the timeout for connecting to one node, including the TLS handshake; 2 s by default. */
     public TrivetClientBuilder connectTimeout(Duration newTimeout) {
-        connectTimeout = newTimeout;
-        return this;
-    }
-
-    /** The token, for a cluster with authentication. */
-    public TrivetClientBuilder token(String newToken) {
-        return token(() -> newToken);
-    }
-
-    /** A token that may change. The supplier is called for each request, and must not block. */
-    public TrivetClientBuilder token(Supplier<String> newToken) {
-        token = newToken;
+        connectTimeout = Objects.requireNonNull(newTimeout, "timeout");
         return this;
     }
 
     /**
-     * The trusted CAs and the client's certificate. By default the JDK's trust store is used, which {@code -Djavax.net.ssl.trustStore} can
+     * Sets the token, for a cluster with authentication. White space around it and a byte order mark are ignored, so it can come straight
+     * from a file. An empty token is not sent.
+     *
+     * @throws IllegalArgumentException if it has a character that no token has, such as a line break in its middle
+     */
+    public TrivetClientBuilder token(String newToken) {
+        String clean = BearerToken.clean(newToken);
+        return token(() -> clean);
+    }
+
+    /** Sets a token that may change. The supplier is called for each request, including renewals, and must not block. */
+    public TrivetClientBuilder token(Supplier<String> newToken) {
+        token = Objects.requireNonNull(newToken, "token");
+        return this;
+    }
+
+    /**
+     * Sets the trusted CAs and the client's certificate. By default the JDK's trust store is used, which {@code -Djavax.net.ssl.trustStore} can
      * change.
      */
     public TrivetClientBuilder sslContext(SSLContext context) {
-        tls = context;
+        tls = Objects.requireNonNull(context, "context");
         return this;
     }
 
     /**
-     * Whether failed calls are retried; true by default. Without retries each call is one request, and writes have no
-     * idempotency keys of the client's, which saves the cluster some work.
+     * Sets whether failed calls are retried; true by default. Without retries each call is one request, and the client generates no
+     * idempotency keys, which saves the cluster some work.
      */
     public TrivetClientBuilder repeats(boolean newRepeats) {
         repeats = newRepeats;
@@ -98,14 +110,15 @@ public final class TrivetClientBuilder {
     }
 
     /**
-     * Fails as soon as every node refuses connections, and not only when the timeout is over: for programs that a person waits for. A write that
-     * may have been done is still repeated, until it is known.
+     * Fails a call as soon as every node refuses connections, instead of retrying until the timeout. That suits interactive programs. A
+     * write with an unknown outcome is still retried.
      */
     public TrivetClientBuilder failFast() {
         failsFast = true;
         return this;
     }
 
+    /** Returns a new client. It connects when it is first used, and must be closed. */
     public TrivetClient build() {
         List<URI> order = new ArrayList<>(nodes);
         if (!isInOrder) {

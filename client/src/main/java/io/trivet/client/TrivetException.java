@@ -2,11 +2,14 @@ package io.trivet.client;
 
 import io.trivet.client.http.Answer;
 import java.net.URI;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that did not succeed, and has changed nothing; {@link OutcomeUnknownException} alone is another matter.
+ * A call has failed. It has changed nothing, unless this is an {@link OutcomeUnknownException}.
  *
  * <pre>{@code
  * try {
@@ -24,27 +27,45 @@ public class TrivetException extends RuntimeException {
     private final String detail;
     private final Map<URI, Throwable> silentNodes;
 
-    TrivetException(String message, int status, String code, @Nullable Throwable cause) {
-        super(message, cause);
+    /** Creates an exception without a status or code, as when no node responds. */
+    public TrivetException(String message) {
+        this(message, null);
+    }
+
+    /** Creates an exception with a cause, and without a status or code. */
+    public TrivetException(String message, @Nullable Throwable cause) {
+        this(message, 0, "", cause);
+    }
+
+    /**
+     * Creates an exception for a node's error response.
+     *
+     * @param status the HTTP status, such as 503
+     * @param code the error code, such as {@code no_leader}
+     */
+    public TrivetException(String message, int status, String code) {
+        this(message, status, code, null);
+    }
+
+    /** Creates an exception for a node's error response, with a cause. */
+    public TrivetException(String message, int status, String code, @Nullable Throwable cause) {
+        super(Objects.requireNonNull(message, "message"), cause);
         this.status = status;
-        this.code = code;
+        this.code = Objects.requireNonNull(code, "code");
         this.detail = message;
         this.silentNodes = Map.of();
     }
 
-    TrivetException(Answer answer) {
-        this("", answer);
-    }
-
-    TrivetException(String beginning, Answer answer) {
+    TrivetException(Answer answer, String beginning) {
         super(beginning + answer.sentence(), answer.cause());
         this.status = answer.status();
         this.code = answer.code();
         this.detail = answer.detail();
-        this.silentNodes = answer.cause() == null ? Map.of() : answer.silent();
+        this.silentNodes =
+                answer.cause() == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(answer.silent()));
     }
 
-    /** What an answer means that is none of those that the call is about. */
+    /** Returns the exception for a response that is no result of its call. */
     static TrivetException of(Answer answer) {
         if (answer.isUnsure()) {
             return new OutcomeUnknownException(answer);
@@ -53,25 +74,25 @@ public class TrivetException extends RuntimeException {
         } else if (answer.status() == 412) {
             return new ConditionFailedException(answer);
         }
-        return new TrivetException(answer);
+        return new TrivetException(answer, "");
     }
 
-    /** The status of the answer; 0 when no node has answered. */
+    /** Returns the HTTP status, or 0 if there was no response. */
     public int status() {
         return status;
     }
 
-    /** What is wrong, as {@code docs/http-api.md} lists it under Errors; empty when it was no node that said so. */
+    /** Returns the error code, as listed in {@code docs/http-api.md}. It is empty if the failure is no node's error response. */
     public String code() {
         return code;
     }
 
-    /** What is wrong, for people, without who says so. */
+    /** Returns the description of the error, without the address of the node that reported it. */
     public String detail() {
         return detail;
     }
 
-    /** When no node has answered: those that were asked, and why each has not. */
+    /** Returns the nodes that were tried, each with its failure, if none has responded. Otherwise it is empty. */
     public Map<URI, Throwable> silentNodes() {
         return silentNodes;
     }

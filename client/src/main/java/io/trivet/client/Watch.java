@@ -5,36 +5,39 @@ import io.trivet.client.http.Call;
 import io.trivet.client.http.Download;
 import io.trivet.client.http.Lines;
 import io.trivet.client.http.Transport;
+import io.trivet.client.http.wire.BodyStream;
 import java.io.IOException;
-import java.net.http.HttpResponse.BodySubscriber;
-import java.net.http.HttpResponse.ResponseInfo;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers changes to a listener until it is closed. After a failure it resumes through another node, and neither misses nor repeats a
- * change.
+ * change. Thread-safe.
  *
  * <pre>{@code
  * Watch watch = client.watch(Range.prefix("config/"), event -> System.out.println(event.changes()));
  * watch.ended().join(); // until it is closed, or fails
  * }</pre>
  *
- * <p>The listener is called by one thread at a time. While it is busy nothing more is read, and the node waits; so it may take its time,
- * until the cluster compacts its next change: five minutes, or more.
+ * <p>The listener receives one event at a time, on a callback thread of the client. It may block: the node then waits. The watch fails if
+ * its next change is compacted meanwhile, which takes at least five minutes by default.
  *
- * <p>What it throws ends the watch: {@link #ended} fails with it. If the program has not asked for that yet, the thread's handler of uncaught
- * exceptions gets it too, which prints it unless the program has another one.
+ * <p>An exception in the listener stops the watch, and {@link #ended} fails with it. If the program has never called {@code ended()}, the
+ * thread's uncaught exception handler receives it too.
+ *
+ * @see Cache
  */
 public final class Watch implements AutoCloseable {
     private static final int MIN_PAUSE_MILLIS = 20;
     private static final int MAX_PAUSE_MILLIS = 300;
 
-    /** A node that has nothing else to say says so every ten seconds. */
+    /** A node sends an idle watch its progress every ten seconds. */
     private static final Duration SILENCE = Duration.ofSeconds(30);
 
     private final Transport transport;
@@ -44,49 +47,52 @@ public final class Watch implements AutoCloseable {
     private final WatchParser parser;
     private final CompletableFuture<Watch> opened = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private volatile @Nullable Download download;
 
-    /** Whether the program can notice how it ends. */
-    private volatile boolean isLookedAt;
+    /** The call that connects, or else the download of its response. */
+    private volatile Future<?> step = CompletableFuture.completedFuture(null);
+
+    /** What {@link #ended()} has last returned. It is kept, so that a program that polls does not pile up futures. */
+    private volatile @Nullable CompletableFuture<Void> observed;
 
     private Watch(
             Transport transport, Range range, WatchOptions options, Duration timeout, Consumer<WatchEvent> listener) {
         this.transport = transport;
-        this.range = range;
+        this.range = Objects.requireNonNull(range, "range");
         this.options = options;
         this.timeout = timeout;
-        this.parser = new WatchParser(event -> tell(listener, event));
+        Objects.requireNonNull(listener, "listener");
+        this.parser = new WatchParser(event -> deliver(listener, event), options.hasProgress());
     }
 
-    private void tell(Consumer<WatchEvent> listener, WatchEvent event) {
+    private void deliver(Consumer<WatchEvent> listener, WatchEvent event) {
         if (ended.isDone()) {
             return;
         }
         try {
             listener.accept(event);
         } catch (Throwable e) { // it may be of any kind, whatever is declared
-            if (ended.completeExceptionally(e) && !isLookedAt) {
+            if (ended.completeExceptionally(e) && observed == null) {
                 Thread thread = Thread.currentThread();
                 thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
             }
         }
     }
 
-    /** Completes once no change is missed any more. */
+    /** Completes once no change can be missed any more. */
     static CompletableFuture<Watch> open(
             Transport transport, Range range, WatchOptions options, Duration timeout, Consumer<WatchEvent> listener) {
         Watch watch = new Watch(transport, range, options, timeout, listener);
+        watch.connect();
         Runnable forget = transport.atClose(watch::close);
         watch.ended.whenComplete((done, failure) -> {
             forget.run();
-            watch.endDownload();
+            watch.step.cancel(false);
         });
         watch.opened.whenComplete((done, failure) -> {
             if (failure != null) { // perhaps no caller waits for it any more
                 watch.close();
             }
         });
-        watch.connect();
         return watch.opened;
     }
 
@@ -96,46 +102,48 @@ public final class Watch implements AutoCloseable {
         }
         Call call = new Call(Call.Kind.READ, "GET", "/v1/watch", timeout)
                 .header("Accept", "application/x-ndjson")
-                .receiver(this::receive);
+                .streamed();
         range.forEach((name, bound) -> call.query(name, Keys.bytes(bound)));
         options.addTo(call, parser.last());
-        transport.send(call).whenComplete(this::answered);
+        begin(transport.send(call)).whenComplete(this::connected);
     }
 
-    private BodySubscriber<byte[]> receive(ResponseInfo info) {
-        endDownload(); // of an answer that came too late
-        boolean isFirst = parser.last() < 0;
-        parser.opened(isFirst && options.isInitial());
-        if (isFirst && options.beginsNow()) {
-            parser.beginBehind(info.headers().firstValueAsLong("Kv-Revision").orElseThrow());
+    private <T> CompletableFuture<T> begin(CompletableFuture<T> next) {
+        step = next;
+        if (ended.isDone()) {
+            next.cancel(false);
         }
-        Download next = new Download(transport, SILENCE, new Lines(parser::line));
-        download = next;
         return next;
     }
 
-    private void endDownload() {
-        Download current = download;
-        if (current != null) {
-            current.end().cancel(false);
-        }
-    }
-
-    private void answered(@Nullable Answer answer, @Nullable Throwable failure) {
-        Download current = download;
-        if (answer == null) {
-            fail(failure == null ? new IllegalStateException("there is neither answer nor failure") : failure);
-        } else if (answer.status() == 200 && current != null) {
-            transport.run(() -> opened.complete(this)); // the caller may be busy for long, and so may the listener
-            current.begin().whenComplete((done, cause) -> disconnected(answer, cause));
-            if (ended.isDone()) {
-                endDownload();
-            }
+    private void connected(@Nullable Answer answer, @Nullable Throwable failure) {
+        if (failure instanceof CancellationException) {
+            fail(new TrivetException("the client is closed", failure));
+        } else if (answer == null) {
+            fail(Objects.requireNonNull(failure));
+        } else if (answer.stream() != null) {
+            receive(answer, answer.stream());
         } else if (answer.isTemporary() && opened.isDone()) {
             reconnect();
         } else {
             fail(TrivetException.of(answer));
         }
+    }
+
+    private void receive(Answer answer, BodyStream body) {
+        boolean isFirst = parser.last() < 0;
+        parser.opened(isFirst && options.isInitial());
+        if (isFirst && options.beginsNow()) {
+            if (answer.headers().firstValue("Kv-Revision").isEmpty()) {
+                body.close();
+                fail(new TrivetException("what answers at " + answer.node() + " is no Trivet node", 200, ""));
+                return;
+            }
+            parser.beginBehind(answer.number("Kv-Revision"));
+        }
+        opened.complete(this);
+        begin(Download.start(transport, body, SILENCE, new Lines(parser::line)))
+                .whenComplete((done, cause) -> disconnected(answer, cause));
     }
 
     private void disconnected(Answer answer, @Nullable Throwable cause) {
@@ -144,12 +152,12 @@ public final class Watch implements AutoCloseable {
         } else if (cause instanceof IOException || cause == null) {
             transport.avoid(answer.node());
             reconnect();
-        } else if (!(cause instanceof CancellationException)) { // such as when what answers is no node
+        } else if (!(cause instanceof CancellationException)) { // such as when the server is no node
             fail(cause);
         }
     }
 
-    /** After a moment, as many watches may have lost the same node. */
+    /** Pauses first, as many watches may have lost the same node. */
     private void reconnect() {
         int pause = ThreadLocalRandom.current().nextInt(MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
         transport.after(Duration.ofMillis(pause), this::connect);
@@ -160,13 +168,20 @@ public final class Watch implements AutoCloseable {
         opened.completeExceptionally(cause);
     }
 
-    /** Completes when the watch has ended, and fails if that was not in order. */
-    public CompletableFuture<Void> ended() {
-        isLookedAt = true;
-        return ended;
+    /**
+     * Returns a future that completes when the watch is closed or has reached {@link WatchOptions#until}. It fails if the watch does.
+     * Completing or cancelling it has no effect on the watch.
+     */
+    public synchronized CompletableFuture<Void> ended() {
+        CompletableFuture<Void> future = observed;
+        if (future == null || future.isDone() || ended.isDone()) {
+            future = transport.callbacks().observe(ended);
+            observed = future;
+        }
+        return future;
     }
 
-    /** Ends it. The listener is not called again, but may still be busy with its last event. */
+    /** Stops the watch. The listener is not called again, but may still be handling its last event. */
     @Override
     public void close() {
         ended.complete(null);

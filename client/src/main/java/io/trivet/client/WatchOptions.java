@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where a watch begins and ends, and what it delivers. Without options it begins with what is written from now on.
+ * The options of a watch: where it starts and stops, and what it delivers. By default it starts with the next write.
  *
  * <pre>{@code
  * client.watch(Range.prefix("config/"), o -> o.initial(), this::changed);
@@ -22,22 +22,36 @@ public final class WatchOptions {
     private String from = "";
     private long until = Long.MAX_VALUE;
     private boolean isInitial;
+    private boolean hasProgress;
 
     WatchOptions() {}
 
-    /** Of {@link Range#all}, these keys alone, and those with {@link #prefixes}: 1,000 at most. */
+    /** Returns a copy that the program cannot change. */
+    WatchOptions copy() {
+        WatchOptions copy = new WatchOptions();
+        copy.query.putAll(query);
+        copy.keys.addAll(keys);
+        copy.prefixes.addAll(prefixes);
+        copy.from = from;
+        copy.until = until;
+        copy.isInitial = isInitial;
+        copy.hasProgress = hasProgress;
+        return copy;
+    }
+
+    /** Narrows a watch of {@link Range#all} to these keys, and to the {@link #prefixes}. It can have 1,000 of both in total. */
     public WatchOptions keys(String... some) {
         keys.addAll(List.of(some));
         return this;
     }
 
-    /** The same with keys that begin like this. */
+    /** Narrows a watch of {@link Range#all} to the keys with these prefixes, and to the {@link #keys}. */
     public WatchOptions prefixes(String... some) {
         prefixes.addAll(List.of(some));
         return this;
     }
 
-    /** First what there is, then the changes, with nothing missing in between. */
+    /** Delivers the existing records first, and then all later changes. See {@link WatchEvent.Kind}. */
     public WatchOptions initial() {
         isInitial = true;
         query.put("initial", "true");
@@ -45,36 +59,50 @@ public final class WatchOptions {
     }
 
     /**
-     * Begins with the changes of this revision, which may be the next. It fails with the code {@code compacted} once they are compacted.
+     * Starts with the changes of this revision, which can be at most the next one. The watch fails with the code {@code compacted} if they
+     * are compacted.
      */
     public WatchOptions from(long revision) {
         from = String.valueOf(revision);
         return this;
     }
 
-    /** Begins with the oldest changes that are known. */
+    /** Starts with the oldest changes that are not compacted. */
     public WatchOptions fromOldest() {
         from = "oldest";
         return this;
     }
 
-    /** Ends after this revision. */
+    /** Stops after this revision. */
     public WatchOptions until(long revision) {
         until = revision;
         query.put("until", String.valueOf(revision));
         return this;
     }
 
-    /** Each change has the record before it. */
+    /** Adds the {@linkplain WatchEvent.Change#previous previous record} to each change. */
     public WatchOptions previous() {
         query.put("previous", "true");
         return this;
     }
 
-    /** Records without their values. */
+    /**
+     * Also delivers events of the kind {@link WatchEvent.Kind#CHANGE} without changes. They say that the watched keys have not changed up
+     * to their revision. While only other keys change, one comes at least every ten seconds.
+     */
+    public WatchOptions progress() {
+        hasProgress = true;
+        return this;
+    }
+
+    /** Leaves out the values. */
     public WatchOptions keysOnly() {
         query.put("keys_only", "true");
         return this;
+    }
+
+    boolean hasProgress() {
+        return hasProgress;
     }
 
     boolean isInitial() {

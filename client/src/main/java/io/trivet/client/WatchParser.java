@@ -14,6 +14,7 @@ final class WatchParser {
     private static final int NONE = -1;
 
     private final Consumer<WatchEvent> listener;
+    private final boolean tellsProgress;
 
     /** Everything up to this revision was told. */
     private volatile long last = NONE;
@@ -23,8 +24,9 @@ final class WatchParser {
 
     private boolean resets;
 
-    WatchParser(Consumer<WatchEvent> listener) {
+    WatchParser(Consumer<WatchEvent> listener, boolean tellsProgress) {
         this.listener = listener;
+        this.tellsProgress = tellsProgress;
     }
 
     long last() {
@@ -77,8 +79,8 @@ final class WatchParser {
     }
 
     private void tell(Kind kind, long revision, List<Change> changes) {
-        if (!changes.isEmpty()) { // otherwise it says only that the node is there
-            listener.accept(new WatchEvent(kind, revision, List.copyOf(changes)));
+        if (!changes.isEmpty() || (tellsProgress && kind == Kind.CHANGE)) {
+            listener.accept(new WatchEvent(kind, revision, changes));
         }
     }
 

@@ -4,12 +4,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.client.http.Call;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On what condition to write, and how long the record stays.
+ * The options of a write: its conditions, and how long the record lives.
  *
  * <pre>{@code
  * client.put("boss", "ann", o -> o.ifAbsent());
@@ -28,72 +29,72 @@ public final class WriteOptions {
     WriteOptions() {}
 
     private WriteOptions header(String name, String value) {
-        headers.put(name, value);
+        headers.put(name, Objects.requireNonNull(value, name));
         return this;
     }
 
-    /** Only if the key has no record. Otherwise the write fails with {@link ConditionFailedException}, as for the other two. */
+    /** Writes only if the key has no record. Otherwise the call fails with {@link ConditionFailedException}. */
     public WriteOptions ifAbsent() {
         return header("If-None-Match", "*");
     }
 
-    /** Only if the key has a record. */
+    /** Writes only if the key has a record. Otherwise the call fails with {@link ConditionFailedException}. */
     public WriteOptions ifPresent() {
         return header("If-Match", "*");
     }
 
-    /** Only if the key's record is still the one that this revision has written. */
+    /** Writes only if the record still has this {@link KeyValue#modRevision}. Otherwise the call fails with {@link ConditionFailedException}. */
     public WriteOptions ifRevision(long modRevision) {
         return header("If-Match", "\"" + modRevision + "\"");
     }
 
-    /** Only while this lock is held, which the cluster decides. Otherwise the write fails with {@link LockLostException}. */
+    /** Writes only if this lock is still held, which the cluster decides. Otherwise the call fails with {@link LockLostException}. */
     public WriteOptions whileHeld(Lock lock) {
         return whileHeld(lock.key(), lock.token());
     }
 
-    /** The same with a lock that another process holds, and for which this one works. */
+    /** Writes only if the lock at this key is still held with this fencing token. The holder may be another process. */
     public WriteOptions whileHeld(String key, long token) {
         return header("Kv-Lock", Lock.header(key, token));
     }
 
-    /** The record is deleted once this has passed, unless it is written again. */
+    /** Lets the record expire after this time, unless it is written again. */
     public WriteOptions ttl(Duration time) {
         return header("Kv-Ttl", Json.duration(time));
     }
 
-    /** The record stays as long as the one that it replaces. */
+    /** Keeps the deadline or the lease of the record that this write replaces. */
     public WriteOptions keepTtl() {
         return header("Kv-Ttl", "keep");
     }
 
-    /** The record ends with this lease. */
+    /** Attaches the record to a lease. It is deleted when the lease expires or is revoked. */
     public WriteOptions lease(Lease lease) {
         return lease(lease.id());
     }
 
-    /** The same with a lease that another process keeps alive. */
+    /** Attaches the record to the lease with this ID, which another process may keep alive. */
     public WriteOptions lease(String id) {
         return header("Kv-Lease", id);
     }
 
-    /** The content type. By default it is text for a string, and {@code application/octet-stream} for bytes. */
+    /** Sets the content type. By default it is {@code text/plain} for a string, and {@code application/octet-stream} for bytes. */
     public WriteOptions contentType(String type) {
         return header("Content-Type", type);
     }
 
     /**
-     * The client makes a key for every write, so that it can repeat it. With one of your own, from 1 to 255 visible characters, you can
-     * repeat it too: within 24 hours, whatever has become of this process, it is done once.
+     * Sets the idempotency key, of 1 to 255 visible characters. Within 24 hours, writes with the same key are applied only once, even if
+     * they come from different processes. By default the client generates a key for each call, which covers only its own retries.
      */
     public WriteOptions idempotencyKey(String key) {
         isKeyGiven = true;
         return header(IDEMPOTENCY_KEY, key);
     }
 
-    /** How long the call may take, with all its retries. */
+    /** Sets the call's timeout, which includes all its retries. */
     public WriteOptions timeout(Duration newTimeout) {
-        timeout = newTimeout;
+        timeout = Objects.requireNonNull(newTimeout, "timeout");
         return this;
     }
 

@@ -13,7 +13,7 @@ class OverloadsTest {
     @Test
     void when_oneClientHasACall_then_theOtherHasItToo() {
         assertEquals(
-                calls(TrivetClient.class, "builder", "async", "close", "stream", "lock"),
+                calls(TrivetClient.class, "builder", "async", "close", "stream", "lock", "elect", "register", "cache"),
                 calls(AsyncTrivetClient.class, "listWithLocks", "nextWithLocks"));
     }
 

@@ -3,6 +3,7 @@ package io.trivet.client.admin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The main metrics of all members for up to an hour. A node keeps them in memory, so it has none from before its start.
@@ -18,16 +19,36 @@ import java.util.List;
  */
 public record ClusterHistory(
         String node, Instant now, Duration interval, List<LeaderChange> leaders, List<Member> members) {
+    /** Rejects nulls, and copies the collections. */
+    public ClusterHistory {
+        Objects.requireNonNull(node, "node");
+        Objects.requireNonNull(now, "now");
+        Objects.requireNonNull(interval, "interval");
+        leaders = List.copyOf(leaders);
+        members = List.copyOf(members);
+    }
 
-    /** The node saw a new leader at this time. */
-    public record LeaderChange(Instant time, String leader, long term) {}
+    /** A new leader, with the time at which the node saw it. */
+    public record LeaderChange(Instant time, String leader, long term) {
+        /** Rejects nulls. */
+        public LeaderChange {
+            Objects.requireNonNull(time, "time");
+            Objects.requireNonNull(leader, "leader");
+        }
+    }
 
     /**
      * A current member.
      *
      * @param samples oldest first; there are none for times when it was not a member
      */
-    public record Member(String id, List<Sample> samples) {}
+    public record Member(String id, List<Sample> samples) {
+        /** Rejects nulls, and copies the collections. */
+        public Member {
+            Objects.requireNonNull(id, "id");
+            samples = List.copyOf(samples);
+        }
+    }
 
     /**
      * A member's metrics for one interval. A missing value is NaN, such as the write latency of an interval without writes.
@@ -49,5 +70,10 @@ public record ClusterHistory(
             double syncsPerSecond,
             double memoryBytes,
             double freeBytes,
-            double behindSeconds) {}
+            double behindSeconds) {
+        /** Rejects nulls. */
+        public Sample {
+            Objects.requireNonNull(time, "time");
+        }
+    }
 }

@@ -4,10 +4,11 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as one node finds it.
+ * The status of the cluster, as one node sees it.
  *
  * <pre>{@code
  * for (ClusterStatus.Member member : client.status().members()) {
@@ -15,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * @param node that was asked
- * @param leader the id of its node, null when there is none
- * @param revision of the node that was asked
- * @param level what all members understand; 0 from a node of the first release, which does not say
- * @param takeover the last one, from which this cluster has come; null if there was none
- * @param alerts what is wrong, the worst first
- * @param archive null if no member knows of one
+ * @param node the URL of the responding node
+ * @param leader the leader's ID; null if there is no leader
+ * @param revision the revision of the responding node
+ * @param level the feature level that all members support; 0 from a node of release 0.1
+ * @param takeover the takeover that created this cluster; null if there was none
+ * @param alerts the current problems, the most severe first
+ * @param archive the archive's status; null if no member knows of an archive
  */
 public record ClusterStatus(
         URI node,
@@ -34,8 +35,15 @@ public record ClusterStatus(
         @Nullable Takeover takeover,
         List<Alert> alerts,
         @Nullable Archive archive) {
+    /** Rejects nulls, and copies the collections. */
+    public ClusterStatus {
+        Objects.requireNonNull(node, "node");
+        Objects.requireNonNull(clusterId, "clusterId");
+        members = List.copyOf(members);
+        alerts = List.copyOf(alerts);
+    }
 
-    /** A cluster without an archiver. */
+    /** Creates a status without an archive. */
     public ClusterStatus(
             URI node,
             String clusterId,
@@ -49,7 +57,7 @@ public record ClusterStatus(
         this(node, clusterId, leader, term, revision, level, members, takeover, alerts, null);
     }
 
-    /** A cluster without alerts. */
+    /** Creates a status without alerts. */
     public ClusterStatus(
             URI node,
             String clusterId,
@@ -62,7 +70,7 @@ public record ClusterStatus(
         this(node, clusterId, leader, term, revision, level, members, takeover, List.of());
     }
 
-    /** A cluster that has not come from a takeover. */
+    /** Creates a status without a takeover. */
     public ClusterStatus(
             URI node,
             String clusterId,
@@ -75,23 +83,28 @@ public record ClusterStatus(
     }
 
     /**
-     * What archivers have reported.
+     * The status that archivers have reported.
      *
-     * @param complete every write that was acknowledged until then can be restored; null if no archiver vouches for the archive
+     * @param complete every write that was acknowledged until then can be restored; null if no archiver guarantees that
      * @param age the time since it was last complete, or else since the first report
      */
-    public record Archive(@Nullable Instant complete, Duration age) {}
+    public record Archive(@Nullable Instant complete, Duration age) {
+        /** Rejects nulls. */
+        public Archive {
+            Objects.requireNonNull(age, "age");
+        }
+    }
 
     /**
-     * Something that is wrong now.
+     * A current problem.
      *
-     * @param name of its rule in {@code conf/alerts.yaml}
+     * @param name the name of its rule in {@code conf/alerts.yaml}
      * @param severity {@code critical} or {@code warning}
      * @param firing whether it has lasted as long as its rule demands
      * @param since when the node first saw the condition
      * @param member the id of the member that it concerns; null for the whole cluster
-     * @param title the heading of its section
-     * @param section the anchor in {@code docs/troubleshooting.md} that says what to do
+     * @param title the heading of its section in {@code docs/troubleshooting.md}
+     * @param section the anchor of that section, which says what to do
      */
     public record Alert(
             String name,
@@ -101,24 +114,34 @@ public record ClusterStatus(
             @Nullable String member,
             String title,
             String summary,
-            String section) {}
+            String section) {
+        /** Rejects nulls. */
+        public Alert {
+            Objects.requireNonNull(name, "name");
+            Objects.requireNonNull(severity, "severity");
+            Objects.requireNonNull(since, "since");
+            Objects.requireNonNull(title, "title");
+            Objects.requireNonNull(summary, "summary");
+            Objects.requireNonNull(section, "section");
+        }
+    }
 
     /**
-     * A node. Of one that is unreachable the numbers are 0, and the version is empty.
+     * A member. If it is unreachable, its numbers are 0 and its version is empty.
      *
-     * @param raft its address for the others
+     * @param raft its address for the other members
      * @param http its address for clients
      * @param role {@code leader}, {@code follower}, {@code learner}, {@code observer} or {@code unreachable}
-     * @param lag how many entries of the log it has not applied yet
-     * @param level what it understands; 0 if that is not known
-     * @param shortage why it has no space for more data; empty when it has
+     * @param lag the number of log entries that it has not applied yet
+     * @param level the feature level that it supports; 0 if that is unknown
+     * @param shortage why it lacks space for more data; empty if it has space
      * @param observer whether it never votes
-     * @param loadedBytes how much of its data has arrived, while the leader sends it
-     * @param totalBytes how much data the leader sends it; 0 if it sends none
+     * @param loadedBytes the received bytes of the snapshot that the leader is sending it
+     * @param totalBytes the size of that snapshot; 0 if there is none
      * @param behind the age of the oldest acknowledged write that it may lack, also while it is unreachable; null if that is unknown
-     * @param fault that its disk hangs, or its data is damaged; empty otherwise
+     * @param fault a description of its hung disk or corrupt data; empty otherwise
      * @param votes whether it is a voter, even while it is unreachable
-     * @param leaderPriority its {@code raft.leader_priority}; null if it is unreachable, or the asked node is older than 0.7.0
+     * @param leaderPriority its {@code raft.leader_priority}; null if it is unreachable, or the responding node is older than 0.7.0
      * @param leadsBecause why this leader does not hand over to a voter with a higher priority; empty otherwise
      */
     public record Member(
@@ -141,8 +164,20 @@ public record ClusterStatus(
             boolean votes,
             @Nullable Integer leaderPriority,
             String leadsBecause) {
+        /** Rejects nulls. */
+        public Member {
+            Objects.requireNonNull(id, "id");
+            Objects.requireNonNull(raft, "raft");
+            Objects.requireNonNull(http, "http");
+            Objects.requireNonNull(role, "role");
+            Objects.requireNonNull(version, "version");
+            Objects.requireNonNull(shortage, "shortage");
+            Objects.requireNonNull(fault, "fault");
+            Objects.requireNonNull(integrity, "integrity");
+            Objects.requireNonNull(leadsBecause, "leadsBecause");
+        }
 
-        /** One whose priority is unknown. */
+        /** Creates a member whose priority is unknown. */
         public Member(
                 String id,
                 String raft,
@@ -183,7 +218,7 @@ public record ClusterStatus(
                     "");
         }
 
-        /** One without a fault. */
+        /** Creates a member without a fault. */
         public Member(
                 String id,
                 String raft,
@@ -219,7 +254,7 @@ public record ClusterStatus(
                     !observer && !role.equals("learner"));
         }
 
-        /** One of which it is unknown how far it is behind in time. */
+        /** Creates a member whose lag in time is unknown. */
         public Member(
                 String id,
                 String raft,
@@ -251,7 +286,7 @@ public record ClusterStatus(
                     null);
         }
 
-        /** One to which the leader sends no data. */
+        /** Creates a member that receives no snapshot. */
         public Member(
                 String id,
                 String raft,
@@ -267,7 +302,7 @@ public record ClusterStatus(
             this(id, raft, http, role, appliedIndex, committedIndex, lag, version, level, shortage, observer, 0, 0);
         }
 
-        /** One that votes. */
+        /** Creates a voter. */
         public Member(
                 String id,
                 String raft,

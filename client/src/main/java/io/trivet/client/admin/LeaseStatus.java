@@ -2,16 +2,24 @@ package io.trivet.client.admin;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 
 /**
- * A lease, of any client.
+ * The status of any client's lease.
  *
  * <pre>{@code
  * String lease = client.get("services/web/a").orElseThrow().lease();
  * client.leaseStatus(lease).orElseThrow().keys().forEach(System.out::println);
  * }</pre>
  *
- * @param ttl how long it lasts on unless it is renewed
- * @param keys of the records that end with it; none in a list of leases
+ * @param ttl the time left until it expires, unless it is renewed
+ * @param keys the keys of its records; empty in a list of leases
  */
-public record LeaseStatus(String id, Duration ttl, List<String> keys) {}
+public record LeaseStatus(String id, Duration ttl, List<String> keys) {
+    /** Rejects nulls, and copies the collections. */
+    public LeaseStatus {
+        Objects.requireNonNull(id, "id");
+        Objects.requireNonNull(ttl, "ttl");
+        keys = List.copyOf(keys);
+    }
+}

@@ -3,6 +3,7 @@ package io.trivet.client.admin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param complete false if the node had too many records to examine, so that locks or waiters may be missing
  */
 public record LockList(long revision, List<Entry> locks, boolean more, boolean complete) {
+    /** Rejects nulls, and copies the collections. */
+    public LockList {
+        locks = List.copyOf(locks);
+    }
 
     /**
      * A lock or an election.
@@ -27,7 +32,15 @@ public record LockList(long revision, List<Entry> locks, boolean more, boolean c
      * @param waiting the number of waiters
      * @param waiters the first 10, in queue order
      */
-    public record Entry(String kind, String key, Client holder, long waiting, List<Client> waiters) {}
+    public record Entry(String kind, String key, Client holder, long waiting, List<Client> waiters) {
+        /** Rejects nulls, and copies the collections. */
+        public Entry {
+            Objects.requireNonNull(kind, "kind");
+            Objects.requireNonNull(key, "key");
+            Objects.requireNonNull(holder, "holder");
+            waiters = List.copyOf(waiters);
+        }
+    }
 
     /**
      * A holder or a waiter. A waiter for the kind {@code lock} has only a value.
@@ -49,5 +62,10 @@ public record LockList(long revision, List<Entry> locks, boolean more, boolean c
             @Nullable Instant asked,
             @Nullable Instant modified,
             @Nullable Duration ttl,
-            @Nullable String lease) {}
+            @Nullable String lease) {
+        /** Rejects nulls. */
+        public Client {
+            Objects.requireNonNull(value, "value");
+        }
+    }
 }

@@ -2,25 +2,37 @@ package io.trivet.client.admin;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The log levels of one node.
  *
  * @param node the id of that node
- * @param loggers those that have a level of their own; the others have that of their parent
+ * @param loggers the loggers with a level of their own; the others inherit their parent's
  */
 public record LogLevels(String node, List<Logger> loggers) {
+    /** Rejects nulls, and copies the collections. */
+    public LogLevels {
+        Objects.requireNonNull(node, "node");
+        loggers = List.copyOf(loggers);
+    }
 
     /**
      * The level of a logger.
      *
-     * @param configured the level that it has once the change has ended; null if it was not changed
-     * @param remaining how long the change lasts on; null if it was not changed
+     * @param configured the level to which it returns when the change expires; null if it was not changed
+     * @param remaining the time left until the change expires; null if it was not changed
      */
     public record Logger(
             String name,
             String level,
             @Nullable String configured,
-            @Nullable Duration remaining) {}
+            @Nullable Duration remaining) {
+        /** Rejects nulls. */
+        public Logger {
+            Objects.requireNonNull(name, "name");
+            Objects.requireNonNull(level, "level");
+        }
+    }
 }

@@ -4,14 +4,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes the load of one node: the clients and prefixes with the most requests in the last minute, beginning with the first.
+ * A node's load: the clients and prefixes with the most requests in the last minute, with the busiest first.
  *
  * @param node the id of that node
  * @param refusedClients the clients with the most responses of status 401, 403, 429, 503 or 507
- * @param slowRequests the last 20, newest first
+ * @param slowRequests the last 20 slow requests, newest first
  * @param time when the node reported this; null except in the load of the whole cluster
  */
 public record NodeLoad(
@@ -21,21 +22,40 @@ public record NodeLoad(
         List<Client> refusedClients,
         List<SlowRequest> slowRequests,
         @Nullable Instant time) {
+    /** Rejects nulls, and copies the collections. */
+    public NodeLoad {
+        Objects.requireNonNull(node, "node");
+        clients = List.copyOf(clients);
+        prefixes = List.copyOf(prefixes);
+        refusedClients = List.copyOf(refusedClients);
+        slowRequests = List.copyOf(slowRequests);
+    }
 
-    /** A load without refused clients or slow requests. */
+    /** Creates a load without refused clients or slow requests. */
     public NodeLoad(String node, List<Client> clients, List<Prefix> prefixes) {
         this(node, clients, prefixes, List.of(), List.of(), null);
     }
 
     /**
-     * A client.
+     * The request rate of one client.
      *
      * @param tokenName the name of its token; empty without one
      */
-    public record Client(String address, String tokenName, double requestsPerSecond) {}
+    public record Client(String address, String tokenName, double requestsPerSecond) {
+        /** Rejects nulls. */
+        public Client {
+            Objects.requireNonNull(address, "address");
+            Objects.requireNonNull(tokenName, "tokenName");
+        }
+    }
 
-    /** The keys that begin with a text. */
-    public record Prefix(String prefix, double requestsPerSecond) {}
+    /** The request rate for the keys with one prefix. */
+    public record Prefix(String prefix, double requestsPerSecond) {
+        /** Rejects nulls. */
+        public Prefix {
+            Objects.requireNonNull(prefix, "prefix");
+        }
+    }
 
     /**
      * A request that took longer than {@code http.slow_request}. It has at most one of {@code key}, {@code prefix} and {@code start}.
@@ -59,5 +79,16 @@ public record NodeLoad(
             @Nullable String prefix,
             @Nullable String start,
             Duration duration,
-            Map<String, Duration> waits) {}
+            Map<String, Duration> waits) {
+        /** Rejects nulls, and copies the collections. */
+        public SlowRequest {
+            Objects.requireNonNull(time, "time");
+            Objects.requireNonNull(method, "method");
+            Objects.requireNonNull(route, "route");
+            Objects.requireNonNull(address, "address");
+            Objects.requireNonNull(tokenName, "tokenName");
+            Objects.requireNonNull(duration, "duration");
+            waits = Map.copyOf(waits);
+        }
+    }
 }

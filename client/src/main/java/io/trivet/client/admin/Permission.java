@@ -1,17 +1,18 @@
 package io.trivet.client.admin;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that a {@linkplain Token token} allows.
+ * A permission of a {@link Token}.
  *
  * <pre>{@code
  * client.createToken("billing", Permission.writePrefix("billing/"), Permission.readKey("motd"));
  * }</pre>
  *
  * @param access {@code read}, {@code write}, {@code backup}, {@code operate} or {@code admin}; a role of etcd's API may also have {@code write_only}
- * @param key the one key that it is about; null for others
- * @param prefix what the keys begin with that it is about; null for one key, and where it is not about keys
+ * @param key the one key that it covers; null otherwise
+ * @param prefix the prefix of the keys that it covers; null otherwise
  * @param start the first key of a range, which only a role of etcd's API can have; null otherwise
  * @param end the exclusive end of that range; null if it has none
  */
@@ -21,43 +22,47 @@ public record Permission(
         @Nullable String prefix,
         @Nullable String start,
         @Nullable String end) {
+    /** Rejects nulls. */
+    public Permission {
+        Objects.requireNonNull(access, "access");
+    }
 
-    /** A permission without a range. */
+    /** Creates a permission without a range. */
     public Permission(String access, @Nullable String key, @Nullable String prefix) {
         this(access, key, prefix, null, null);
     }
 
-    /** To read one key. */
+    /** Allows reading and watching one key. */
     public static Permission readKey(String key) {
-        return new Permission("read", key, null);
+        return new Permission("read", Objects.requireNonNull(key, "key"), null);
     }
 
-    /** To read, list and watch keys that begin with this; all keys if it is empty. */
+    /** Allows reading, listing and watching the keys with this prefix. An empty prefix covers all keys. */
     public static Permission readPrefix(String prefix) {
-        return new Permission("read", null, prefix);
+        return new Permission("read", null, Objects.requireNonNull(prefix, "prefix"));
     }
 
-    /** To write and read one key. */
+    /** Allows writing and reading one key. */
     public static Permission writeKey(String key) {
-        return new Permission("write", key, null);
+        return new Permission("write", Objects.requireNonNull(key, "key"), null);
     }
 
-    /** To write and read keys that begin with this; all keys if it is empty. */
+    /** Allows writing and reading the keys with this prefix. An empty prefix covers all keys. */
     public static Permission writePrefix(String prefix) {
-        return new Permission("write", null, prefix);
+        return new Permission("write", null, Objects.requireNonNull(prefix, "prefix"));
     }
 
-    /** Backups and archiving, which reveal all data. All members need 0.8.0 or later. */
+    /** Allows backups and archiving, which reveal all data. All members need 0.8.0 or later. */
     public static Permission backup() {
         return new Permission("backup", null, null);
     }
 
-    /** Members, the leader and backups. */
+    /** Allows changing the members and the leader, and backups. */
     public static Permission operate() {
         return new Permission("operate", null, null);
     }
 
-    /** Everything, tokens too. */
+    /** Allows everything, including managing tokens. */
     public static Permission admin() {
         return new Permission("admin", null, null);
     }

@@ -2,10 +2,11 @@ package io.trivet.client.admin;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What fills the store at one revision, among the keys that the token may read. Lists begin with the largest, history included.
+ * What fills the store at one revision, among the keys that the token may read. Lists are sorted by size, including history, with the largest first.
  *
  * <pre>{@code
  * for (StoreUsage.Prefix tenant : client.usage("tenants/").all().prefixes()) {
@@ -13,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * @param all the prefix that was asked for
- * @param records the 10 keys that take the most, also deleted ones
+ * @param all the requested prefix
+ * @param records the 10 largest keys, including deleted ones
  * @param historyRevision a compaction up to this revision removes all the history that was counted; 0 without history
- * @param revisionsLeft how many more revisions it takes until retention does that
- * @param minAge how long retention keeps history at least
- * @param files null unless the token may read all keys
+ * @param revisionsLeft the number of revisions until retention compacts that far
+ * @param minAge the minimum time for which retention keeps history
+ * @param files the size on disk; null unless the token may read all keys
  */
 public record StoreUsage(
         long revision,
@@ -28,18 +29,45 @@ public record StoreUsage(
         long revisionsLeft,
         Duration minAge,
         @Nullable Files files) {
+    /** Rejects nulls, and copies the collections. */
+    public StoreUsage {
+        Objects.requireNonNull(all, "all");
+        records = List.copyOf(records);
+        Objects.requireNonNull(minAge, "minAge");
+    }
 
     /**
-     * @param keys how many have a record
-     * @param bytes the lengths of these keys and their values
-     * @param historyBytes the same for each overwritten or deleted record that is not compacted yet
+     * The size of some keys.
+     *
+     * @param keys the number of records
+     * @param bytes the total length of their keys and values
+     * @param historyBytes the total length of the overwritten and deleted records that are not compacted yet
      */
     public record Size(long keys, long bytes, long historyBytes) {}
 
-    /** @param prefixes the largest of the next level. The size also has the smaller ones, and keys without a further slash */
-    public record Prefix(String prefix, Size size, List<Prefix> prefixes) {}
+    /**
+     * The keys with one prefix.
+     *
+     * @param size of all these keys, including those that are in none of the listed prefixes
+     * @param prefixes the largest prefixes of the next level
+     */
+    public record Prefix(String prefix, Size size, List<Prefix> prefixes) {
+        /** Rejects nulls, and copies the collections. */
+        public Prefix {
+            Objects.requireNonNull(prefix, "prefix");
+            Objects.requireNonNull(size, "size");
+            prefixes = List.copyOf(prefixes);
+        }
+    }
 
-    public record Key(String key, Size size) {}
+    /** The size of one key. */
+    public record Key(String key, Size size) {
+        /** Rejects nulls. */
+        public Key {
+            Objects.requireNonNull(key, "key");
+            Objects.requireNonNull(size, "size");
+        }
+    }
 
     /** The size of the store's files on the node that responded, and its {@code limits.max_store}. */
     public record Files(long bytes, long maxBytes) {}

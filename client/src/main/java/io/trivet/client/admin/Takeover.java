@@ -4,24 +4,25 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members that are left of a cluster without a majority become a cluster of their own: a plan, or what was decided.
+ * The plan or the result of a takeover, in which the surviving members of a cluster without a quorum form a new cluster.
  *
  * <pre>{@code
  * Takeover done = client.takeOver(List.of("node1", "node2", "node3"));
- * System.out.println(done.members() + " go on with the data of " + done.newest());
+ * System.out.println(done.members() + " continue with the data of " + done.newest());
  * }</pre>
  *
- * @param id the same at all members; empty in a plan
+ * @param id its ID, which is the same on all members; empty in a plan
  * @param time when it was decided; null in a plan
  * @param newest the member with the newest data
- * @param revision the old and the new cluster agree on all writes up to it
- * @param age how long before the plan or the decision that member is known to have been up to date; null if that is not known
- * @param members those of the new cluster, which all vote
- * @param lost all other members, which are left out for ever
- * @param reasons what happened when each of these was asked, by its id; empty from a node of 0.5.0
+ * @param revision the old and the new cluster have the same writes up to this revision
+ * @param age the staleness of that member's data at the time of the plan or decision; null if it is unknown
+ * @param members the members of the new cluster, which are all voters
+ * @param lost all other members, which are excluded for ever
+ * @param reasons why each lost member could not be reached, by its ID; empty from a node of 0.5.0
  */
 public record Takeover(
         String id,
@@ -32,8 +33,16 @@ public record Takeover(
         List<String> members,
         List<String> lost,
         Map<String, String> reasons) {
+    /** Rejects nulls, and copies the collections. */
+    public Takeover {
+        Objects.requireNonNull(id, "id");
+        Objects.requireNonNull(newest, "newest");
+        members = List.copyOf(members);
+        lost = List.copyOf(lost);
+        reasons = Map.copyOf(reasons);
+    }
 
-    /** One without reasons. */
+    /** Creates a takeover without reasons. */
     public Takeover(
             String id,
             @Nullable Instant time,

@@ -2,10 +2,11 @@ package io.trivet.client.admin;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token as the cluster has it, which does not know its secret.
+ * A token, without its secret. The cluster does not store that.
  *
  * <pre>{@code
  * for (Token token : client.tokens()) {
@@ -13,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * @param name for people; may be empty
- * @param ttl how long it lasts on; null if for ever
+ * @param name a label for operators; may be empty
+ * @param allow its permissions
+ * @param ttl the time left until it expires; null if it never does
  * @param roles the roles of a user of etcd's API; empty for other tokens
  */
 public record Token(
@@ -23,20 +25,32 @@ public record Token(
         List<Permission> allow,
         @Nullable Duration ttl,
         List<String> roles) {
+    /** Rejects nulls, and copies the collections. */
+    public Token {
+        Objects.requireNonNull(id, "id");
+        Objects.requireNonNull(name, "name");
+        allow = List.copyOf(allow);
+        roles = List.copyOf(roles);
+    }
 
-    /** A token without roles. */
+    /** Creates a token without roles. */
     public Token(String id, String name, List<Permission> allow, @Nullable Duration ttl) {
         this(id, name, allow, ttl, List.of());
     }
 
     /**
-     * A token that was just made. The secret cannot be read a second time.
+     * A new token. Its secret cannot be retrieved later.
      *
-     * @param secret what its holder gives to {@code TrivetClient.builder(…).token(secret)}
+     * @param secret what a program passes to {@code TrivetClient.builder(…).token(secret)}
      */
     public record Created(String id, String secret) {
+        /** Rejects nulls. */
+        public Created {
+            Objects.requireNonNull(id, "id");
+            Objects.requireNonNull(secret, "secret");
+        }
 
-        /** Without the secret. */
+        /** Returns the ID. It leaves out the secret. */
         @Override
         public String toString() {
             return "token " + id;

@@ -1,4 +1,4 @@
-/** What the calls for operators are about: the cluster, tokens, and the leases and locks of others. */
+/** The types of the calls for operators: status, tokens, usage, and the leases and locks of all clients. All are immutable. */
 @NullMarked
 package io.trivet.client.admin;
 

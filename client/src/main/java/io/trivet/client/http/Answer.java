@@ -3,14 +3,14 @@ package io.trivet.client.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.trivet.client.http.wire.BodyStream;
+import io.trivet.client.http.wire.Response;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpHeaders;
-import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node that was asked last
  * @param status 0 when there was no answer
+ * @param stream the body of a 200 to a {@linkplain Call#streamed streamed} call, which the caller must read or close
  * @param problem what the node says is wrong, missing for other answers
  * @param cause why there was no answer
  * @param isUnsure whether a write may have been done, or may still be, although this answer does not say so
@@ -33,6 +34,7 @@ public record Answer(
         int status,
         HttpHeaders headers,
         byte[] body,
+        @Nullable BodyStream stream,
         JsonNode problem,
         @Nullable Throwable cause,
         boolean isUnsure,
@@ -43,12 +45,13 @@ public record Answer(
     /** Beside 2xx and 412: what a repeat with the same key gets too. */
     private static final Set<String> DECIDED = Set.of("lease_not_found", "lock_lost", "lock_held");
 
-    static Answer of(URI node, HttpResponse<byte[]> response) {
+    static Answer of(URI node, Response response) {
         return new Answer(
                 node,
-                response.statusCode(),
+                response.status(),
                 response.headers(),
                 response.body(),
+                response.stream(),
                 problem(response),
                 null,
                 false,
@@ -62,6 +65,7 @@ public record Answer(
                 0,
                 NO_HEADERS,
                 new byte[0],
+                null,
                 MissingNode.getInstance(),
                 cause,
                 mayHaveArrived,
@@ -69,10 +73,10 @@ public record Answer(
     }
 
     Answer ended(boolean newUnsure, Map<URI, Throwable> newSilent) {
-        return new Answer(node, status, headers, body, problem, cause, newUnsure, newSilent);
+        return new Answer(node, status, headers, body, stream, problem, cause, newUnsure, newSilent);
     }
 
-    private static JsonNode problem(HttpResponse<byte[]> response) {
+    private static JsonNode problem(Response response) {
         String type = response.headers().firstValue("Content-Type").orElse("");
         if (type.startsWith("application/problem+json")) {
             try {
@@ -124,7 +128,7 @@ public record Answer(
     /** Why a node does not answer, in brackets. The obvious reason is that it does not run, and is left out. */
     public static String reason(Throwable cause) {
         for (Throwable deeper = cause; deeper != null; deeper = deeper.getCause()) {
-            if (deeper instanceof UnresolvedAddressException || deeper instanceof UnknownHostException) {
+            if (deeper instanceof UnknownHostException) {
                 return " (unknown host)";
             }
         }

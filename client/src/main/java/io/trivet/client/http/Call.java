@@ -1,11 +1,11 @@
 package io.trivet.client.http;
 
 import java.net.URLEncoder;
-import java.net.http.HttpResponse.BodyHandler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -42,8 +42,7 @@ public final class Call {
 
     private boolean isUrgent;
     private @Nullable Predicate<Answer> isEnough;
-
-    @Nullable BodyHandler<byte[]> receiver;
+    boolean isStreamed;
 
     /**
      * @param path encoded
@@ -53,7 +52,7 @@ public final class Call {
         this.kind = kind;
         this.method = method;
         this.target = new StringBuilder(path);
-        this.timeout = timeout;
+        this.timeout = Objects.requireNonNull(timeout, "timeout");
     }
 
     /** Adds a parameter. */
@@ -77,6 +76,7 @@ public final class Call {
         return this;
     }
 
+    /** @param bytes must not change any more */
     public Call body(byte[] bytes) {
         this.body = wait -> bytes;
         return this;
@@ -107,9 +107,9 @@ public final class Call {
         return this;
     }
 
-    /** What a 200 brings goes there as it comes, such as to a {@link Download}, and the answer has no body. */
-    public Call receiver(BodyHandler<byte[]> newReceiver) {
-        this.receiver = newReceiver;
+    /** The body of a 200 comes as {@link Answer#stream}, such as for a {@link Download}. */
+    public Call streamed() {
+        isStreamed = true;
         return this;
     }
 
@@ -160,7 +160,7 @@ public final class Call {
 
     /** Whether it counts among those of which there may be so many at a time. */
     boolean isOrdinary() {
-        return !isUrgent && receiver == null && wait.isZero();
+        return !isUrgent && !isStreamed && wait.isZero();
     }
 
     /**

@@ -1,105 +1,72 @@
 package io.trivet.client.http;
 
+import io.trivet.client.http.wire.BodyStream;
 import java.io.IOException;
-import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpTimeoutException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Flow.Subscription;
 import java.util.concurrent.Future;
 
-/**
- * A long answer, of which each piece is dealt with before the next is asked for: memory holds one, and the node waits. It fails when a
- * node says nothing for too long.
- */
-public final class Download implements BodySubscriber<byte[]> {
+/** Passes a streamed body to a sink, on a callback thread. While the sink is busy, memory holds one more piece, and the node waits. */
+public final class Download {
     private final Transport transport;
-    private final Duration patience;
+    private final BodyStream body;
+    private final Duration timeout;
     private final Sink sink;
     private final CompletableFuture<Void> end = new CompletableFuture<>();
-    private final CompletableFuture<Subscription> subscribed = new CompletableFuture<>();
-    private volatile Future<?> timer = CompletableFuture.completedFuture(null);
 
-    /** Takes the pieces, one after the other; it may block. */
+    /** Takes the pieces, one after the other. It may block. */
     @FunctionalInterface
     public interface Sink {
-        void accept(ByteBuffer piece) throws IOException;
+        void accept(byte[] piece) throws IOException;
     }
 
-    /** @param patience how long a node may say nothing */
-    public Download(Transport transport, Duration patience, Sink sink) {
+    private Download(Transport transport, BodyStream body, Duration timeout, Sink sink) {
         this.transport = transport;
-        this.patience = patience;
+        this.body = body;
+        this.timeout = timeout;
         this.sink = sink;
     }
 
     /**
-     * Asks for the first piece. To be called once it is known that the answer has begun: the thread that tells it may also bring
-     * the pieces, and the sink may be busy for long.
-     *
-     * @return as {@link #end}
+     * @param timeout how long the node may send nothing
+     * @return completes once the sink has taken the whole body. Cancelling it closes the connection, and so does closing the client
      */
-    public CompletableFuture<Void> begin() {
-        subscribed.thenAccept(from -> transport.run(() -> next(from)));
-        return end;
-    }
-
-    /** Completes when the answer is whole, and fails when it is not. Cancelling it ends the download. */
-    public CompletableFuture<Void> end() {
-        return end;
-    }
-
-    /** There is nothing to wait for: the pieces go elsewhere. */
-    @Override
-    public CompletionStage<byte[]> getBody() {
-        return CompletableFuture.completedFuture(new byte[0]);
-    }
-
-    @Override
-    public void onSubscribe(Subscription newSubscription) {
-        Runnable forget = transport.atClose(() -> end.cancel(false));
-        end.whenComplete((done, failure) -> {
-            timer.cancel(false);
+    public static CompletableFuture<Void> start(Transport transport, BodyStream body, Duration timeout, Sink sink) {
+        Download download = new Download(transport, body, timeout, sink);
+        Runnable forget = transport.atClose(() -> download.end.cancel(false));
+        download.end.whenComplete((done, failure) -> {
             forget.run();
-            newSubscription.cancel(); // closes the connection, unless the answer is whole
+            body.close();
         });
-        subscribed.complete(newSubscription);
+        download.read();
+        return download.end;
     }
 
-    private void next(Subscription from) {
-        if (!end.isDone()) {
-            timer = transport.after(
-                    patience, () -> end.completeExceptionally(new HttpTimeoutException("the node has gone silent")));
-            from.request(1);
-        }
+    private void read() {
+        CompletableFuture<byte[]> next = body.read();
+        Future<?> timer = transport.after(
+                timeout, () -> next.completeExceptionally(new HttpTimeoutException("the node has gone silent")));
+        next.whenComplete((piece, failure) -> {
+            timer.cancel(false);
+            if (failure != null) {
+                transport.run(() -> end.completeExceptionally(failure));
+            } else if (piece.length == 0) {
+                transport.run(() -> end.complete(null));
+            } else {
+                transport.callbacks().execute(() -> accept(piece));
+            }
+        });
     }
 
-    @Override
-    public void onNext(List<ByteBuffer> pieces) {
-        timer.cancel(false);
+    private void accept(byte[] piece) {
         try {
-            for (ByteBuffer piece : pieces) {
-                if (end.isDone()) {
-                    return;
-                }
+            if (!end.isDone()) {
                 sink.accept(piece);
+                read();
             }
         } catch (IOException | RuntimeException | Error e) {
             end.completeExceptionally(e);
         }
-        subscribed.thenAccept(this::next);
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-        end.completeExceptionally(failure);
-    }
-
-    @Override
-    public void onComplete() {
-        end.complete(null);
     }
 }

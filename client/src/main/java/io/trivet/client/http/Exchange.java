@@ -1,11 +1,9 @@
 package io.trivet.client.http;
 
+import io.trivet.client.http.wire.Request;
+import io.trivet.client.http.wire.Response;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandler;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Collections;
@@ -16,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -71,8 +70,8 @@ final class Exchange {
         this.waitNanos = nanos(call.wait);
         answer.whenComplete((given, failure) -> {
             Request current = sending;
-            if (current != null) {
-                current.cancel(); // no caller wants it any more, unless it is complete
+            if (current != null && (given == null || given.stream() == null)) {
+                current.discard();
             }
         });
     }
@@ -112,19 +111,18 @@ final class Exchange {
             request = request(node, time, shortest(held, MAX_SERVER_TIME));
             sending = request;
             call.attempts.incrementAndGet();
-            transport.send(request, shortest(time.dividedBy(3), NEXT_ADDRESS));
+            transport.connections().send(request, shortest(time.dividedBy(3), NEXT_ADDRESS));
         } catch (RuntimeException e) { // such as for a header that cannot be sent
             answer.completeExceptionally(e);
             return;
         }
         if (answer.isDone()) {
-            request.cancel();
+            request.discard();
         }
-        CompletableFuture<HttpResponse<byte[]>> awaited =
-                call.hedgedTimeout == null ? request.answer() : hedge(request);
+        CompletableFuture<Response> awaited = call.hedgedTimeout == null ? request.response() : hedge(request);
         Runnable giveUp = call.hedgedTimeout == null ? request::cancel : () -> awaited.cancel(false);
         Future<?> timer = transport.after(isPart ? ASK_AGAIN : held.plus(time), giveUp);
-        awaited.whenComplete((response, failure) -> {
+        BiConsumer<@Nullable Response, @Nullable Throwable> ended = (response, failure) -> {
             timer.cancel(false);
             if (answer.isDone()) { // no caller waits any more
                 return;
@@ -140,48 +138,41 @@ final class Exchange {
             } else {
                 decide(response != null ? Answer.of(node, response) : none(request, failure, time));
             }
-        });
+        };
+        awaited.whenCompleteAsync(ended, transport::run);
     }
 
     /** Returns the response of a request, in a future that can be cancelled alone. A response that comes after that can still end the call. */
-    private CompletableFuture<HttpResponse<byte[]>> hedge(Request request) {
-        CompletableFuture<HttpResponse<byte[]>> awaited = request.answer().copy();
+    private CompletableFuture<Response> hedge(Request request) {
+        CompletableFuture<Response> awaited = request.response().copy();
         answer.whenComplete((given, failure) -> request.cancel());
-        awaited.exceptionallyCompose(givenUp -> request.answer().thenApply(late -> {
-            Answer given = Answer.of(request.node(), late);
-            if (given.isDecided()) {
-                answer.complete(given);
+        awaited.whenComplete((response, givenUp) -> {
+            if (givenUp != null) {
+                request.response().thenAcceptAsync(late -> acceptLate(Answer.of(request.node(), late)), transport::run);
             }
-            return late;
-        }));
+        });
         return awaited;
+    }
+
+    private void acceptLate(Answer late) {
+        if (late.isDecided()) {
+            answer.complete(late);
+        }
     }
 
     private Request request(URI node, Duration time, Duration held) {
         // The node's own answer that it took too long says more than none.
         Duration serverTime = shortest(time.multipliedBy(4).dividedBy(5), MAX_SERVER_TIME);
-        HttpRequest.Builder head = HttpRequest.newBuilder();
-        call.headers.forEach(head::setHeader);
+        Map<String, String> headers = new LinkedHashMap<>(call.headers);
         String token = transport.token();
         if (!token.isEmpty()) {
-            head.setHeader("Authorization", "Bearer " + token);
+            headers.put("Authorization", "Bearer " + token);
         }
-        return new Request(node, call.target(serverTime, held), head, call.method, call.body.apply(held), handler());
+        return new Request(
+                node, call.method, call.target(serverTime, held), headers, call.body.apply(held), call.isStreamed);
     }
 
-    private BodyHandler<byte[]> handler() {
-        return info -> info.statusCode() == 200 && call.receiver != null
-                ? call.receiver.apply(info)
-                : BodySubscribers.ofByteArray();
-    }
-
-    /** What a handshake has failed for says more than that there were no headers then. */
-    static Throwable cause(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof SSLHandshakeException) {
-                return cause;
-            }
-        }
+    private static Throwable cause(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 

@@ -1,29 +1,27 @@
 package io.trivet.client.http;
 
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
+import io.trivet.client.http.wire.BodyBuffer;
 import java.util.function.Consumer;
 
 /** Cuts bytes into lines. One thread at a time. */
 public final class Lines implements Download.Sink {
     private final Consumer<byte[]> lines;
-    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+    private final BodyBuffer line = new BodyBuffer();
 
     public Lines(Consumer<byte[]> lines) {
         this.lines = lines;
     }
 
     @Override
-    public void accept(ByteBuffer piece) {
-        while (piece.hasRemaining()) {
-            byte next = piece.get();
-            if (next == '\n') {
-                byte[] whole = line.toByteArray();
-                line.reset();
-                lines.accept(whole);
-            } else {
-                line.write(next);
+    public void accept(byte[] piece) {
+        int start = 0;
+        for (int i = 0; i < piece.length; i++) {
+            if (piece[i] == '\n') {
+                line.write(piece, start, i - start);
+                start = i + 1;
+                lines.accept(line.take());
             }
         }
+        line.write(piece, start, piece.length - start);
     }
 }

@@ -19,8 +19,6 @@ public final class LogPageParser {
     private LogPageParser() {}
 
     /**
-     * The entries share the body's array.
-     *
      * @throws IOException when the body is not exactly one page
      */
     public static LogPage parse(byte[] body) throws IOException {
@@ -52,7 +50,7 @@ public final class LogPageParser {
                 incarnation,
                 time,
                 (flags & HAS_PREVIOUS) != 0 ? previous : null,
-                List.copyOf(entries),
+                entries,
                 last,
                 (flags & HAS_MORE) != 0,
                 revision,

@@ -25,7 +25,7 @@ final class SystemClock implements Clock {
     @Override
     public Future<?> after(Duration delay, Runnable task) {
         try {
-            return timers.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            return timers.schedule(task, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) { // it is stopped
             return CompletableFuture.completedFuture(null);
         }

@@ -11,8 +11,10 @@ import java.util.concurrent.Future;
  * <p>A tenure ends once: a late response does not revive it.
  */
 public final class Tenure {
+    /** The longest {@link #timeout}. */
+    public static final Duration MAX_TIMEOUT = Duration.ofSeconds(15);
+
     private static final long MIN_TIMEOUT_NANOS = Duration.ofMillis(100).toNanos();
-    private static final long MAX_TIMEOUT_NANOS = Duration.ofSeconds(15).toNanos();
 
     /** As the default of {@code limits.max_timeout}. */
     private static final long MAX_HEDGED_NANOS = Duration.ofSeconds(60).toNanos();
@@ -65,7 +67,7 @@ public final class Tenure {
 
     /** The timeout for a request about the lease or lock. */
     public Duration timeout() {
-        return Duration.ofNanos(Math.max(MIN_TIMEOUT_NANOS, Math.min(MAX_TIMEOUT_NANOS, leftNanos())));
+        return Duration.ofNanos(Math.max(MIN_TIMEOUT_NANOS, Math.min(MAX_TIMEOUT.toNanos(), leftNanos())));
     }
 
     /** Lets a request on which the tenure depends wait for a slow node, for as long as the tenure lasts. */
@@ -116,6 +118,6 @@ public final class Tenure {
     public CompletableFuture<Void> lost() {
         CompletableFuture<Void> lost = ended.thenCompose(
                 how -> how == End.LOST ? CompletableFuture.completedFuture(null) : new CompletableFuture<>());
-        return lost.isDone() ? lost : lost.thenRunAsync(() -> {}, transport::run);
+        return transport.callbacks().observe(lost);
     }
 }

@@ -1,19 +1,16 @@
 package io.trivet.client.http;
 
+import io.trivet.client.http.wire.HttpConnections;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -23,14 +20,24 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends calls to a cluster. Thread-safe; no method blocks. One thread counts the time. Answers are dealt with in others, of which
- * there are as many as the program's own code keeps busy.
+ * Sends calls to a cluster. Thread-safe; no method blocks. It uses only its own threads, whose number is bounded:
+ *
+ * <ul>
+ *   <li>one for all sockets, and one for the timers;
+ *   <li>workers, which complete this class's futures, retry and renew. <b>What runs there must not block.</b> Of the program's code they run
+ *       only the supplier of the token;
+ *   <li>a few that resolve names and verify certificates;
+ *   <li>{@link Callbacks}, for the program's code.
+ * </ul>
  */
 public final class Transport implements AutoCloseable {
     /** Each has a connection while it lasts. */
     private static final int MAX_CALLS = 256;
 
     private static final int MAX_WAITING_CALLS = 10_000;
+
+    private static final int WORKER_THREADS = 4;
+    private static final int HANDSHAKE_THREADS = 2;
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(15);
@@ -39,11 +46,12 @@ public final class Transport implements AutoCloseable {
     private final Supplier<String> token;
     private final boolean repeats;
     private final boolean failsFast;
-    private final ThreadPoolExecutor executor;
     private final Clock clock;
-    private final HttpClient http;
-    private final Hosts hosts;
-    private final Gate gate;
+    private final ExecutorService workers = ClientThreads.pool(ClientThreads.named("worker"), WORKER_THREADS);
+    private final ExecutorService connectors;
+    private final Callbacks callbacks = new Callbacks();
+    private final HttpConnections connections;
+    private final Gate gate = new Gate(MAX_CALLS, MAX_WAITING_CALLS, workers);
     private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
 
     /** The program, until it closes the client, and each thing that is finished all the same. */
@@ -66,7 +74,7 @@ public final class Transport implements AutoCloseable {
             Supplier<String> token,
             boolean repeats,
             boolean failsFast) {
-        this(nodes, tls, connectTimeout, token, repeats, failsFast, new SystemClock(Transport::newThread));
+        this(nodes, tls, connectTimeout, token, repeats, failsFast, new SystemClock(ClientThreads.named("timer")));
     }
 
     /** The same with another clock, which is stopped when this is closed. */
@@ -83,25 +91,9 @@ public final class Transport implements AutoCloseable {
         this.token = token;
         this.repeats = repeats;
         this.failsFast = failsFast;
-        // What is left to do once the client is closed, which is little, is done by the calling thread.
-        executor = new ThreadPoolExecutor(
-                0,
-                Integer.MAX_VALUE,
-                10,
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                Transport::newThread,
-                (task, pool) -> task.run());
-        gate = new Gate(MAX_CALLS, MAX_WAITING_CALLS, executor);
-        Map<String, String> names = new ConcurrentHashMap<>();
-        http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .connectTimeout(connectTimeout)
-                .sslContext(new Tls(tls != null ? tls : defaultTls(nodes), host -> names.getOrDefault(host, host)))
-                .executor(executor)
-                .build();
-        hosts = new Hosts(http, this, names);
+        SSLContext context = tls != null ? tls : defaultTls(nodes);
+        connectors = ClientThreads.pool(ClientThreads.named("connect"), nodes.size() + HANDSHAKE_THREADS);
+        connections = new HttpConnections(ClientThreads.named("io"), connectors, clock::after, context, connectTimeout);
     }
 
     /** What the JDK trusts takes a while to load, so it is left alone where it is not needed. */
@@ -114,12 +106,6 @@ public final class Transport implements AutoCloseable {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this Java has no TLS", e);
         }
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "trivet-client");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** The answer, whatever it is. Cancelling the future ends the call. It fails only if the request cannot be sent at all. */
@@ -208,9 +194,9 @@ public final class Transport implements AutoCloseable {
         return () -> atClose.remove(own);
     }
 
-    /** Runs something later, in a thread that may be kept busy. */
+    /** Runs something later, on a worker. */
     public Future<?> after(Duration delay, Runnable task) {
-        return clock.after(delay, () -> executor.execute(task));
+        return clock.after(delay, () -> workers.execute(task));
     }
 
     /** The time of this client's {@link Clock}. */
@@ -227,18 +213,21 @@ public final class Transport implements AutoCloseable {
         return nodes;
     }
 
-    /** @param patience how long to wait for a connection before another address of the node is tried as well */
-    void send(Request request, Duration patience) {
-        hosts.send(request, patience);
+    HttpConnections connections() {
+        return connections;
     }
 
-    /** Runs something in a thread that may be kept busy. */
-    public void run(Runnable task) {
-        executor.execute(task);
+    /** Runs something on a worker. */
+    void run(Runnable task) {
+        workers.execute(task);
+    }
+
+    public Callbacks callbacks() {
+        return callbacks;
     }
 
     String token() {
-        return token.get();
+        return BearerToken.clean(token.get());
     }
 
     /** Whether a failed call may be sent again. */
@@ -265,33 +254,9 @@ public final class Transport implements AutoCloseable {
             return;
         }
         clock.stop();
-        if (http instanceof AutoCloseable closeable) { // since JDK 21
-            executor.execute(() -> close(closeable));
-        } else {
-            interrupt(http);
-        }
-        executor.shutdown();
-    }
-
-    private static void close(AutoCloseable closeable) {
-        try {
-            closeable.close();
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    /**
-     * Ends the thread of a client that cannot be closed, and with it the connections. It would end by itself only after a garbage
-     * collection that comes when the nodes have closed them. Only JDK 17 to 20 get here, so the names cannot change any more.
-     */
-    private static void interrupt(HttpClient http) {
-        // It says HttpClientImpl@1b2c3d(7), and the thread is HttpClient-7-SelectorManager.
-        String number = http.toString().replaceAll(".*\\((\\d+)\\)$", "$1");
-        for (Thread thread : Thread.getAllStackTraces().keySet()) {
-            if (thread.getName().equals("HttpClient-" + number + "-SelectorManager")) {
-                thread.interrupt();
-            }
-        }
+        connections.close();
+        connectors.shutdown();
+        workers.shutdown();
+        callbacks.shutdown();
     }
 }

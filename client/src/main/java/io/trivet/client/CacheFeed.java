@@ -1,0 +1,179 @@
+package io.trivet.client;
+
+import io.trivet.client.WatchEvent.Change;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the records of a {@link Cache} up to date with a watch, and replaces that watch when it fails. A reload fills a second map, so
+ * readers never see a part of it. Thread-safe; no method blocks.
+ */
+final class CacheFeed {
+    private final Recipes recipes;
+    private final Range range;
+    private final CachedRecords records;
+    private final @Nullable Consumer<WatchEvent> onChange;
+    private final Observer observer;
+
+    /** A replaced watch may still be in its last event. */
+    private final Object applying = new Object();
+
+    /** Null once this is closed. */
+    private final AtomicReference<@Nullable Subscription> current = new AtomicReference<>();
+
+    /** Receives what happens to the feed. No method may block. */
+    interface Observer {
+        /** @param askedNanos the records have all writes that were acknowledged before this time */
+        void loaded(long askedNanos);
+
+        void watchFailed(Throwable failure);
+
+        void listenerFailed(Throwable failure);
+    }
+
+    CacheFeed(
+            Recipes recipes,
+            Range range,
+            CachedRecords records,
+            @Nullable Consumer<WatchEvent> onChange,
+            Observer observer) {
+        this.recipes = recipes;
+        this.range = range;
+        this.records = records;
+        this.onChange = onChange;
+        this.observer = observer;
+    }
+
+    void start() {
+        Subscription first = new Subscription();
+        current.set(first);
+        first.open();
+    }
+
+    /** Loads all records again. */
+    void reload() {
+        Subscription old = current.get();
+        if (old != null) {
+            replace(old);
+        }
+    }
+
+    private void replace(Subscription old) {
+        Subscription next = new Subscription();
+        if (current.compareAndSet(old, next)) {
+            old.closed.complete(null);
+            next.open();
+        }
+    }
+
+    void close() {
+        Subscription last = current.getAndSet(null);
+        if (last != null) {
+            last.closed.complete(null);
+        }
+    }
+
+    /** One watch, which begins with all records. */
+    private final class Subscription {
+        final CompletableFuture<Void> closed = new CompletableFuture<>();
+        private final long askedNanos = recipes.transport.nanoTime();
+        private NavigableMap<byte[], KeyValue> loading = CachedRecords.newMap();
+
+        void open() {
+            watch(o -> o.initial().progress(), this::accept, closed).exceptionally(failure -> {
+                if (!closed.isDone()) {
+                    observer.watchFailed(failure);
+                    recipes.transport.after(Recipes.retryPause(), () -> replace(this));
+                }
+                return null;
+            });
+        }
+
+        private void accept(WatchEvent event) {
+            synchronized (applying) {
+                if (closed.isDone()) {
+                    return;
+                }
+                switch (event.kind()) {
+                    case RESET -> loading = CachedRecords.newMap();
+                    case STATE -> event.changes().forEach(this::load);
+                    case SYNCED -> {
+                        changed(event.revision(), records.replace(loading, event.revision()));
+                        observer.loaded(askedNanos);
+                    }
+                    case CHANGE -> changed(event.revision(), records.apply(event));
+                }
+            }
+        }
+
+        private void load(Change change) {
+            loading.put(Keys.bytes(change.key()), Objects.requireNonNull(change.current()));
+        }
+    }
+
+    private void changed(long revision, List<Change> changes) {
+        try {
+            if (onChange != null && !changes.isEmpty()) {
+                onChange.accept(new WatchEvent(WatchEvent.Kind.CHANGE, revision, changes));
+            }
+        } catch (Throwable e) { // it may be of any kind, whatever is declared
+            observer.listenerFailed(e);
+        }
+    }
+
+    /**
+     * Returns a future that completes once the records have a revision. A caller that gives up must cancel it.
+     *
+     * @param delay how long to wait for the watch alone, before a {@linkplain #probe probe}
+     */
+    CompletableFuture<Void> reach(long revision, Duration delay) {
+        CompletableFuture<Void> reached = records.reaching(revision);
+        if (!reached.isDone()) {
+            Future<?> timer = recipes.transport.after(delay, () -> probe(revision, reached));
+            reached.whenComplete((done, failure) -> timer.cancel(false));
+        }
+        return reached;
+    }
+
+    /**
+     * A watch learns of revisions that change only other keys every ten seconds. A second watch that ends at the revision tells at once
+     * which change in the range is the last one before it. If that watch fails, the first one still gets there.
+     */
+    private void probe(long revision, CompletableFuture<Void> reached) {
+        long from = records.revision();
+        if (from == CachedRecords.NONE || from >= revision) {
+            return;
+        }
+        AtomicLong lastChange = new AtomicLong(from);
+        Consumer<WatchEvent> listener = event -> {
+            if (!event.changes().isEmpty()) {
+                lastChange.set(event.revision());
+            }
+            if (event.revision() >= revision) {
+                CompletableFuture<Void> applied = records.reaching(lastChange.get());
+                applied.thenRun(() -> records.advance(revision));
+                reached.whenComplete((done, failure) -> applied.cancel(false));
+            }
+        };
+        watch(o -> o.from(from + 1).until(revision).keysOnly().progress(), listener, reached);
+    }
+
+    /** Watches the range until {@code end} completes. The result fails if the watch does. */
+    private CompletableFuture<Void> watch(
+            Consumer<WatchOptions> options, Consumer<WatchEvent> listener, CompletableFuture<Void> end) {
+        CompletableFuture<Watch> opening = recipes.client.watch(range, options, listener);
+        end.whenComplete((done, failure) -> {
+            opening.cancel(false);
+            opening.thenAccept(Watch::close);
+        });
+        return opening.thenCompose(Watch::ended);
+    }
+}

@@ -1,0 +1,55 @@
+package io.trivet.client;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of a {@link Cache}.
+ *
+ * <pre>{@code
+ * client.cache(Range.prefix("config/"), o -> o.onChange(event -> reconfigure(event.changes())));
+ * }</pre>
+ */
+public final class CacheOptions extends RecipeOptions<CacheOptions, Cache.State> {
+    private Duration staleAfter = Duration.ofSeconds(20);
+    private @Nullable Consumer<WatchEvent> onChange;
+
+    CacheOptions() {}
+
+    @Override
+    CacheOptions self() {
+        return this;
+    }
+
+    /**
+     * Sets the {@linkplain Cache#staleness staleness} above which the state is {@link Cache.State#STALE}; 20 s by default. The cache makes
+     * four small reads in this time. Below 20 s, it also opens as many short watches while only other keys change.
+     */
+    public CacheOptions staleAfter(Duration age) {
+        staleAfter = Recipes.positive(age, "the staleness");
+        return this;
+    }
+
+    /**
+     * Sets the listener for changes of the records. It is called after the cache has changed, with events of the kind
+     * {@link WatchEvent.Kind#CHANGE} whose changes have their previous records. The first event has the initial records, if there are any,
+     * and comes before {@code cache} returns. A reload causes one event, with the differences.
+     *
+     * <p>The cache does not advance while this listener runs, so the listener must not wait for a later revision. Its exceptions count as
+     * {@linkplain #onFailure failures}, and do not stop the cache.
+     */
+    public CacheOptions onChange(Consumer<WatchEvent> listener) {
+        onChange = Objects.requireNonNull(listener, "listener");
+        return this;
+    }
+
+    Duration staleAfter() {
+        return staleAfter;
+    }
+
+    @Nullable Consumer<WatchEvent> changeListener() {
+        return onChange;
+    }
+}

@@ -1,0 +1,51 @@
+package io.trivet.client;
+
+import io.trivet.client.http.Transport;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** What the recipes of one client share. They reach the cluster only through its public calls. Thread-safe. */
+final class Recipes {
+    private static final long MIN_PAUSE_MILLIS = 500;
+    private static final long MAX_PAUSE_MILLIS = 1_000;
+
+    /** Its futures complete on the client's workers, so that no callback of the program delays a recovery. */
+    final AsyncTrivetClient client;
+
+    /** For time, threads and the client's end. */
+    final Transport transport;
+
+    /** The default timeout of a call. */
+    final Duration timeout;
+
+    private final Map<Duration, Registrar> registrars = new ConcurrentHashMap<>();
+
+    Recipes(AsyncTrivetClient client, Transport transport, Duration timeout) {
+        this.client = client;
+        this.transport = transport;
+        this.timeout = timeout;
+    }
+
+    Registrar registrar(Duration ttl) {
+        return registrars.computeIfAbsent(ttl, same -> new Registrar(this, ttl));
+    }
+
+    /** Returns the pause after a failure. It varies, as all processes see the same outage. */
+    static Duration retryPause() {
+        return Duration.ofMillis(ThreadLocalRandom.current().nextLong(MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
+    }
+
+    static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    static Duration positive(Duration time, String name) {
+        if (time.toMillis() < 1) {
+            throw new IllegalArgumentException(name + " must be at least 1 ms, but is " + time);
+        }
+        return time;
+    }
+}

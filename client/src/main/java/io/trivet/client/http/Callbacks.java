@@ -1,0 +1,111 @@
+package io.trivet.client.http;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only threads of a client that run the program's code: listeners, output streams, and what depends on a future. That code may block.
+ * So <b>renewals and blocking calls must never need these threads</b>, and the program must never get a future that another thread
+ * completes. Thread-safe.
+ */
+public final class Callbacks implements Executor {
+    private static final int MAX_THREADS = 256;
+    private static final int MAX_QUEUED = 10_000;
+
+    /** Set on callback threads. */
+    private static final ThreadLocal<Boolean> IS_CALLBACK = ThreadLocal.withInitial(() -> false);
+
+    private final AtomicInteger queued = new AtomicInteger();
+    private final ExecutorService threads = ClientThreads.pool(
+            worker -> ClientThreads.named("callback").newThread(() -> {
+                IS_CALLBACK.set(true);
+                worker.run();
+            }),
+            MAX_THREADS);
+
+    Callbacks() {}
+
+    @Override
+    public void execute(Runnable task) {
+        queued.incrementAndGet();
+        threads.execute(() -> {
+            queued.decrementAndGet();
+            task.run();
+        });
+    }
+
+    /** Whether so many callbacks wait for a thread that no further asynchronous call may begin. */
+    public boolean isFull() {
+        return queued.get() >= MAX_QUEUED;
+    }
+
+    /**
+     * Returns the program's future for a call. If the program cancels or completes it, the call is cancelled.
+     *
+     * @param discard releases a result that comes too late for that
+     */
+    public <T> CompletableFuture<T> deliver(CompletableFuture<T> call, Consumer<T> discard) {
+        Delivery<T> delivery = new Delivery<>(call);
+        Executor executor = call.isDone() ? Runnable::run : this; // nothing depends on the new future yet
+        call.whenComplete((result, failure) -> executor.execute(() -> {
+            if (!settle(delivery, result, failure) && failure == null) {
+                discard.accept(result);
+            }
+        }));
+        delivery.whenComplete((result, failure) -> call.cancel(false));
+        return delivery;
+    }
+
+    /** Returns the program's future for an event. Nothing that the program does to it affects the source. */
+    public <T> CompletableFuture<T> observe(CompletableFuture<T> source) {
+        CompletableFuture<T> copy = new CompletableFuture<>();
+        source.whenComplete((result, failure) -> settle(copy, result, failure));
+        return deliver(copy, result -> {});
+    }
+
+    /** Completes a future as another one has. Returns false if it was complete already. */
+    public static <T> boolean settle(CompletableFuture<T> future, T result, @Nullable Throwable failure) {
+        return failure == null ? future.complete(result) : future.completeExceptionally(failure);
+    }
+
+    /** Lets the queued callbacks finish. */
+    void shutdown() {
+        threads.shutdown();
+    }
+
+    /** A callback that waits for this future gets the call's own result. Otherwise all callback threads could wait for a free one. */
+    private static final class Delivery<T> extends CompletableFuture<T> {
+        private final CompletableFuture<T> call;
+
+        Delivery(CompletableFuture<T> call) {
+            this.call = call;
+        }
+
+        /** Completes with whether to use the call's result. It is not used if the program has completed this future. */
+        private CompletableFuture<Boolean> bypass() {
+            return IS_CALLBACK.get() ? call.handle((result, failure) -> !isDone()) : completedFuture(false);
+        }
+
+        @Override
+        public T join() {
+            return bypass().join() ? call.join() : super.join();
+        }
+
+        @Override
+        public T get() throws InterruptedException, ExecutionException {
+            return bypass().get() ? call.get() : super.get();
+        }
+
+        @Override
+        public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+            return bypass().get(timeout, unit) ? call.get() : super.get(timeout, unit);
+        }
+    }
+}
