@@ -3,7 +3,6 @@ package io.trivet.client;
 import static io.trivet.client.FakeNode.answer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.net.URI;
@@ -63,13 +62,15 @@ class HostsTest {
         }
     }
 
-    /** Only the name tells a proxy which site is meant, and the client cannot say it at other addresses. */
+    /** Only the name tells a proxy which site is meant. */
     @Test
-    void when_anotherSiteAnswersAtAnAddress_then_thatIsNoAnswer() throws Exception {
-        try (FakeNode site = new FakeNode(answer(200, "<html>", "Content-Type: text/html"));
-                TrivetClient client = Clients.of(Duration.ofSeconds(30), named("several.test", site.uri()))) {
-            TrivetException e = assertThrows(TrivetException.class, client::status);
-            assertTrue(e.getMessage().contains("is no Trivet node"), e.getMessage());
+    void when_aHostIsReachedAtItsSecondAddress_then_theRequestNamesIt() throws Exception {
+        try (FakeNode node = new FakeNode(FOUND);
+                TrivetClient client = Clients.of(Duration.ofSeconds(30), named("several.test", node.uri()))) {
+            client.get("a");
+            assertEquals(
+                    "several.test:" + node.uri().getPort(),
+                    node.take().headers().get("host"));
         }
     }
 }

@@ -19,6 +19,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks that are lost in all the ways there are. */
 class LockTest {
@@ -115,6 +117,28 @@ class LockTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void when_theThreadIsInterrupted_then_closeStillWaitsForTheRelease(boolean isLease) throws Exception {
+        try (FakeNode node = new FakeNode(isLease ? answer(201, "{\"id\":\"17\"}") : GRANTED, SILENCE);
+                TrivetClient client = Clients.of(clock, TIMEOUT, node.uri())) {
+            AutoCloseable held = isLease ? client.lease(TTL) : client.lock("job");
+            FutureTask<Boolean> close = new FutureTask<>(() -> {
+                Thread.currentThread().interrupt();
+                held.close();
+                return Thread.interrupted();
+            });
+            Thread closer = new Thread(close);
+            closer.start();
+            node.take();
+            node.take();
+            Poll.until(() -> close.isDone() || closer.getState() == Thread.State.TIMED_WAITING);
+            assertFalse(close.isDone());
+            node.respond(1, answer(204, ""));
+            assertTrue(close.get(), "it stays interrupted");
+        }
+    }
+
     @Test
     void when_theGrantMayBeOld_then_itIsRenewedBeforeAnybodyReliesOnIt() throws Exception {
         // The first request gets no answer in its third of the timeout. The lock may have been granted since then.
@@ -206,7 +230,7 @@ class LockTest {
 
     /** Its connection is kept alive by the server for longer than anybody would wait for this test. */
     @Test
-    void when_aClientIsClosed_then_theThreadsOfTheJdksClientEndToo() throws Exception {
+    void when_aClientIsClosed_then_itsThreadsEndThoughAConnectionIsIdle() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             exchange.getResponseHeaders().add("ETag", "\"7\"");
@@ -244,7 +268,7 @@ class LockTest {
                     OutcomeUnknownException.class,
                     assertThrows(Exception.class, pending::get).getCause());
             Poll.until(() -> Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().equals("trivet-client")));
+                    .noneMatch(thread -> thread.getName().startsWith("trivet-client")));
         }
     }
 }

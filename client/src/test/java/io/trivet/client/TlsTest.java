@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +17,8 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -23,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node with a certificate that only some know. */
 class TlsTest {
@@ -33,16 +39,34 @@ class TlsTest {
 
     private SSLContext context;
     private HttpsServer server;
+    private volatile String protocol = "TLSv1.3";
+    private volatile byte[] echoed;
 
     @BeforeEach
     void start() throws Exception {
         context = context(folder.resolve("store.p12"));
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(context));
+        server.setHttpsConfigurator(new HttpsConfigurator(context) {
+            @Override
+            public void configure(HttpsParameters parameters) {
+                parameters.setProtocols(new String[] {protocol});
+            }
+        });
         server.createContext("/", exchange -> {
             exchange.getResponseHeaders().add("Kv-Revision", "7");
             exchange.sendResponseHeaders(200, 2);
             exchange.getResponseBody().write(new byte[] {'o', 'k'});
+            exchange.close();
+        });
+        server.createContext("/v1/txn", exchange -> {
+            echoed = exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(200, echoed.length);
+            exchange.getResponseBody().write(echoed);
+            exchange.close();
+        });
+        server.createContext("/v1/snapshot", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(echoed);
             exchange.close();
         });
         server.start();
@@ -100,6 +124,19 @@ class TlsTest {
         try (TrivetClient client = client().sslContext(context).build()) {
             assertEquals("ok", client.get("a").orElseThrow().text());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void when_bodiesSpanManyRecords_then_theyArriveWhole(String version) {
+        protocol = version;
+        String text = IntStream.range(0, 200_000).mapToObj(String::valueOf).collect(Collectors.joining(","));
+        ByteArrayOutputStream streamed = new ByteArrayOutputStream();
+        try (TrivetClient client = client().sslContext(context).build()) {
+            assertEquals(text, client.transact(text.getBytes(StandardCharsets.UTF_8)));
+            client.backup(streamed);
+        }
+        assertEquals(text, streamed.toString(StandardCharsets.UTF_8));
     }
 
     /** The certificate is for the address as well, which does not count. */

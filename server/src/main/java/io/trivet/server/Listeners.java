@@ -20,6 +20,7 @@ import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.SocketException;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** What listens to clients from the first phase of a start on. Until the node serves, it responds with what the node is waiting for. */
@@ -41,7 +42,7 @@ final class Listeners {
     private final Counter rejoins;
 
     /** @throws Refusal when a certificate cannot be used, or an address is not available, that for members included */
-    Listeners(Scheduler scheduler, NodeConfig config, MemoryBudget budget, Parts parts) {
+    Listeners(Scheduler scheduler, NodeConfig config, MemoryBudget budget, Parts parts, BooleanSupplier isIsolated) {
         this.scheduler = scheduler;
         this.config = config;
         this.parts = parts;
@@ -59,7 +60,7 @@ final class Listeners {
         TlsConnections httpTls =
                 openTls("http", config.http().tls(), config.http().ioThreads());
         raftTls = openTls("raft", config.raft().tls(), 1);
-        clients = parts.add(IoThreads.start("trivet-clients", config.http().ioThreads()));
+        clients = parts.add(IoThreads.start("trivet-clients", config.http().ioThreads(), isIsolated));
         try {
             http = new HttpServer(scheduler, config, memory, clients, httpTls, audit, metrics, scrapes);
         } catch (RuntimeException e) {

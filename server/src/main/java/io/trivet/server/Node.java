@@ -18,6 +18,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,14 +36,15 @@ public final class Node implements AutoCloseable {
     private final Host host;
     private final FatalErrorHandler fatal;
     private final Parts parts = new Parts();
-    private final NodeControl control = new NodeControl();
+    private final NodeControl control;
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile @Nullable Start latest;
     private volatile @Nullable ClusterService cluster;
 
-    private Node(NodeConfig config, Host host) {
+    private Node(NodeConfig config, Host host, BooleanSupplier isIsolated) {
+        this.control = new NodeControl(isIsolated);
         this.config = config;
         this.host = host;
         this.fatal = Objects.requireNonNullElseGet(host.exit(), SelfStop::new);
@@ -50,7 +52,16 @@ public final class Node implements AutoCloseable {
 
     /** Returns at once. The node soon listens, and responds with what it is waiting for. */
     public static Node start(NodeConfig config, Host host) {
-        Node node = new Node(config, host);
+        return start(config, host, () -> false);
+    }
+
+    /**
+     * Starts a node that a test can partition.
+     *
+     * @param isIsolated while it holds, the node exchanges no message with other members
+     */
+    public static Node start(NodeConfig config, Host host, BooleanSupplier isIsolated) {
+        Node node = new Node(config, host, isIsolated);
         Thread thread = Threads.named("trivet-node").newThread(node::run);
         thread.setContextClassLoader(Node.class.getClassLoader()); // all its threads inherit that
         thread.start();
@@ -126,7 +137,13 @@ public final class Node implements AutoCloseable {
         control.stop();
     }
 
-    /** The same without a transfer of the leadership, for when all members stop. */
+    /** Begins to stop as a crash appears from outside: it closes the connections first. The files are still closed in order. */
+    public void kill() {
+        control.isKilled = true;
+        stop();
+    }
+
+    /** Begins to stop without a transfer of the leadership, for when all members stop. */
     public void stopWithCluster() {
         control.transfersLeadership = false;
         stop();

@@ -1,11 +1,15 @@
 package io.trivet.server;
 
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Passes requests to stop or restart to the thread of a {@link Node}. Thread-safe. */
 final class NodeControl {
     volatile boolean transfersLeadership = true;
+    volatile boolean isKilled;
+    private final BooleanSupplier isPartitioned;
+    private volatile boolean isDisconnected;
     private boolean mustStop;
     private boolean mustRestart;
     private @Nullable Thread waiter;
@@ -13,6 +17,20 @@ final class NodeControl {
     /** A step of a start that may wait for other members for ever. */
     interface Wait<T> {
         T run() throws IOException, InterruptedException;
+    }
+
+    NodeControl(BooleanSupplier isPartitioned) {
+        this.isPartitioned = isPartitioned;
+    }
+
+    /** Whether the node must exchange no message with other members. */
+    boolean isIsolated() {
+        return isDisconnected || isPartitioned.getAsBoolean();
+    }
+
+    /** Isolates the node for good. */
+    void disconnect() {
+        isDisconnected = true;
     }
 
     synchronized void stop() {

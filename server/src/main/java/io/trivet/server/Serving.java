@@ -128,7 +128,10 @@ final class Serving {
         ServingMonitor serving = local.opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
         serving.start();
         local.opened(() -> {
-            if (control.transfersLeadership) {
+            if (control.isKilled) {
+                http.abort(); // first, or clients would get errors for the lost members
+                control.disconnect();
+            } else if (control.transfersLeadership) {
                 raft.handOver(); // the first thing that a stopping node does, while it still serves
             }
         });

@@ -96,7 +96,7 @@ final class Start {
         DataFolder folder = parts.add(DataFolder.open(config));
         locked = folder;
         MemoryBudget memory = MemoryBudget.of(config, host.memoryShares());
-        Listeners listeners = new Listeners(scheduler, config, memory, parts);
+        Listeners listeners = new Listeners(scheduler, config, memory, parts, control::isIsolated);
         http = listeners.http;
         host.supervisor().listens(listeners.http::readiness, listeners.clients.each());
         RepairMetrics.register(listeners.metrics, folder);

@@ -66,6 +66,7 @@ final class FrameConnection {
     }
 
     private final Scheduler scheduler;
+    private final IoThreads threads;
     private final StreamConnection connection;
     private final ConduitStreamSourceChannel source;
     private final ConduitStreamSinkChannel sink;
@@ -90,8 +91,10 @@ final class FrameConnection {
     private volatile long waitingBytes;
     private volatile long activeAt;
 
-    private FrameConnection(Scheduler scheduler, StreamConnection connection, boolean opened, Receiver receiver) {
+    private FrameConnection(
+            Scheduler scheduler, IoThreads threads, StreamConnection connection, boolean opened, Receiver receiver) {
         this.scheduler = scheduler;
+        this.threads = threads;
         this.connection = connection;
         this.source = connection.getSourceChannel();
         this.sink = connection.getSinkChannel();
@@ -105,9 +108,9 @@ final class FrameConnection {
     }
 
     /** A connection that this node has opened. Nothing is received before {@link #start}. */
-    static FrameConnection opened(Scheduler scheduler, StreamConnection connection, Receiver receiver)
-            throws IOException {
-        FrameConnection opened = new FrameConnection(scheduler, connection, true, receiver);
+    static FrameConnection opened(
+            Scheduler scheduler, IoThreads threads, StreamConnection connection, Receiver receiver) throws IOException {
+        FrameConnection opened = new FrameConnection(scheduler, threads, connection, true, receiver);
         try {
             opened.send(PROTOCOL, Message.HELLO);
         } catch (IOException e) {
@@ -118,8 +121,9 @@ final class FrameConnection {
     }
 
     /** A connection that another node has opened. Nothing is received before {@link #start}. */
-    static FrameConnection accepted(Scheduler scheduler, StreamConnection connection, Receiver receiver) {
-        return new FrameConnection(scheduler, connection, false, receiver);
+    static FrameConnection accepted(
+            Scheduler scheduler, IoThreads threads, StreamConnection connection, Receiver receiver) {
+        return new FrameConnection(scheduler, threads, connection, false, receiver);
     }
 
     /** Starts to receive; must be called once. */
@@ -181,6 +185,7 @@ final class FrameConnection {
      * @throws IOException when the connection is closed or has to be; the message may have arrived nevertheless
      */
     void send(long call, Message message) throws IOException {
+        threads.requireConnected();
         ByteBuffer bytes = frame(call, message);
         synchronized (waiting) {
             if (!connection.isOpen()) {
@@ -280,6 +285,7 @@ final class FrameConnection {
     /** Returns the number of bytes, or -1 at the end. */
     private int readOnce() throws IOException {
         int read = source.read(in);
+        threads.requireConnected();
         if (read < 0) {
             close();
         } else if (read > 0) {

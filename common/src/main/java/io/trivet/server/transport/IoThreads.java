@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.xnio.OptionMap;
@@ -24,13 +25,25 @@ public final class IoThreads implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final XnioWorker worker;
+    private final BooleanSupplier isIsolated;
 
-    private IoThreads(XnioWorker worker) {
+    private IoThreads(XnioWorker worker, BooleanSupplier isIsolated) {
         this.worker = worker;
+        this.isIsolated = isIsolated;
     }
 
     /** Starts threads whose names begin with this; they are daemons. */
     public static IoThreads start(String name, int threads) {
+        return start(name, threads, () -> false);
+    }
+
+    /** Starts further threads of the same node, which are isolated together with these. */
+    public IoThreads startSibling(String name, int threads) {
+        return start(name, threads, isIsolated);
+    }
+
+    /** @param isIsolated while it holds, the connections to other members on these threads close when they are used */
+    public static IoThreads start(String name, int threads, BooleanSupplier isIsolated) {
         OptionMap options = OptionMap.builder()
                 .set(Options.WORKER_NAME, name)
                 .set(Options.WORKER_IO_THREADS, threads)
@@ -40,9 +53,16 @@ public final class IoThreads implements AutoCloseable {
                 .set(Options.THREAD_DAEMON, true)
                 .getMap();
         try {
-            return new IoThreads(Xnio.getInstance().createWorker(options));
+            return new IoThreads(Xnio.getInstance().createWorker(options), isIsolated);
         } catch (IOException e) {
             throw new UncheckedIOException("no I/O threads can be had", e);
+        }
+    }
+
+    /** Fails while a test has partitioned this node from the other members. */
+    void requireConnected() throws IOException {
+        if (isIsolated.getAsBoolean()) {
+            throw new IOException("this node is isolated");
         }
     }
 

@@ -54,6 +54,7 @@ public final class Listener implements AutoCloseable {
     private static final int MAX_REFUSALS = 1000;
 
     private final Scheduler scheduler;
+    private final IoThreads threads;
     private final Supplier<Handler> handlers;
     private final @Nullable TlsConnections tls;
     private final Set<InboundSession> sessions = ConcurrentHashMap.newKeySet();
@@ -71,6 +72,7 @@ public final class Listener implements AutoCloseable {
             Supplier<Handler> handlers)
             throws IOException {
         this.scheduler = scheduler;
+        this.threads = threads;
         this.handlers = handlers;
         this.tls = tls;
         int connections = OpenFiles.ofProcess().forMembers();
@@ -182,7 +184,7 @@ public final class Listener implements AutoCloseable {
 
         InboundSession(StreamConnection accepted) {
             this.accepted = accepted;
-            connection = FrameConnection.accepted(scheduler, accepted, this);
+            connection = FrameConnection.accepted(scheduler, threads, accepted, this);
         }
 
         @Override

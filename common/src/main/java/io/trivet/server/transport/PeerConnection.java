@@ -334,7 +334,7 @@ public final class PeerConnection implements AutoCloseable {
         private final AtomicBoolean isChecked = new AtomicBoolean();
 
         Session(StreamConnection opened) throws IOException {
-            connection = FrameConnection.opened(scheduler, opened, this);
+            connection = FrameConnection.opened(scheduler, threads, opened, this);
         }
 
         boolean isVerified() {

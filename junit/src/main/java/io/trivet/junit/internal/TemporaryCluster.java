@@ -1,6 +1,7 @@
 package io.trivet.junit.internal;
 
 import io.trivet.junit.TrivetCluster;
+import io.trivet.junit.TrivetLink;
 import io.trivet.junit.TrivetNode;
 import io.trivet.server.Host;
 import io.trivet.server.Node;
@@ -15,7 +16,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,7 +45,8 @@ public final class TemporaryCluster implements TrivetCluster {
     private final List<Member> members;
     private final List<String> settings = new CopyOnWriteArrayList<>(SMALL);
     private final Ports ports = new Ports();
-    private @Nullable Open open;
+    private final Set<TrivetLink> links = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable Open open;
     private boolean wasClosed;
 
     private record Open(Path directory, EmbeddedCluster cluster) {}
@@ -77,7 +81,7 @@ public final class TemporaryCluster implements TrivetCluster {
     public synchronized TrivetCluster start() {
         if (open != null) {
             members.forEach(Member::launch);
-            awaitReady();
+            awaitReadyWithQuorum();
             return this;
         }
         Path directory = DataDirectories.create();
@@ -89,6 +93,7 @@ public final class TemporaryCluster implements TrivetCluster {
             return this;
         } catch (RuntimeException | Error e) { // the caller has nothing to close
             close();
+            NativeLibrary.checkNoexec(e);
             throw e;
         }
     }
@@ -126,11 +131,34 @@ public final class TemporaryCluster implements TrivetCluster {
         cluster().awaitReady();
     }
 
+    private void awaitReadyWithQuorum() {
+        if (members.stream().filter(Member::isConnected).count() > ids.size() / 2) {
+            awaitReady();
+        }
+    }
+
+    @Override
+    public synchronized TrivetLink link() {
+        TrivetLink link = new ProxyLink(endpoints(), links::remove);
+        links.add(link);
+        return link;
+    }
+
+    @Override
+    public synchronized void heal() {
+        links.forEach(TrivetLink::heal);
+        if (members.stream().anyMatch(Member::isIsolated)) {
+            ids.forEach(cluster()::heal);
+            awaitReadyWithQuorum();
+        }
+    }
+
     @Override
     public synchronized void close() {
         Open closing = open;
         open = null;
         wasClosed = true;
+        links.forEach(TrivetLink::close);
         if (closing != null) {
             members.forEach(member -> member.own.clear());
             try (ports) {
@@ -189,8 +217,12 @@ public final class TemporaryCluster implements TrivetCluster {
                     && !node().stopped().isDone();
         }
 
+        boolean isConnected() {
+            return isRunning() && !isIsolated();
+        }
+
         boolean leads() {
-            return node().isLeader() && node().readiness().ok();
+            return !isIsolated() && node().isLeader() && node().readiness().ok();
         }
 
         void launch() {
@@ -211,9 +243,7 @@ public final class TemporaryCluster implements TrivetCluster {
                     stop();
                     throw new IllegalStateException(id + " has stopped: " + failure.getMessage(), failure);
                 });
-                if (members.stream().filter(Member::isRunning).count() > ids.size() / 2) {
-                    awaitReady();
-                }
+                awaitReadyWithQuorum();
             }
         }
 
@@ -222,6 +252,41 @@ public final class TemporaryCluster implements TrivetCluster {
             synchronized (TemporaryCluster.this) {
                 if (open != null) {
                     open.cluster().stop(id);
+                }
+            }
+        }
+
+        @Override
+        public void kill() {
+            synchronized (TemporaryCluster.this) {
+                if (open != null) {
+                    open.cluster().kill(id);
+                }
+            }
+        }
+
+        @Override
+        public void isolate() {
+            if (ids.size() == 1) {
+                throw new IllegalStateException(id + " has no other members; use link().cut() to disconnect a client");
+            }
+            synchronized (TemporaryCluster.this) {
+                cluster().isolate(id);
+            }
+        }
+
+        @Override
+        public boolean isIsolated() {
+            Open current = open;
+            return current != null && current.cluster().isIsolated(id);
+        }
+
+        @Override
+        public void heal() {
+            synchronized (TemporaryCluster.this) {
+                if (isIsolated()) {
+                    cluster().heal(id);
+                    awaitReadyWithQuorum();
                 }
             }
         }

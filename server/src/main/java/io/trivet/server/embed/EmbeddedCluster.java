@@ -41,6 +41,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     private final Host host;
     private final Map<String, Member> members = new ConcurrentHashMap<>();
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
+    private final Set<String> isolated = ConcurrentHashMap.newKeySet();
 
     /** @param dataDirs by ID; a node's configuration file is written beside its directory */
     public EmbeddedCluster(String clusterId, Function<String, Path> dataDirs, IntSupplier ports, Host host) {
@@ -95,7 +96,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Starts a node without waiting for it. One that runs with this ID is stopped first. */
     public Node start(NodeConfig config) {
         stop(config.nodeId());
-        Node node = Node.start(config, host);
+        Node node = Node.start(config, host, () -> isIsolated(config.nodeId()));
         nodes.put(config.nodeId(), node);
         return node;
     }
@@ -105,11 +106,26 @@ public final class EmbeddedCluster implements AutoCloseable {
         return new TreeMap<>(nodes);
     }
 
-    /** Waits until all of {@link #nodes} are ready. */
+    /** Disconnects a node from the other members until {@link #heal}, also over restarts. */
+    public void isolate(String id) {
+        isolated.add(id);
+    }
+
+    public void heal(String id) {
+        isolated.remove(id);
+    }
+
+    public boolean isIsolated(String id) {
+        return isolated.contains(id);
+    }
+
+    /** Waits until all of {@link #nodes} are ready that are not isolated. */
     public void awaitReady() {
         await(
                 "all nodes to be ready",
-                () -> nodes.values().stream().allMatch(node -> node.readiness().ok()));
+                () -> nodes.values().stream()
+                        .allMatch(node -> isIsolated(node.config().nodeId())
+                                || node.readiness().ok()));
     }
 
     /** Also waits for the entries that a new cluster writes by itself, so that each run has the same revisions. */
@@ -155,6 +171,12 @@ public final class EmbeddedCluster implements AutoCloseable {
             node.stopped().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
             nodes.remove(id, node);
         }
+    }
+
+    /** Calls {@link Node#kill}, and waits. Does nothing for a node that does not run. */
+    public void kill(String id) {
+        Optional.ofNullable(nodes.get(id)).ifPresent(Node::kill);
+        stop(id);
     }
 
     /** Stops all nodes. They can be started again. */

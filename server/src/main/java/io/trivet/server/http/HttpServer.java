@@ -243,6 +243,12 @@ public final class HttpServer {
         }
     }
 
+    /** Closes the listener and all connections, without a response to any request in progress. Blocks until they are closed. */
+    public void abort() {
+        IoUtils.safeClose(listener);
+        connections.abort().join();
+    }
+
     /** Closes the listener. Connections end with their threads. */
     public void stop() {
         IoUtils.safeClose(listener);

@@ -1,6 +1,7 @@
 package io.trivet.server.archive.bucket;
 
 import io.trivet.server.archive.bucket.S3Proxy.Route;
+import io.trivet.server.concurrent.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -22,7 +23,10 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -53,6 +57,13 @@ final class S3Transport implements SdkHttpClient {
     private static final Set<String> SET_BY_CLIENT = Set.of("host", "content-length", "connection", "expect");
 
     private final HttpClient client;
+
+    /**
+     * One thread for each caller that waits for a response. {@code sendAsync} would need the common pool, or start a thread for each
+     * response.
+     */
+    private final ExecutorService senders = Executors.newCachedThreadPool(Threads.named("trivet-s3"));
+
     private final Duration timeout;
     private final S3Proxy proxy;
     private volatile @Nullable Route route;
@@ -120,7 +131,8 @@ final class S3Transport implements SdkHttpClient {
             boolean completes = head.method() == SdkHttpMethod.POST
                     && head.rawQueryParameters().containsKey("uploadId");
             Body body = new Body();
-            var pending = client.sendAsync(translate(head), HttpResponse.BodyHandlers.ofPublisher());
+            HttpRequest translated = translate(head);
+            var pending = senders.submit(() -> send(translated));
             HttpResponse<Flow.Publisher<List<ByteBuffer>>> response;
             try {
                 response = await(timeout.multipliedBy(completes ? TIMEOUTS_TO_COMPLETE : 1), () -> poll(pending));
@@ -143,6 +155,16 @@ final class S3Transport implements SdkHttpClient {
                             .build())
                     .responseBody(AbortableInputStream.create(body, body::close))
                     .build();
+        }
+
+        /** Undoes the copy of a failure that a blocking send makes, which keeps only a few types. */
+        private HttpResponse<Flow.Publisher<List<ByteBuffer>>> send(HttpRequest translated)
+                throws IOException, InterruptedException {
+            try {
+                return client.send(translated, HttpResponse.BodyHandlers.ofPublisher());
+            } catch (IOException e) {
+                throw e.getCause() instanceof IOException original ? original : e;
+            }
         }
 
         private HttpRequest translate(SdkHttpRequest head) {
@@ -181,7 +203,7 @@ final class S3Transport implements SdkHttpClient {
             };
         }
 
-        private <T> @Nullable T poll(CompletableFuture<T> pending) throws IOException, InterruptedException {
+        private <T> @Nullable T poll(Future<T> pending) throws IOException, InterruptedException {
             try {
                 return pending.get(TICK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {

@@ -96,7 +96,8 @@ final class TlsConduit implements Conduit {
     public boolean read(ByteBuffer into) throws IOException {
         decrypt(into);
         int count = 1;
-        while (count > 0 && into.remaining() >= in.capacity() && !engine.isInboundDone()) {
+        // The engine wants room for a record even while it has only a part of it.
+        while (count > 0 && into.remaining() >= 2 * in.capacity() && !engine.isInboundDone()) {
             count = socket.read(in);
             decrypt(into);
         }

@@ -53,8 +53,8 @@ public final class MemberNetwork implements AutoCloseable {
 
     private final Address address;
     private final Supplier<NodeIdentity> directory;
-    private final IoThreads requestThread = IoThreads.start("trivet-members", 1);
-    private final IoThreads replicationThread = IoThreads.start("trivet-replication", 1);
+    private final IoThreads requestThread;
+    private final IoThreads replicationThread;
     private final ExecutorService voteThreads;
     private final ExecutorService termThread;
     private final PeerConnections replication;
@@ -82,6 +82,8 @@ public final class MemberNetwork implements AutoCloseable {
             Function<PeerRequest, CompletableFuture<PeerResponse>> handler) {
         this.directory = directory;
         address = config.raft().listen();
+        requestThread = clients.startSibling("trivet-members", 1);
+        replicationThread = clients.startSibling("trivet-replication", 1);
         voteThreads = scheduler.pool("trivet-votes", VOTE_THREADS);
         termThread = scheduler.pool("trivet-term", 1);
         leader = new LeaderConnection(scheduler);

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -273,7 +274,7 @@ public final class ClientConnection {
     public static void closeIfFull(HttpServerExchange exchange) {
         ClientConnection client = of(exchange);
         if (client.isSocketFull()) {
-            client.cutOff();
+            client.abort();
         }
     }
 
@@ -298,8 +299,10 @@ public final class ClientConnection {
         }
     }
 
-    private void cutOff() {
-        Threads.execute(channel.getIoThread(), () -> IoUtils.safeClose(channel));
+    /** Closes the connection on its thread, whatever is in progress. */
+    CompletableFuture<Void> abort() {
+        return CompletableFuture.runAsync(
+                () -> IoUtils.safeClose(channel), task -> Threads.execute(channel.getIoThread(), task));
     }
 
     /** Ends a request of which nothing was done, and says so. */
@@ -340,7 +343,7 @@ public final class ClientConnection {
         if (idleNanos(now) > timeout && (isSilent || !isGrpc)) {
             closeIdle();
         } else if (frames != null && isSilent) {
-            cutOff();
+            abort();
         } else if (frames != null && !isAsked && now - heardAt > timeout / 2) {
             isAsked = true;
             askedAt = now;

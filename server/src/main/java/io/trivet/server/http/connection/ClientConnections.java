@@ -14,6 +14,7 @@ import io.undertow.server.protocol.http.HttpOpenListener;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xnio.IoUtils;
 import org.xnio.StreamConnection;
 import org.xnio.XnioIoThread;
 
@@ -72,6 +74,7 @@ public final class ClientConnections {
 
     private boolean isLeaving;
     private volatile boolean isStopping;
+    private volatile boolean isAborted;
 
     /**
      * @param tls null for connections without
@@ -120,6 +123,10 @@ public final class ClientConnections {
         ClientConnection client = new ClientConnection(scheduler, connection, undertow, memory, timeouts);
         memory.lasting().take(FlowLimits.CONNECTION_BYTES);
         open.add(client);
+        if (isAborted) {
+            IoUtils.safeClose(connection);
+            return;
+        }
         makeRoom(connection.getIoThread());
         WriteTimeout.on(scheduler, connection, http.idleTimeout()); // below TLS it sees what really goes out
         Consumer<StreamConnection> served = prepared -> {
@@ -216,6 +223,13 @@ public final class ClientConnections {
     public void refuseGrpc() {
         isStopping = true;
         open.forEach(ClientConnection::bidFarewell);
+    }
+
+    /** Closes all connections, and those that are still being accepted. */
+    public CompletableFuture<Void> abort() {
+        isAborted = true;
+        return CompletableFuture.allOf(
+                open.stream().map(ClientConnection::abort).toArray(CompletableFuture<?>[]::new));
     }
 
     private void closeIdle() {
