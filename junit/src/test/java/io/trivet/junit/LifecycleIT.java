@@ -169,7 +169,6 @@ class LifecycleIT {
     void when_theTemporaryDirectoryIsNoexec_then_theFailureSaysSo(@TempDir Path directory) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "unshare",
-                "--map-root-user",
                 "--mount",
                 "sh",
                 "-c",
@@ -181,7 +180,7 @@ class LifecycleIT {
                                 .start()
                                 .waitFor()
                         == 0,
-                "needs a mount namespace");
+                "needs root, to mount");
         command.addAll(JavaProcess.of(List.of("-Djava.io.tmpdir=" + directory), Starter.class)
                 .command());
 

@@ -10,6 +10,7 @@ import io.trivet.torture.expiry.ExpiringClient;
 import io.trivet.torture.expiry.Lifetime;
 import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.history.History;
+import io.trivet.torture.lock.ElectionClient;
 import io.trivet.torture.lock.Holding;
 import io.trivet.torture.lock.JavaLockClient;
 import io.trivet.torture.lock.LockClient;
@@ -17,6 +18,8 @@ import io.trivet.torture.multikey.Call;
 import io.trivet.torture.multikey.MultiKeyClient;
 import io.trivet.torture.multikey.Node;
 import io.trivet.torture.multikey.Session;
+import io.trivet.torture.recipe.CacheClient;
+import io.trivet.torture.recipe.RegistrationClient;
 import io.trivet.torture.watch.Watcher;
 import io.trivet.torture.workload.Futures;
 import io.trivet.torture.workload.RecordingClient;
@@ -24,6 +27,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -50,6 +54,7 @@ final class Load implements AutoCloseable {
     private static final int EXPIRING_CLIENTS = 2;
     private static final int FIRST_LOCK_CLIENT = 6000;
     private static final int LOCK_CLIENTS = 3;
+    private static final int CANDIDATE = 6500;
     private static final int COMPACTOR = 7000;
     private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -77,6 +82,9 @@ final class Load implements AutoCloseable {
     private final LongAdder etcdResponses = new LongAdder();
     private final List<Node> nodes;
     private final Compactor compactor;
+    private final ElectionClient election;
+    private final RegistrationClient registration;
+    private final CacheClient cache;
     private volatile boolean paused;
     private volatile boolean slowed;
     private volatile boolean stopped;
@@ -89,11 +97,17 @@ final class Load implements AutoCloseable {
                 .toList();
         compactor =
                 new Compactor(nodes.stream().map(Node::client).toList(), watchers, history, options.random(COMPACTOR));
+        List<URI> addresses = cluster.nodes().stream().map(NodeProcess::http).toList();
+        Session candidate = new Session(CANDIDATE, nodes, multiKeyCalls, history);
+        election = new ElectionClient(candidate, addresses, token, options.random(CANDIDATE), this::awaitTurn);
+        registration = new RegistrationClient(addresses, token, history, this::awaitTurn);
+        cache = new CacheClient(addresses, token, history, this::awaitTurn);
     }
 
     /**
      * Starts the clients, for each node one probe that writes and one that reads, a few clients whose calls are about
-     * several keys, those that watch, those whose records end by themselves, and those that lock. Their numbers begin at 0,
+     * several keys, those that watch, those whose records end by themselves, those that lock, and the Java client's
+     * recipes. Their numbers begin at 0,
      * 1000, 2000 and so on.
      */
     static Load start(LocalCluster cluster, Torture options, History history) {
@@ -134,7 +148,10 @@ final class Load implements AutoCloseable {
             load.locking.add(
                     new JavaLockClient(session, addresses, token, usesLease, options.random(i), load::awaitTurn));
         }
+        load.locking.add(load.election);
         load.locking.forEach(load::run);
+        load.run(load.registration);
+        load.run(load.cache);
         for (int i = 0; i <= nodes.size(); i++) {
             List<String> watched = i < nodes.size() ? List.of() : SOME_PREFIXES;
             load.watchers.add(new Watcher(
@@ -196,6 +213,15 @@ final class Load implements AutoCloseable {
     /** How many requests about single keys have succeeded with etcd's API. */
     long etcdResponses() {
         return etcdResponses.sum();
+    }
+
+    /** What the clients of the Java client's recipes have checked so far. */
+    Map<String, Long> recipeChecks() {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        counts.put("comebacks of an election", election.comebacks());
+        counts.put("recoveries of a registration", registration.recoveries());
+        counts.put("comparisons of a cache", cache.comparisons());
+        return counts;
     }
 
     /** Makes a token that allows to write all keys, and nothing else. */

@@ -12,6 +12,7 @@ import io.trivet.torture.fault.FaultRunner;
 import io.trivet.torture.history.History;
 import io.trivet.torture.lock.LockClient;
 import io.trivet.torture.prelude.Prelude;
+import io.trivet.torture.recipe.RegistrationClient;
 import java.util.List;
 import java.util.Map;
 
@@ -36,7 +37,7 @@ final class Pauses implements Clients, Prelude.Cutover {
     public void pause() {
         load.pause(true);
         Poll.until("the clients have paused", Operator.TIMEOUT, load::hasPaused);
-        for (String prefix : List.of(ExpiringClient.PREFIX, LockClient.PREFIX)) {
+        for (String prefix : List.of(ExpiringClient.PREFIX, LockClient.PREFIX, RegistrationClient.PREFIX)) {
             cluster.operator()
                     .call(
                             "all of " + prefix + " has expired",

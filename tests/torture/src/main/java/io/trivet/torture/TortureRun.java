@@ -27,6 +27,7 @@ import io.trivet.torture.multikey.Call;
 import io.trivet.torture.multikey.MultiKeyClient;
 import io.trivet.torture.multikey.Replay;
 import io.trivet.torture.prelude.Prelude;
+import io.trivet.torture.recipe.RegistrationClient;
 import io.trivet.torture.report.HtmlPage;
 import io.trivet.torture.watch.Event;
 import io.trivet.torture.watch.RevisionTimes;
@@ -78,8 +79,12 @@ final class TortureRun {
     private static final int PRIORITIES = 8001;
 
     /** Begin the keys that change also without a recorded call. */
-    private static final List<String> UNRECORDED =
-            List.of(MultiKeyClient.FILLER, ExpiringClient.PREFIX, LockClient.PREFIX, FaultRunner.KEYS);
+    private static final List<String> UNRECORDED = List.of(
+            MultiKeyClient.FILLER,
+            ExpiringClient.PREFIX,
+            LockClient.PREFIX,
+            RegistrationClient.PREFIX,
+            FaultRunner.KEYS);
 
     private final Torture options;
     private final Optional<Prelude> prelude;

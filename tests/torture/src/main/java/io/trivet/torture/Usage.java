@@ -38,6 +38,7 @@ record Usage(Map<String, Long> counts) {
                         answered,
                         write -> write.isAppliedWrite()
                                 && Objects.toString(write.result(), "").length() >= LONG));
+        counts.putAll(load.recipeChecks());
         counts.put("compactions", load.compactor().compactions());
         counts.put("member changes", (long) cluster.operator().memberChanges());
         counts.put(

@@ -75,7 +75,7 @@ class LibrariesIT {
         for (String java : List.of("$(command -v java)", System.getProperty("java.home") + "/bin/java")) {
             String output = shell("cd shop; mkdir -p tmp; mvn test -DargLine=-Djava.io.tmpdir=$PWD/tmp -Djvm=\"" + java
                     + "\" -Dtrivet.repository=" + repository + " 2>&1");
-            assertTrue(output.contains("Tests run: 5, Failures: 0, Errors: 0, Skipped: 0"), output);
+            assertTrue(output.contains("Tests run: 8, Failures: 0, Errors: 0, Skipped: 0"), output);
             Poll.until(
                     "no temporary files",
                     () -> shell("find shop/tmp -maxdepth 1 -name 'trivet*'").isEmpty());

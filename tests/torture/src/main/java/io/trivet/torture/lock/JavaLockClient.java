@@ -3,15 +3,14 @@ package io.trivet.torture.lock;
 import io.trivet.client.Lease;
 import io.trivet.client.Lock;
 import io.trivet.client.LockLostException;
-import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.testing.Poll;
+import io.trivet.torture.client.JavaClient;
 import io.trivet.torture.multikey.Session;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +28,7 @@ public final class JavaLockClient extends LockClient {
     /** A release must get through while so many writes do. */
     private static final int MAX_WRITES_AFTER_CLOSE = 100;
 
-    private final AtomicBoolean isOffline = new AtomicBoolean();
-    private final TrivetClient client;
+    private final JavaClient client;
     private final boolean usesLease;
     private End end = End.CLOSE;
 
@@ -51,15 +49,7 @@ public final class JavaLockClient extends LockClient {
             Session session, List<URI> nodes, String token, boolean usesLease, Random random, BooleanSupplier stopped) {
         super(session, nodes.size(), random, stopped);
         this.usesLease = usesLease;
-        this.client = TrivetClient.builder(nodes.stream().map(URI::toString).toArray(String[]::new))
-                .timeout(TTL)
-                .token(() -> {
-                    if (isOffline.get()) { // no request leaves the client
-                        throw new IllegalStateException("offline");
-                    }
-                    return token;
-                })
-                .build();
+        this.client = new JavaClient(nodes, token, TTL);
     }
 
     @Override
@@ -71,9 +61,10 @@ public final class JavaLockClient extends LockClient {
 
     @Override
     void take(String key, String value) {
-        try (Lease lease = usesLease ? client.lease(TTL) : null) {
+        try (Lease lease = usesLease ? client.calls().lease(TTL) : null) {
             long start = System.nanoTime();
-            client.tryLock(key, TTL, o -> (lease == null ? o.ttl(TTL) : o.lease(lease)).value(value))
+            client.calls()
+                    .tryLock(key, TTL, o -> (lease == null ? o.ttl(TTL) : o.lease(lease)).value(value))
                     .ifPresent(lock -> hold(lock, lease, new Holding(key, lock.token(), value, TTL, start), start));
         } catch (TrivetException e) { // a fault; the client gives back what it may have got
             Poll.pause(TTL);
@@ -89,7 +80,7 @@ public final class JavaLockClient extends LockClient {
         }
         switch (end) {
             case CLOSE -> lock.close();
-            case CLOSE_OFFLINE -> offline(lock::close);
+            case CLOSE_OFFLINE -> client.offline(lock::close);
             case CLOSE_LEASE -> {
                 if (lease != null) {
                     lease.close();
@@ -97,16 +88,11 @@ public final class JavaLockClient extends LockClient {
                 }
                 lock.close();
             }
-            case GO_OFFLINE -> offline(() -> awaitInterrupt(lock, holding, () -> claims(lock, holding)));
+            case GO_OFFLINE -> client.offline(() -> awaitInterrupt(lock, holding, () -> claims(lock, holding)));
             case DELETE -> delete(lock, holding);
         }
         // A new leader restarts a TTL, so only the release from a living lease has a bound.
-        for (int writes = 0;
-                write(holding)
-                        && lease != null
-                        && end != End.CLOSE_LEASE
-                        && !lease.lost().isDone();
-                writes++) {
+        for (int writes = 0; write(holding) && lease != null && end != End.CLOSE_LEASE && lease.isAlive(); writes++) {
             if (writes == MAX_WRITES_AFTER_CLOSE) {
                 session.complain("a closed lock stays taken", holding + " after " + end);
                 break;
@@ -135,12 +121,6 @@ public final class JavaLockClient extends LockClient {
                 claims(lock, holding);
             }
         });
-    }
-
-    private void offline(Runnable step) {
-        isOffline.set(true);
-        step.run();
-        isOffline.set(false);
     }
 
     private void awaitInterrupt(Lock lock, Holding holding, Runnable step) {

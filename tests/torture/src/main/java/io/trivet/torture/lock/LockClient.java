@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
  * One client: takes a lock, writes under it, renews it, and gives it back; or forgets that it has a ttl and writes on when another may
  * have the lock.
  */
-public sealed class LockClient implements Runnable permits JavaLockClient {
+public sealed class LockClient implements Runnable permits JavaLockClient, ElectionClient {
 
     /** Begins the keys of the locks. */
     public static final String PREFIX = "lock/";

@@ -1,0 +1,115 @@
+package io.trivet.torture.recipe;
+
+import io.trivet.client.Cache;
+import io.trivet.client.KeyValue;
+import io.trivet.client.Page;
+import io.trivet.client.Range;
+import io.trivet.client.TrivetException;
+import io.trivet.testing.Poll;
+import io.trivet.torture.client.JavaClient;
+import io.trivet.torture.history.History;
+import io.trivet.torture.multikey.Keys;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keeps one cache of the bank for the whole run. Its snapshots must equal lists at their revisions, its staleness must be an upper bound,
+ * and after a wait it must have the revision.
+ */
+public final class CacheClient implements Runnable {
+    private static final Range BANK = Range.prefix(Keys.BANK);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration STEP = Duration.ofMillis(200);
+
+    private final JavaClient client;
+    private final History history;
+    private final BooleanSupplier stopped;
+    private final AtomicLong comparisons = new AtomicLong();
+
+    /** The revisions of linearizable reads, by the time of their responses. */
+    private final NavigableMap<Long, Long> known = new TreeMap<>();
+
+    public CacheClient(List<URI> nodes, String token, History history, BooleanSupplier stopped) {
+        this.client = new JavaClient(nodes, token, TIMEOUT);
+        this.history = history;
+        this.stopped = stopped;
+    }
+
+    /** How many snapshots were compared with a list. */
+    public long comparisons() {
+        return comparisons.get();
+    }
+
+    @Override
+    public void run() {
+        try (client) {
+            while (!stopped.getAsBoolean()) {
+                if (attempt(this::follow)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Returns false after a fault, or if a revision is compacted. */
+    private static boolean attempt(Runnable step) {
+        Poll.pause(STEP);
+        try {
+            step.run();
+            return true;
+        } catch (TrivetException e) {
+            return false;
+        }
+    }
+
+    private void follow() {
+        try (Cache cache = client.calls().cache(BANK, o -> o.staleAfter(TIMEOUT).onFailure(fault -> {}))) {
+            while (!stopped.getAsBoolean()) {
+                checkStaleness(cache);
+                attempt(() -> checkSnapshot(cache.snapshot()));
+                attempt(() -> checkWait(cache));
+            }
+        }
+    }
+
+    private void checkStaleness(Cache cache) {
+        long now = System.nanoTime();
+        Duration staleness = cache.staleness();
+        Map.Entry<Long, Long> due = known.floorEntry(now - staleness.toNanos());
+        long revision = cache.revision();
+        if (due != null && revision < due.getValue()) {
+            history.complain(
+                    "a cache is older than it claims",
+                    "at " + revision + " with a staleness of " + staleness + ", but " + due.getValue() + " is older");
+        }
+    }
+
+    private void checkSnapshot(Cache.Snapshot snapshot) {
+        Page page = client.calls().list(BANK, o -> o.revision(snapshot.revision()));
+        List<KeyValue> cached = List.copyOf(snapshot.records().values());
+        if (!cached.equals(page.items())) {
+            history.complain(
+                    "a cache differs from the store", "at " + page.revision() + ": " + cached + ", " + page.items());
+        }
+        comparisons.incrementAndGet();
+    }
+
+    private void checkWait(Cache cache) {
+        long revision = client.calls().list(BANK, o -> o.limit(1)).revision();
+        known.put(System.nanoTime(), revision);
+        if (known.size() % 2 == 0) {
+            cache.sync();
+        } else {
+            cache.awaitRevision(revision);
+        }
+        if (cache.revision() < revision) {
+            history.complain("a cache lacks a revision after waiting for it", cache.revision() + " < " + revision);
+        }
+    }
+}
