@@ -50,7 +50,9 @@ public final class ElectionClient extends LockClient {
     }
 
     @Override
-    void take(String key, String value) {
+    void take(String contended, String value) {
+        String key =
+                random.nextBoolean() ? contended : PREFIX + "election"; // so that even a short run has a second term
         try (Election election =
                 client.calls().elect(key, value, o -> o.ttl(TTL).onFailure(fault -> {}), this::lead)) {
             Holding first = hold(election, key, value);
@@ -76,7 +78,7 @@ public final class ElectionClient extends LockClient {
         long start = System.nanoTime();
         while (System.nanoTime() - start < CAMPAIGN.toNanos()) {
             Lock lock = term;
-            if (lock != null && lock.key().equals(key) && election.isLeader() && lock.equals(term)) {
+            if (lock != null && election.isLeader() && lock.equals(term)) {
                 Holding holding = new Holding(key, lock.token(), value, TTL, start);
                 holding.released(start); // only the election's claims count
                 holdings().add(holding);
