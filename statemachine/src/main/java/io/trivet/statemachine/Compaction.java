@@ -25,7 +25,7 @@ final class Compaction {
     private static final long MAX_REVISIONS = 2_000;
     private static final int MAX_NOTES = 20_000;
 
-    /** For the keys in those notes. */
+    /** The limit for the keys in the notes of one step. */
     private static final int MAX_NOTE_BYTES = 8 << 20;
 
     private Compaction() {}

@@ -201,7 +201,7 @@ public final class PeerConnection implements AutoCloseable {
     private synchronized CompletableFuture<Session> open() {
         isUsed = true;
         if (closed) {
-            return CompletableFuture.failedFuture(unreachable("this node is stopping"));
+            return CompletableFuture.failedFuture(unreachable("the connection is closed"));
         }
         Deadline paused = pause;
         if (opening.isDone() && !isOpen() && (paused == null || paused.hasPassed())) {

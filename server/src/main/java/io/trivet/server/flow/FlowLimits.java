@@ -110,7 +110,7 @@ public final class FlowLimits {
         return Math.max(0, (long) HEAD_COPIES * length - REQUEST_BYTES);
     }
 
-    /** The same for a transaction with so many comparisons and operations. */
+    /** Returns the memory of a decoded transaction with this number of comparisons and operations. */
     static long transactionBytes(long parts) {
         return Math.max(0, parts * MemoryBudget.TRANSACTION_PART_BYTES - REQUEST_BYTES);
     }

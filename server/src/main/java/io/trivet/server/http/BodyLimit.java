@@ -26,7 +26,7 @@ record BodyLimit(long bytes, String detail) {
         return new BodyLimit(bytes, "a transaction has at most " + bytes + " bytes");
     }
 
-    /** For a key and a value in JSON, which may need six bytes for one. Memory bounds it as it does a transaction. */
+    /** The limit for a key and a value in JSON, which may need six bytes for one. Memory bounds it as it does a transaction. */
     static BodyLimit ofSet(Limits limits) {
         long bytes = 6L * (limits.maxKeyBytes() + limits.maxValueBytes()) + JSON_REST;
         return new BodyLimit(

@@ -3,7 +3,6 @@ package io.trivet.server.service;
 import io.trivet.statemachine.ChangeListener;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.command.KeyRange;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -19,18 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class PageCounts implements ChangeListener {
     private static final int MAX_PAGES = 1_000;
 
-    /** For the bounds of all ranges, which are as long as their clients like. */
+    /** The limit for the bounds of all ranges, which are as long as their clients like. */
     static final int MAX_BYTES = 2 << 20;
 
-    private record Rest(
-            long revision, ByteBuffer start, @Nullable ByteBuffer end) {
-        static Rest of(KeyRange range, long revision) {
-            byte[] end = range.end();
-            return new Rest(revision, ByteBuffer.wrap(range.start()), end == null ? null : ByteBuffer.wrap(end));
-        }
-
+    private record Rest(KeyRange range, long revision) {
         int bytes() {
-            return start.capacity() + (end == null ? 0 : end.capacity());
+            byte[] end = range.end();
+            return range.start().length + (end == null ? 0 : end.length);
         }
     }
 
@@ -45,7 +39,7 @@ final class PageCounts implements ChangeListener {
      * answered the pages between, because etcd's client asks the nodes in turn.
      */
     synchronized @Nullable Counted find(KeyRange range, long revision) {
-        Counted best = counts.get(Rest.of(range, revision));
+        Counted best = counts.get(new Rest(range, revision));
         if (best != null || range.isEmpty()) {
             return best;
         }
@@ -66,7 +60,7 @@ final class PageCounts implements ChangeListener {
     }
 
     synchronized void put(KeyRange range, long revision, long count) {
-        Rest rest = Rest.of(range, revision);
+        Rest rest = new Rest(range, revision);
         if (counts.putIfAbsent(rest, new Counted(range, count)) == null) {
             bytes += rest.bytes();
         }

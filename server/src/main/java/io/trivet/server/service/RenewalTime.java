@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * over. The TTL is read only if the renewal is late. Thread-safe; only {@link #ttlMillis} blocks.
  */
 final class RenewalTime {
-    /** For what this node's store does not have. It may lag, so only the log can tell whether that has expired. */
+    /** The TTL of a lease or lock that this node's store does not have. The store may lag, so only the log can tell whether that has expired. */
     private static final long UNKNOWN = Long.MAX_VALUE;
 
     private final Scheduler scheduler;

@@ -104,4 +104,15 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
     public boolean isEmpty() {
         return end != null && Arrays.compareUnsigned(start, end) >= 0;
     }
+
+    /** Compares the bytes of the bounds. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof KeyRange that && Arrays.equals(start, that.start) && Arrays.equals(end, that.end);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Arrays.hashCode(start) + Arrays.hashCode(end);
+    }
 }

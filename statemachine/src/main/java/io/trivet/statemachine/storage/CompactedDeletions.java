@@ -120,7 +120,7 @@ public record CompactedDeletions(long since, List<Deletion> entries) {
         batch.put(Family.META, Meta.DELETIONS, encode());
     }
 
-    /** Deletes the store's summary. Whatever else raises the compacted revision must call this, or the summary would miss deletions. */
+    /** Deletes the store's summary. Any other code that raises the compacted revision must call this, or the summary would miss deletions. */
     public static void clear(Batch batch) {
         batch.delete(Family.META, Meta.DELETIONS);
     }

@@ -54,14 +54,16 @@ final class History {
 
     /** Whether the cluster is proved to have this entry. */
     synchronized boolean has(Stamp stamp) {
-        return stamp.index() <= last
-                && stamp.index() > last - SIZE
-                && hashes[Math.floorMod(stamp.index(), SIZE)] == hash(stamp);
+        return holds(stamp.index(), hash(stamp));
+    }
+
+    private boolean holds(long index, int hash) {
+        return index <= last && index > last - SIZE && hashes[Math.floorMod(index, SIZE)] == hash;
     }
 
     /** Whether the entry at an index was compacted before the follower could read it. */
     synchronized boolean hasMissed(long index) {
-        return index <= last && index > Math.max(first, last - SIZE) && hashes[Math.floorMod(index, SIZE)] == UNKNOWN;
+        return index > first && holds(index, UNKNOWN);
     }
 
     /** Another archiver has recorded a fork of the timeline. */

@@ -215,9 +215,9 @@ public final class ClientConnection {
         }
     }
 
-    /** Must be called when a request has come. */
+    /** Must be called when a request has come, after {@link Flow#begin}. */
     public static void requestBegins(HttpServerExchange exchange) {
-        long headBytes = Flow.headBytes(exchange);
+        long headBytes = Flow.of(exchange).headBytes;
         if (headBytes > 0 && !of(exchange).keepHeadBuffers(headBytes)) {
             exchange.setPersistent(false);
         }

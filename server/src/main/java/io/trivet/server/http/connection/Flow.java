@@ -19,12 +19,17 @@ public final class Flow implements RequestMemory.Client {
     private final HttpServerExchange exchange;
     private final Supplier<@Nullable Duration> deadline;
     private final RequestMemory memory;
+
+    /** See {@link FlowLimits#headBytes}. */
+    final long headBytes;
+
     private volatile @Nullable CompletableFuture<Void> departure;
 
     private Flow(HttpServerExchange exchange, Supplier<@Nullable Duration> deadline) {
         this.exchange = exchange;
         this.deadline = deadline;
-        this.memory = new RequestMemory(transfers(exchange), headBytes(exchange), this);
+        this.headBytes = headBytes(exchange);
+        this.memory = new RequestMemory(transfers(exchange), headBytes, this);
     }
 
     /**
@@ -44,8 +49,7 @@ public final class Flow implements RequestMemory.Client {
         return of(exchange).memory;
     }
 
-    /** See {@link FlowLimits#headBytes}. */
-    static long headBytes(HttpServerExchange exchange) {
+    private static long headBytes(HttpServerExchange exchange) {
         int length =
                 exchange.getRequestURI().length() + exchange.getQueryString().length();
         for (HeaderValues header : exchange.getRequestHeaders()) {

@@ -38,7 +38,7 @@ final class ClusterCalls {
     static final EtcdService MAINTENANCE =
             new EtcdService("etcdserverpb.Maintenance", "/v3/maintenance/", Rule.OPERATE, EtcdApi.REST);
 
-    /** For calls that concern only this node, and need no quorum. */
+    /** The maintenance calls that concern only this node, and need no quorum. */
     static final EtcdService LOCAL_MAINTENANCE = MAINTENANCE.with(Rule.OPERATE_ALONE);
 
     private final ClusterService cluster;
@@ -138,21 +138,22 @@ final class ClusterCalls {
         return afterBarrier(request, cluster::status)
                 .thenCompose(Function.identity())
                 .thenApply(status -> {
-                    AlarmResponse.Builder answer = AlarmResponse.newBuilder().setHeader(headers.at(status.revision()));
-                    for (MemberView member : status.members()) {
-                        if (!member.status().shortage().isEmpty() && asked.getAlarm() != AlarmType.CORRUPT) {
-                            answer.addAlarms(AlarmMember.newBuilder()
-                                    .setMemberID(id(member.member().id()))
-                                    .setAlarm(AlarmType.NOSPACE));
-                        }
-                        if (member.status().isSuspect() && asked.getAlarm() != AlarmType.NOSPACE) {
-                            answer.addAlarms(AlarmMember.newBuilder()
-                                    .setMemberID(id(member.member().id()))
-                                    .setAlarm(AlarmType.CORRUPT));
-                        }
-                    }
-                    return answer.build();
+                    AlarmResponse.Builder response =
+                            AlarmResponse.newBuilder().setHeader(headers.at(status.revision()));
+                    status.members().forEach(member -> addAlarms(response, member, asked.getAlarm()));
+                    return response.build();
                 });
+    }
+
+    private void addAlarms(AlarmResponse.Builder response, MemberView member, AlarmType wanted) {
+        AlarmMember.Builder alarm =
+                AlarmMember.newBuilder().setMemberID(id(member.member().id()));
+        if (!member.status().shortage().isEmpty() && wanted != AlarmType.CORRUPT) {
+            response.addAlarms(alarm.setAlarm(AlarmType.NOSPACE));
+        }
+        if (member.status().isSuspect() && wanted != AlarmType.NOSPACE) {
+            response.addAlarms(alarm.setAlarm(AlarmType.CORRUPT));
+        }
     }
 
     private CompletableFuture<MoveLeaderResponse> moveLeader(Request request, MoveLeaderRequest asked) {

@@ -32,7 +32,7 @@ final class EtcdWrites {
     }
 
     /**
-     * The same for a transaction, which need not change anything.
+     * Runs a transaction, which need not change anything.
      *
      * @param consistency applies if it only reads
      */

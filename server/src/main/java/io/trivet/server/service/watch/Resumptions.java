@@ -6,7 +6,6 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.changes.LastChange;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.list.LastChangeScan;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,19 +19,12 @@ import org.jspecify.annotations.Nullable;
  * range share one, as thousands resume at once after a node has failed. Thread-safe; no method blocks.
  */
 final class Resumptions {
-    private record Bounds(ByteBuffer start, @Nullable ByteBuffer end) {
-        static Bounds of(KeyRange range) {
-            byte[] end = range.end();
-            return new Bounds(ByteBuffer.wrap(range.start()), end == null ? null : ByteBuffer.wrap(end));
-        }
-    }
-
     private final KeyValueService keys;
     private final Store store;
     private final Executor thread;
 
     /** Only {@link #thread} uses it. */
-    private final Map<Bounds, SharedScan> running = new HashMap<>();
+    private final Map<KeyRange, SharedScan> running = new HashMap<>();
 
     /** @param thread a single one, which may wait for the disk */
     Resumptions(KeyValueService keys, Store store, Executor thread) {
@@ -47,10 +39,10 @@ final class Resumptions {
     }
 
     private SharedScan join(KeyRange range, Watch watch) {
-        SharedScan scan = running.get(Bounds.of(range));
+        SharedScan scan = running.get(range);
         if (scan == null) {
             scan = new SharedScan(range);
-            running.put(Bounds.of(range), scan);
+            running.put(range, scan);
             thread.execute(scan::step);
         }
         scan.watches.add(watch);
@@ -99,7 +91,7 @@ final class Resumptions {
         }
 
         private void end() {
-            running.remove(Bounds.of(range));
+            running.remove(range);
             if (view != null) {
                 view.close();
                 view = null;

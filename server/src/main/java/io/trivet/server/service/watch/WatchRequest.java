@@ -23,13 +23,13 @@ public record WatchRequest(
     /** Stands for the newest revision when the watch begins. */
     public static final long NOW = 0;
 
-    /** For a client that regularly receives its watch's progress. */
+    /** Creates the request of a client that regularly receives its watch's progress. */
     public WatchRequest(WatchedKeys keys, Start start, long revision, boolean withState, long until) {
         this(keys, start, revision, withState, until, null);
     }
 
     /**
-     * For a client that receives only changes, as etcd's do, and so may know only a very old revision.
+     * Returns the request of a client that receives only changes, as etcd's do, and so may know only a very old revision.
      *
      * @param first 0 to begin with what comes next
      */

@@ -51,7 +51,8 @@ class EtcdDifferenceIT {
     @Test
     @Tag("gate:etcd")
     void when_theQuorumIsLost_then_theSameCallsAreServed() {
-        CompletableFuture<Map<String, String>> etcd = CompletableFuture.supplyAsync(Systems::etcdWithoutQuorum);
+        CompletableFuture<Map<String, String>> etcd =
+                CompletableFuture.supplyAsync(Systems::etcdWithoutQuorum, task -> new Thread(task).start());
         Map<String, String> actual = Systems.trivetWithoutQuorum();
         Map<String, String> expected = etcd.join();
         expected.put(WithoutQuorum.LINEARIZABLE_MEMBERS, WithoutQuorum.REFUSED);

@@ -95,7 +95,7 @@ class ProxyPageIT {
                     .start();
             try {
                 call(grpc);
-                String key = "key=$(printf %%%%FF%%.0s $(seq %d)); ".formatted(keyBytes);
+                String key = "key=$(printf %%FF%.0s $(seq " + keyBytes + ")); ";
                 run(key + "curl -sf -d v http://" + http + "/v1/kv/$key");
                 run(key + "curl -sfG -d start=$key -d end=$key%FF http://" + http + "/v1/kv");
                 NodeProcess leader = cluster.awaitLeader(Clusters.PATIENCE);
