@@ -7,9 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 
 /**
@@ -65,7 +63,7 @@ public final class Cache implements AutoCloseable {
     private final Reporter<State> reporter;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    private final Set<CompletableFuture<Boolean>> waits = ConcurrentHashMap.newKeySet();
+    private final Object freshness = new Object();
 
     /** The records have all writes that were acknowledged before this time. */
     private volatile long freshNanos;
@@ -115,7 +113,7 @@ public final class Cache implements AutoCloseable {
     }
 
     private void failed(Throwable failure) {
-        if (!loaded.completeExceptionally(failure) && !closed.isDone()) {
+        if (!loaded.completeExceptionally(failure) && state() != State.CLOSED) {
             reporter.failed(failure);
         }
     }
@@ -147,7 +145,7 @@ public final class Cache implements AutoCloseable {
 
     /** Returns the state at this moment, without a request. */
     public State state() {
-        if (closed.isDone()) {
+        if (closed.isDone() || transport.isClosed()) {
             return State.CLOSED;
         }
         return staleness().compareTo(staleAfter) < 0 ? State.CURRENT : State.STALE;
@@ -194,18 +192,13 @@ public final class Cache implements AutoCloseable {
     /** Completes with false after the timeout, or when the cache is closed. */
     private CompletableFuture<Boolean> reach(long revision, Duration probeDelay, Duration timeout) {
         CompletableFuture<Void> reached = feed.reach(revision, probeDelay);
-        CompletableFuture<Boolean> wait = reached.thenApply(done -> true);
+        CompletableFuture<Boolean> wait = reached.handle((done, cancelled) -> cancelled == null);
         if (!wait.isDone()) {
-            Future<?> timer = transport.after(timeout, () -> wait.complete(false));
-            waits.add(wait);
-            wait.whenComplete((done, failure) -> {
-                waits.remove(wait);
+            Future<?> timer = transport.after(timeout, () -> reached.cancel(false));
+            wait.whenComplete((isReached, interrupted) -> {
                 timer.cancel(false);
                 reached.cancel(false);
             });
-            if (closed.isDone()) {
-                wait.complete(false);
-            }
         }
         return wait;
     }
@@ -248,7 +241,7 @@ public final class Cache implements AutoCloseable {
     }
 
     private void confirm(long askedNanos) {
-        synchronized (waits) {
+        synchronized (freshness) {
             if (askedNanos - freshNanos > 0) {
                 freshNanos = askedNanos;
             }
@@ -271,7 +264,7 @@ public final class Cache implements AutoCloseable {
         closed.complete(null);
         feed.close();
         loaded.completeExceptionally(new TrivetException("the client is closed"));
-        waits.forEach(wait -> wait.complete(false));
+        records.close();
         refresh();
     }
 }

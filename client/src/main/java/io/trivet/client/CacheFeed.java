@@ -58,10 +58,10 @@ final class CacheFeed {
         first.open();
     }
 
-    /** Loads all records again. */
+    /** Loads all records again, unless a load is in progress. */
     void reload() {
         Subscription old = current.get();
-        if (old != null) {
+        if (old != null && !old.isLoading) {
             replace(old);
         }
     }
@@ -84,6 +84,7 @@ final class CacheFeed {
     /** One watch, which begins with all records. */
     private final class Subscription {
         final CompletableFuture<Void> closed = new CompletableFuture<>();
+        volatile boolean isLoading = true;
         private final long askedNanos = recipes.transport.nanoTime();
         private NavigableMap<byte[], KeyValue> loading = CachedRecords.newMap();
 
@@ -103,10 +104,15 @@ final class CacheFeed {
                     return;
                 }
                 switch (event.kind()) {
-                    case RESET -> loading = CachedRecords.newMap();
+                    case RESET -> {
+                        isLoading = true;
+                        loading = CachedRecords.newMap();
+                    }
                     case STATE -> event.changes().forEach(this::load);
                     case SYNCED -> {
-                        changed(event.revision(), records.replace(loading, event.revision()));
+                        List<Change> differences = records.replace(loading, event.revision());
+                        isLoading = false;
+                        changed(event.revision(), differences);
                         observer.loaded(askedNanos);
                     }
                     case CHANGE -> changed(event.revision(), records.apply(event));
@@ -159,11 +165,19 @@ final class CacheFeed {
             }
             if (event.revision() >= revision) {
                 CompletableFuture<Void> applied = records.reaching(lastChange.get());
-                applied.thenRun(() -> records.advance(revision));
+                applied.thenRun(() -> advance(revision));
                 reached.whenComplete((done, failure) -> applied.cancel(false));
             }
         };
         watch(o -> o.from(from + 1).until(revision).keysOnly().progress(), listener, reached);
+    }
+
+    /** A load in progress may be of an earlier revision, which would take the cache back. */
+    private void advance(long revision) {
+        Subscription now = current.get();
+        if (now != null && !now.isLoading) {
+            records.advance(revision);
+        }
     }
 
     /** Watches the range until {@code end} completes. The result fails if the watch does. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,9 +23,27 @@ final class CachedRecords {
     static final long NONE = -1;
 
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
-    private final Map<CompletableFuture<Void>, Long> waiters = new ConcurrentHashMap<>();
+    private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
     private NavigableMap<byte[], KeyValue> records = newMap();
     private volatile long revision = NONE;
+    private volatile boolean isClosed;
+
+    private final class Waiter {
+        final long wanted;
+        final CompletableFuture<Void> reached = new CompletableFuture<>();
+
+        Waiter(long wanted) {
+            this.wanted = wanted;
+        }
+
+        void check() {
+            if (revision >= wanted) {
+                reached.complete(null);
+            } else if (isClosed) {
+                reached.cancel(false);
+            }
+        }
+    }
 
     /** Returns a map that is sorted as the cluster sorts keys. */
     static NavigableMap<byte[], KeyValue> newMap() {
@@ -92,13 +111,17 @@ final class CachedRecords {
 
     /** Completes once the records have this revision, or a later one. A caller that gives up must cancel it. */
     CompletableFuture<Void> reaching(long wanted) {
-        CompletableFuture<Void> waiter = new CompletableFuture<>();
-        waiters.put(waiter, wanted);
-        waiter.whenComplete((done, failure) -> waiters.remove(waiter));
-        if (revision >= wanted) {
-            waiter.complete(null);
-        }
-        return waiter;
+        Waiter waiter = new Waiter(wanted);
+        waiters.add(waiter);
+        waiter.reached.whenComplete((done, failure) -> waiters.remove(waiter));
+        waiter.check();
+        return waiter.reached;
+    }
+
+    /** Cancels all waits for a later revision, also future ones. */
+    void close() {
+        isClosed = true;
+        waiters.forEach(Waiter::check);
     }
 
     private <T> T read(Supplier<T> reader) {
@@ -117,10 +140,6 @@ final class CachedRecords {
         } finally {
             lock.writeLock().unlock();
         }
-        waiters.forEach((waiter, wanted) -> {
-            if (revision >= wanted) {
-                waiter.complete(null);
-            }
-        });
+        waiters.forEach(Waiter::check);
     }
 }

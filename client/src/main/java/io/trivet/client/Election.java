@@ -1,6 +1,7 @@
 package io.trivet.client;
 
 import io.trivet.client.http.ClientThreads;
+import io.trivet.client.http.Transport;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,6 +45,7 @@ public final class Election implements AutoCloseable {
     }
 
     private final AsyncTrivetClient client;
+    private final Transport transport;
     private final String key;
     private final String value;
     private final Duration ttl;
@@ -56,7 +58,8 @@ public final class Election implements AutoCloseable {
 
     private Election(Recipes recipes, String key, String value, ElectionOptions options, Lock.Task<?> task) {
         this.client = recipes.client;
-        this.key = Objects.requireNonNull(key, "key");
+        this.transport = recipes.transport;
+        this.key = Recipes.canonical(key);
         this.value = Objects.requireNonNull(value, "value");
         this.ttl = options.ttl();
         this.task = Objects.requireNonNull(task, "task");
@@ -76,10 +79,8 @@ public final class Election implements AutoCloseable {
         try {
             while (isOpen()) {
                 try {
-                    Blocking.write(client.tryLock(
-                                    key, Lock.FOR_EVER, o -> o.value(value).ttl(ttl)))
-                            .ifPresent(this::lead);
-                } catch (RuntimeException e) {
+                    campaign();
+                } catch (Throwable e) { // no failure ends the candidacy, of the task or of a call
                     failed(e);
                 }
                 pause();
@@ -95,15 +96,15 @@ public final class Election implements AutoCloseable {
         return !isClosed;
     }
 
-    private void lead(Lock lock) {
-        try {
-            lock.runWhileHeld(same -> {
+    private void campaign() throws Exception {
+        Optional<Lock> won = Blocking.write(
+                client.tryLock(key, Lock.FOR_EVER, o -> o.value(value).ttl(ttl)));
+        if (won.isPresent()) {
+            won.get().runWhileHeld(lock -> {
                 if (isOpen() && lock.isHeld()) {
                     runTask(lock);
                 }
             });
-        } catch (Throwable e) { // no failure of the task ends the candidacy
-            failed(e);
         }
     }
 
@@ -120,7 +121,7 @@ public final class Election implements AutoCloseable {
     }
 
     private void failed(Throwable failure) {
-        if (!isClosed) {
+        if (state() != State.CLOSED) {
             reporter.failed(failure);
         }
     }
@@ -138,7 +139,7 @@ public final class Election implements AutoCloseable {
     /** Returns the state at this moment, without a request. */
     public State state() {
         Lock lock = held;
-        if (isClosed) {
+        if (isClosed || transport.isClosed()) {
             return State.CLOSED;
         }
         return lock != null && lock.isHeld() ? State.LEADER : State.CANDIDATE;

@@ -131,7 +131,7 @@ public final class Lease implements AutoCloseable {
 
     /**
      * Returns a future that completes when the lease is lost, and never after it is closed. If renewals fail, that is before it can expire.
-     * A revocation is noticed at the next renewal.
+     * A revocation is noticed at the next renewal. Each call adds a future, so poll {@link #isAlive} instead.
      */
     public CompletableFuture<Void> lost() {
         return tenure.lost();

@@ -1,26 +1,33 @@
 package io.trivet.client;
 
+import io.trivet.client.admin.LeaseStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the records of registrations in the cluster, on one lease. Used by one thread, which it blocks.
+ * Keeps the records of registrations in the cluster, on one lease. Used by one thread, which it blocks. Two rules cover all failures:
  *
- * <p>A write with an unknown outcome may be applied at any later time. It could bring back an old value, or a closed registration, which
- * the lease would then keep for ever. So <b>any doubt replaces the lease</b>, as its loss does: the records move to a new one, and the old
- * one is revoked. Late writes then fail, and leftovers are deleted.
+ * <ul>
+ *   <li><b>A check makes the lease's records equal to the entries.</b> It runs after each third of the TTL, and after each failure. So
+ *       it does not matter whether a restore, an operator or a write with an unknown outcome has caused a difference.
+ *   <li><b>Only a registration's first write is unconditional.</b> All later ones name the record that they replace or delete. So they
+ *       neither take a key back from a successor, nor overtake each other.
+ * </ul>
  */
 final class LeasedRecords {
     private static final int CONCURRENT_WRITES = 32;
     private static final int KEYS_PER_READ = 100;
+    private static final String LEASE_NOT_FOUND = "lease_not_found";
 
     /** The request itself is wrong or forbidden. Other failures concern all records, and pass. */
     private static final Set<Integer> REFUSALS = Set.of(400, 403, 409, 413, 414, 431);
@@ -32,12 +39,11 @@ final class LeasedRecords {
     private final Map<Registration, Entry> entries = new LinkedHashMap<>();
     private final Set<Entry> unwritten = new LinkedHashSet<>();
     private final List<Removal> removals = new ArrayList<>();
-    private @Nullable Lease lease;
 
-    /** Kept until its records have moved, so that watchers see no gap. */
-    private @Nullable Lease previous;
+    /** The last one is current. The others are lost, and are revoked once their records have moved, so that watchers see no gap. */
+    private final List<Lease> leases = new ArrayList<>();
 
-    private boolean isInDoubt;
+    private boolean mustCheck;
     private long checkedNanos;
 
     private static final class Entry {
@@ -48,7 +54,10 @@ final class LeasedRecords {
         String accepted = "";
 
         /** The revision of the last successful write; 0 before the first. */
-        long revision;
+        long written;
+
+        /** The revision of the record that the next write may replace; 0 if the key has none. */
+        long replaceable;
 
         /** The caller that waits for the next write. */
         @Nullable CompletableFuture<Long> caller;
@@ -84,7 +93,7 @@ final class LeasedRecords {
     void remove(Registration registration, CompletableFuture<Void> caller) {
         Entry entry = entries.remove(registration);
         unwritten.remove(entry);
-        removals.add(new Removal(registration.key(), entry == null ? 0 : entry.revision, caller));
+        removals.add(new Removal(registration.key(), entry == null ? 0 : entry.written, caller));
         if (entry != null && entry.caller != null) {
             entry.caller.completeExceptionally(new TrivetException("the registration is closed"));
         }
@@ -94,26 +103,41 @@ final class LeasedRecords {
     Duration reconcile() {
         try {
             if (entries.isEmpty()) {
-                revokePrevious();
-                previous = lease;
-                lease = null;
-            } else {
-                deleteRemoved();
-                Lease current = usableLease();
-                if (untilCheck().isNegative()) {
-                    checkedNanos = recipes.transport.nanoTime();
-                    inBatches(List.copyOf(entries.values()), KEYS_PER_READ, batch -> check(batch, current));
-                }
-                inBatches(List.copyOf(unwritten), CONCURRENT_WRITES, batch -> write(batch, current));
+                revoke(leases);
+                return ttl;
             }
-            revokePrevious();
+            removals.forEach(this::delete);
+            Lease lease = liveLease();
+            try {
+                update(lease);
+            } catch (TrivetException e) {
+                if (!isLeaseGone(e)) {
+                    throw e;
+                }
+                lease.end(); // the next keepalive would find the same
+                lost.run();
+                update(liveLease());
+            }
+            revoke(leases.subList(0, leases.size() - 1));
             return untilCheck();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) { // the thread must go on
+            mustCheck = true;
             List.copyOf(entries.values()).forEach(entry -> failed(entry, e));
             return Recipes.retryPause();
         } finally {
             removals.forEach(removal -> removal.caller.complete(null));
             removals.clear();
+        }
+    }
+
+    private void update(Lease lease) {
+        if (mustCheck || untilCheck().isNegative()) {
+            check(lease);
+        }
+        writeUnwritten(lease);
+        writeUnwritten(lease); // those whose condition has failed
+        if (!unwritten.isEmpty()) {
+            throw new TrivetException("another client keeps changing a registered record");
         }
     }
 
@@ -127,80 +151,99 @@ final class LeasedRecords {
         }
     }
 
-    /** The condition spares a record that another process has written since. */
-    private void deleteRemoved() {
-        for (Removal removal : removals) {
-            try {
-                if (removal.revision > 0 && !isInDoubt) {
-                    Blocking.write(client.delete(removal.key, o -> o.ifRevision(removal.revision)));
-                }
-            } catch (RuntimeException e) {
-                isInDoubt = !(e instanceof ConditionFailedException changed && changed.modRevision() == 0);
-            }
+    private static void revoke(List<Lease> old) {
+        old.forEach(Lease::close);
+        old.clear();
+    }
+
+    private Lease liveLease() {
+        if (leases.isEmpty() || !leases.get(leases.size() - 1).isAlive()) {
+            Lease granted = Blocking.write(client.lease(ttl));
+            granted.lost().thenRun(lost);
+            leases.add(granted);
+            checkedNanos = recipes.transport.nanoTime();
+            mustCheck = leases.size() > 1;
+            unwritten.addAll(entries.values());
+        }
+        return leases.get(leases.size() - 1);
+    }
+
+    private static boolean isLeaseGone(TrivetException failure) {
+        return failure.code().equals(LEASE_NOT_FOUND);
+    }
+
+    private void delete(Removal removal) {
+        if (removal.revision > 0 && !tryDelete(removal.key, removal.revision)) {
+            deleteIfOurs(removal.key);
         }
     }
 
-    private Lease usableLease() {
-        Lease current = lease;
-        if (current != null && current.isAlive() && !isInDoubt) {
-            return current;
-        }
-        Lease granted = Blocking.write(client.lease(ttl));
-        granted.lost().thenRun(lost);
-        revokePrevious();
-        previous = current;
-        lease = granted;
-        isInDoubt = false;
-        checkedNanos = recipes.transport.nanoTime();
-        unwritten.addAll(entries.values());
-        return granted;
+    private void deleteIfOurs(String key) {
+        Blocking.read(client.get(key)).filter(this::isOurs).ifPresent(record -> tryDelete(key, record.modRevision()));
     }
 
-    private void revokePrevious() {
-        if (previous != null) {
-            previous.close();
-            previous = null;
+    /** Returns false if the record has another revision. */
+    private boolean tryDelete(String key, long revision) {
+        try {
+            Blocking.write(client.delete(key, o -> o.ifRevision(revision)));
+            return true;
+        } catch (ConditionFailedException e) {
+            return false;
         }
     }
 
-    /** Waits for all writes of the batch, so that none is in flight during the next attempt. */
-    private void write(List<Entry> batch, Lease current) {
-        List<CompletableFuture<Long>> writes = batch.stream()
-                .map(entry -> client.put(entry.key(), entry.value, o -> o.lease(current)))
-                .toList();
+    private static boolean isRefusal(TrivetException failure) {
+        return !(failure instanceof OutcomeUnknownException) && REFUSALS.contains(failure.status());
+    }
+
+    private void writeUnwritten(Lease lease) {
+        inBatches(List.copyOf(unwritten), CONCURRENT_WRITES, batch -> write(batch, lease));
+    }
+
+    /** Takes the outcome of each write of the batch before it throws. */
+    private void write(List<Entry> batch, Lease lease) {
+        List<CompletableFuture<Long>> writes =
+                batch.stream().map(entry -> send(entry, lease)).toList();
+        List<Entry> conflicts = new ArrayList<>();
         RuntimeException failure = null;
         for (int i = 0; i < batch.size(); i++) {
             try {
-                written(batch.get(i), Blocking.write(writes.get(i)), current);
-            } catch (RuntimeException e) {
+                written(batch.get(i), Blocking.write(writes.get(i)), lease);
+            } catch (ConditionFailedException e) {
+                conflicts.add(batch.get(i));
+            } catch (TrivetException e) {
                 if (isRefusal(e)) {
                     refused(batch.get(i), e);
                 } else {
-                    isInDoubt |= e instanceof OutcomeUnknownException || isLeaseGone(e);
                     failure = e;
                 }
+            } catch (RuntimeException e) {
+                failure = e;
             }
         }
         if (failure != null) {
             throw failure;
         }
+        inBatches(conflicts, KEYS_PER_READ, this::check);
     }
 
-    private static boolean isRefusal(RuntimeException failure) {
-        return failure instanceof TrivetException e
-                && !(e instanceof OutcomeUnknownException)
-                && REFUSALS.contains(e.status());
+    private CompletableFuture<Long> send(Entry entry, Lease lease) {
+        return client.put(entry.key(), entry.value, options -> {
+            options.lease(lease);
+            if (entry.replaceable > 0) {
+                options.ifRevision(entry.replaceable);
+            } else if (entry.written > 0) {
+                options.ifAbsent();
+            }
+        });
     }
 
-    private static boolean isLeaseGone(RuntimeException failure) {
-        return failure instanceof TrivetException e && e.code().equals("lease_not_found");
-    }
-
-    private void written(Entry entry, long revision, Lease current) {
+    private void written(Entry entry, long revision, Lease lease) {
         unwritten.remove(entry);
         entry.accepted = entry.value;
-        entry.revision = revision;
-        entry.registration.storedOn(current);
+        entry.written = revision;
+        entry.replaceable = revision;
+        entry.registration.storedOn(lease);
         if (entry.caller != null) {
             entry.caller.complete(revision);
             entry.caller = null;
@@ -208,69 +251,85 @@ final class LeasedRecords {
     }
 
     /** The next check tries again, if the record is missing. */
-    private void refused(Entry entry, RuntimeException failure) {
+    private void refused(Entry entry, TrivetException failure) {
         unwritten.remove(entry);
         entry.value = entry.accepted;
+        if (entry.caller != null) {
+            entry.caller.completeExceptionally(failure);
+        }
         failed(entry, failure);
     }
 
-    private void failed(Entry entry, RuntimeException failure) {
+    /** A failed update is retried, so its caller must not learn that nothing has changed. A failed registration is dropped. */
+    private void failed(Entry entry, Throwable failure) {
         CompletableFuture<Long> caller = entry.caller;
         entry.caller = null;
-        if (entry.revision == 0) { // register() fails, and must leave nothing to retry
+        if (entry.written == 0) {
             entries.remove(entry.registration);
             unwritten.remove(entry);
         }
         if (caller == null) {
             entry.registration.failed(failure);
-        } else if (unwritten.contains(entry) && !(failure instanceof OutcomeUnknownException)) {
+        } else if (entry.written == 0 || failure instanceof OutcomeUnknownException) {
+            caller.completeExceptionally(failure);
+        } else {
             caller.completeExceptionally(
                     new OutcomeUnknownException("the value is not stored yet: " + failure.getMessage(), failure));
-        } else {
-            caller.completeExceptionally(failure);
         }
+    }
+
+    private void check(Lease lease) {
+        LeaseStatus status = Blocking.read(client.leaseStatus(lease.id()))
+                .orElseThrow(() -> new TrivetException("the lease has expired or was revoked", 404, LEASE_NOT_FOUND));
+        Set<String> strays = new HashSet<>(status.keys());
+        entries.values().forEach(entry -> strays.remove(entry.key()));
+        strays.forEach(this::deleteIfOurs);
+        List<Entry> established =
+                entries.values().stream().filter(entry -> entry.written > 0).toList();
+        inBatches(established, KEYS_PER_READ, this::check);
+        mustCheck = false;
+        checkedNanos = recipes.transport.nanoTime();
     }
 
     /** A read that is refused is split, because of one key that is forbidden, or a node's lower limits. */
-    private void check(List<Entry> batch, Lease current) {
+    private void check(List<Entry> batch) {
         List<Operation<List<KeyValue>>> reads = batch.stream()
                 .map(entry -> Operation.list(Range.between(entry.key(), entry.key() + "\0"), ListOptions::keysOnly))
                 .toList();
-        TransactionResult result;
         try {
-            result = Blocking.read(client.transact(Transaction.when().then(reads.toArray(Operation<?>[]::new))));
-        } catch (TrivetException e) {
-            if (!isRefusal(e)) { // a transaction's unknown outcome would mislead, as this one only reads
-                throw new TrivetException(
-                        "the record cannot be read: " + e.detail(), e.status(), e.code(), e.getCause());
-            } else if (batch.size() > 1) {
-                inBatches(batch, (batch.size() + 1) / 2, half -> check(half, current));
-            } else if (!unwritten.contains(batch.get(0))) {
-                batch.get(0).registration.failed(e);
+            TransactionResult result =
+                    Blocking.read(client.transact(Transaction.when().then(reads.toArray(Operation<?>[]::new))));
+            for (int i = 0; i < batch.size(); i++) {
+                compare(batch.get(i), result.get(reads.get(i)).stream().findFirst());
             }
-            return;
-        }
-        for (int i = 0; i < batch.size(); i++) {
-            List<KeyValue> found = result.get(reads.get(i));
-            compare(batch.get(i), found.isEmpty() ? null : found.get(0), current);
+        } catch (TrivetException e) {
+            if (!isRefusal(e)) { // an unknown outcome would mislead, as this transaction only reads
+                throw new TrivetException("cannot read the record: " + e.detail(), e.status(), e.code(), e.getCause());
+            } else if (batch.size() > 1) {
+                inBatches(batch, (batch.size() + 1) / 2, this::check);
+            } else {
+                refused(batch.get(0), e);
+            }
         }
     }
 
-    /** Two processes with one key must not overwrite each other in turns. */
-    private void compare(Entry entry, @Nullable KeyValue found, Lease current) {
-        if (unwritten.contains(entry)
-                || (found != null && found.modRevision() == entry.revision && isOn(found, current))) {
-            return;
+    private void compare(Entry entry, Optional<KeyValue> found) {
+        long revision = found.map(KeyValue::modRevision).orElse(0L);
+        String lease = found.map(KeyValue::lease).orElse(null);
+        boolean isOurs = found.filter(this::isOurs).isPresent();
+        if (!isOurs) {
+            entry.registration.storedOn(null);
         }
-        entry.registration.storedOn(null);
-        if (found == null || found.lease() == null || isOn(found, current)) {
+        if (!isOurs && lease != null) {
+            unwritten.remove(entry);
+            failed(entry, new TrivetException("the key has a record of another lease, " + lease));
+        } else if (!isOurs || revision != entry.written) {
+            entry.replaceable = revision;
             unwritten.add(entry);
-        } else {
-            entry.registration.failed(new TrivetException("the key has a record of another lease, " + found.lease()));
         }
     }
 
-    private static boolean isOn(KeyValue record, Lease lease) {
-        return lease.id().equals(record.lease());
+    private boolean isOurs(KeyValue record) {
+        return leases.stream().anyMatch(lease -> lease.id().equals(record.lease()));
     }
 }

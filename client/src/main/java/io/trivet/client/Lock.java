@@ -103,7 +103,8 @@ public final class Lock implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes when the lock is lost, and never after it is released. The lock is lost
+     * Returns a future that completes when the lock is lost, and never after it is released. Each call adds a future, so poll
+     * {@link #isHeld} instead. The lock is lost
      *
      * <ul>
      *   <li>at once, if its lease or the client is closed;

@@ -42,6 +42,11 @@ final class Recipes {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
+    /** Returns a key as the cluster does. A malformed one fails here, and not on each retry. */
+    static String canonical(String key) {
+        return Keys.of(Keys.bytes(key));
+    }
+
     static Duration positive(Duration time, String name) {
         if (time.toMillis() < 1) {
             throw new IllegalArgumentException(name + " must be at least 1 ms, but is " + time);

@@ -1,6 +1,5 @@
 package io.trivet.client;
 
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,7 +34,7 @@ public final class Registration implements AutoCloseable {
 
     private final Registrar registrar;
     private final String key;
-    private final Duration closeTimeout;
+    private final Recipes recipes;
     private final Reporter<State> reporter;
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
@@ -45,8 +44,8 @@ public final class Registration implements AutoCloseable {
 
     private Registration(Recipes recipes, String key, RegistrationOptions options) {
         this.registrar = recipes.registrar(options.ttl());
-        this.key = Objects.requireNonNull(key, "key");
-        this.closeTimeout = recipes.timeout;
+        this.key = Recipes.canonical(key);
+        this.recipes = recipes;
         this.reporter = new Reporter<>("the registration", key, options, recipes.transport.callbacks(), this::state);
     }
 
@@ -73,7 +72,7 @@ public final class Registration implements AutoCloseable {
     /** Returns the state at this moment, without a request. */
     public State state() {
         Lease current = lease;
-        if (isClosed.get()) {
+        if (isClosed.get() || recipes.transport.isClosed()) {
             return State.CLOSED;
         }
         return current != null && current.isAlive() ? State.REGISTERED : State.LOST;
@@ -83,7 +82,7 @@ public final class Registration implements AutoCloseable {
      * Changes the value, and waits until the cluster has it.
      *
      * @return the revision of the record
-     * @throws OutcomeUnknownException if the cluster cannot store it now. The client keeps trying with the new value
+     * @throws OutcomeUnknownException if it cannot be stored now, as in an outage. The client keeps trying with the new value
      * @throws TrivetException if the cluster refuses the value, such as for its size. The previous value stays
      * @throws IllegalStateException if the registration is closed
      */
@@ -101,7 +100,7 @@ public final class Registration implements AutoCloseable {
     }
 
     void failed(Throwable failure) {
-        if (!isClosed.get()) {
+        if (state() != State.CLOSED) {
             reporter.failed(failure);
         }
     }
@@ -120,6 +119,6 @@ public final class Registration implements AutoCloseable {
     @Override
     public void close() {
         stop();
-        Blocking.close(removed, closeTimeout);
+        Blocking.close(removed, recipes.timeout);
     }
 }

@@ -26,6 +26,11 @@ final class ManualClock implements Clock {
         due.forEach(timer -> timer.task.run());
     }
 
+    /** Whether a timer is due in exactly this time. */
+    synchronized boolean hasTimerIn(Duration time) {
+        return timers.stream().anyMatch(timer -> timer.due == now + time.toNanos() && !timer.task.isDone());
+    }
+
     @Override
     public synchronized long nanoTime() {
         return now;

@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -226,6 +227,17 @@ class RepeatTest {
             client.put("a", "1");
             assertEquals("Bearer old", node.take().headers().get("authorization"));
             assertEquals("Bearer new", node.take().headers().get("authorization"));
+        }
+    }
+
+    @Test
+    void when_theTokenIsMissingForARetry_then_theFirstAttemptMayHaveBeenDone() throws Exception {
+        Iterator<String> tokens = List.of("only once").iterator();
+        try (FakeNode node = new FakeNode(CLOSE);
+                TrivetClient client = TrivetClient.builder(node.uri().toString())
+                        .token(tokens::next)
+                        .build()) {
+            assertThrows(OutcomeUnknownException.class, () -> client.put("a", "1"));
         }
     }
 

@@ -2,6 +2,7 @@ package io.trivet.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -66,9 +67,10 @@ class ThreadsTest {
         exchange.getRequestBody().readAllBytes();
         exchange.getResponseHeaders().add("ETag", "\"7\"");
         exchange.getResponseHeaders().add("Kv-Revision", "4");
+        // This server drops idle connections beyond 200, and the retry would wait for the test's clock.
+        exchange.getResponseHeaders().add("Connection", "close");
         requests.add(exchange.getRequestMethod() + " " + path);
         if (path.endsWith("/held")) {
-            exchange.getResponseHeaders().add("Connection", "close"); // this server drops idle ones beyond 200
             held.add(exchange);
         } else {
             respond(exchange);
@@ -98,12 +100,11 @@ class ThreadsTest {
         return ManagementFactory.getThreadMXBean().getTotalStartedThreadCount();
     }
 
-    /** The second renewal is scheduled only once the response to the first has been handled. */
+    /** A renewal is scheduled only once the response to the last one has been handled. */
     private void assertRenewed(Lock lock) {
-        for (int i = 0; i < 2; i++) {
-            requests.clear();
+        for (int i = 0; i < 4; i++) {
             clock.advance(TTL.dividedBy(3));
-            Poll.until(() -> requests.contains("PUT /v1/locks/job"));
+            Poll.until(() -> clock.hasTimerIn(TTL.dividedBy(3)));
         }
         assertTrue(lock.isHeld());
     }
@@ -180,6 +181,30 @@ class ThreadsTest {
         assertTrue(lock.cancel(false));
         unblocked.complete(null);
         Poll.until(() -> requests.contains("DELETE /v1/locks/job"));
+    }
+
+    @Test
+    void when_aCallbackHasWaitedForALock_then_cancellingItsFutureDoesNothing() throws Exception {
+        CompletableFuture<Boolean> wasCancelled = client.async()
+                .put("held", "1")
+                .thenApply(revision -> {
+                    unblocked.join();
+                    CompletableFuture<?> lock = client.async().tryLock("job", Duration.ZERO);
+                    lock.join();
+                    return lock.cancel(false);
+                });
+        respondToHeld(1);
+        CompletableFuture<Void> others = new CompletableFuture<>();
+        for (int i = 0; i < CALLBACK_THREADS; i++) {
+            client.async().put("held", "1").thenRun(others::join);
+        }
+        respondToHeld(CALLBACK_THREADS);
+        unblocked.complete(null);
+        try {
+            assertFalse(wasCancelled.join());
+        } finally {
+            others.complete(null);
+        }
     }
 
     @Test

@@ -71,7 +71,7 @@ class LeakIT {
                 "the nodes' threads have ended",
                 Duration.ofSeconds(20),
                 () -> Thread.getAllStackTraces().keySet().stream()
-                        .noneMatch(thread -> thread.getName().matches("trivet-(?!deadlines|client$).*")));
+                        .noneMatch(thread -> thread.getName().matches("trivet-(?!deadlines).*")));
     }
 
     private static void use(int nodes) {

@@ -87,7 +87,7 @@ class JavaManualTest {
                         Files.readString(Path.of("..", "docs", "java.md")).split("(?m)^## ", -1))
                 .filter(section -> section.contains("```java\n") && !section.startsWith("Install"))
                 .toList();
-        assertEquals(11, sections.size());
+        assertEquals(12, sections.size());
         return sections.stream();
     }
 

@@ -6,6 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,13 +53,9 @@ public final class Callbacks implements Executor {
      * @param discard releases a result that comes too late for that
      */
     public <T> CompletableFuture<T> deliver(CompletableFuture<T> call, Consumer<T> discard) {
-        Delivery<T> delivery = new Delivery<>(call);
+        Delivery<T> delivery = new Delivery<>(call, discard);
         Executor executor = call.isDone() ? Runnable::run : this; // nothing depends on the new future yet
-        call.whenComplete((result, failure) -> executor.execute(() -> {
-            if (!settle(delivery, result, failure) && failure == null) {
-                discard.accept(result);
-            }
-        }));
+        delivery.arrival.thenAccept(executor::execute);
         delivery.whenComplete((result, failure) -> call.cancel(false));
         return delivery;
     }
@@ -80,32 +77,43 @@ public final class Callbacks implements Executor {
         threads.shutdown();
     }
 
-    /** A callback that waits for this future gets the call's own result. Otherwise all callback threads could wait for a free one. */
+    /** A callback that waits for this future completes it itself. Otherwise all callback threads could wait for a free one. */
     private static final class Delivery<T> extends CompletableFuture<T> {
-        private final CompletableFuture<T> call;
+        private final AtomicBoolean isSettled = new AtomicBoolean();
 
-        Delivery(CompletableFuture<T> call) {
-            this.call = call;
-        }
+        /** Completes when the call does, with the task that completes this future. Only its first run has an effect. */
+        final CompletableFuture<Runnable> arrival;
 
-        /** Completes with whether to use the call's result. It is not used if the program has completed this future. */
-        private CompletableFuture<Boolean> bypass() {
-            return IS_CALLBACK.get() ? call.handle((result, failure) -> !isDone()) : completedFuture(false);
+        Delivery(CompletableFuture<T> call, Consumer<T> discard) {
+            arrival = call.handle((result, failure) -> () -> {
+                if (isSettled.compareAndSet(false, true) && !settle(this, result, failure) && failure == null) {
+                    discard.accept(result);
+                }
+            });
         }
 
         @Override
         public T join() {
-            return bypass().join() ? call.join() : super.join();
+            if (IS_CALLBACK.get() && !isDone()) {
+                arrival.join().run();
+            }
+            return super.join();
         }
 
         @Override
         public T get() throws InterruptedException, ExecutionException {
-            return bypass().get() ? call.get() : super.get();
+            if (IS_CALLBACK.get() && !isDone()) {
+                arrival.get().run();
+            }
+            return super.get();
         }
 
         @Override
         public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-            return bypass().get(timeout, unit) ? call.get() : super.get(timeout, unit);
+            if (IS_CALLBACK.get() && !isDone()) {
+                arrival.get(timeout, unit).run();
+            }
+            return super.get(timeout, unit);
         }
     }
 }

@@ -29,7 +29,7 @@ public final class ClientThreads {
         HandOffQueue queue = new HandOffQueue();
         ThreadPoolExecutor pool =
                 new ThreadPoolExecutor(1, maxThreads, IDLE_SECONDS, TimeUnit.SECONDS, queue, threads, (task, full) -> {
-                    queue.put(task);
+                    queue.enqueue(task);
                     if (!full.isShutdown()) {
                         full.prestartCoreThread(); // in case all have timed out since
                     } else if (queue.remove(task)) {
@@ -45,6 +45,11 @@ public final class ClientThreads {
         @Override
         public boolean offer(Runnable task) {
             return tryTransfer(task);
+        }
+
+        /** {@code put} would not do: in JDK 21.0.2 it calls {@link #offer}. */
+        void enqueue(Runnable task) {
+            super.offer(task);
         }
     }
 }

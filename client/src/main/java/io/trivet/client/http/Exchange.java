@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -112,8 +113,12 @@ final class Exchange {
             sending = request;
             call.attempts.incrementAndGet();
             transport.connections().send(request, shortest(time.dividedBy(3), NEXT_ADDRESS));
-        } catch (RuntimeException e) { // such as for a header that cannot be sent
-            answer.completeExceptionally(e);
+        } catch (Throwable e) { // an invalid header, or anything from the supplier of the token
+            if (isUnsure) { // an earlier attempt may have been applied
+                end(Objects.requireNonNullElseGet(last, () -> Answer.none(node, e, true)));
+            } else {
+                answer.completeExceptionally(e);
+            }
             return;
         }
         if (answer.isDone()) {
@@ -242,7 +247,8 @@ final class Exchange {
     }
 
     private void end(Answer given) {
-        answer.complete(given.ended(isUnsure && !given.isDecided(), Collections.unmodifiableMap(silent)));
+        Map<URI, Throwable> nodes = silent.isEmpty() ? given.silent() : Collections.unmodifiableMap(silent);
+        answer.complete(given.ended(isUnsure && !given.isDecided(), nodes));
     }
 
     /** The client is closed. */

@@ -230,6 +230,11 @@ public final class Transport implements AutoCloseable {
         return BearerToken.clean(token.get());
     }
 
+    /** True from the start of {@link #close}, before anything has ended. */
+    public boolean isClosed() {
+        return closed.get();
+    }
+
     /** Whether a failed call may be sent again. */
     public boolean repeats() {
         return repeats;

@@ -148,7 +148,8 @@ class CacheIT extends WithCluster {
                 return putAll(0, 40, "after");
             });
             new Thread(writer).start();
-            for (long last = first; !writer.isDone() || last < writer.get(); Thread.yield()) {
+            long last = first;
+            while (!writer.isDone() || last < writer.get()) {
                 Cache.Snapshot snapshot = cache.snapshot();
                 assertTrue(snapshot.revision() >= last);
                 last = snapshot.revision();

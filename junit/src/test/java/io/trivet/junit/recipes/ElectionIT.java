@@ -45,7 +45,7 @@ class ElectionIT extends WithCluster {
     @Test
     void when_theLeaderIsCutOff_then_itStopsBeforeAnotherLeads_andStandsAgain() throws Exception {
         try (Election ann =
-                linked.elect("leader", "ann", o -> events.listenTo(o).ttl(TTL), leading("ann"))) {
+                linked.elect("leader", "ann", o -> events.listenTo(o).ttl(TTL.multipliedBy(3)), leading("ann"))) {
             assertEquals("ann leads", log.take());
             Election bob = direct.elect("leader", "bob", leading("bob"));
             assertEquals(Optional.of("ann"), bob.leader());

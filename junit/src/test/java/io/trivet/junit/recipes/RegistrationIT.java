@@ -5,7 +5,6 @@ import static io.trivet.client.Registration.State.LOST;
 import static io.trivet.client.Registration.State.REGISTERED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -73,6 +72,7 @@ class RegistrationIT extends WithCluster {
                 == 150);
 
         direct.endLease(leaseOf("web/0"));
+        all.get(1).update("2"); // before a keepalive has noticed
         Poll.until(() -> direct.count(Range.all()) == 150);
 
         all.get(0).close();
@@ -103,20 +103,27 @@ class RegistrationIT extends WithCluster {
     }
 
     @Test
-    void when_aWriteHasAnUnknownOutcome_then_itCannotBeAppliedLater() {
+    void when_writesHaveUnknownOutcomes_then_theLeaseEndsUpWithExactlyTheOpenRegistrations() {
         Duration hour = Duration.ofHours(1);
         try (Registration me =
                 linked.register("web/a", "1", o -> events.listenTo(o).ttl(hour))) {
-            String lease = leaseOf("web/a");
-
-            link.cut();
+            link.dropResponses();
+            assertThrows(OutcomeUnknownException.class, () -> linked.register("web/b", "1", o -> o.ttl(hour)));
             assertThrows(OutcomeUnknownException.class, () -> me.update("2"));
+            assertEquals("1", stored("web/b"));
             link.heal();
+
             me.update("3");
 
-            Poll.until(() -> direct.leaseStatus(lease).isEmpty());
             assertEquals("3", stored("web/a"));
+            assertEquals("missing", stored("web/b"));
         }
+    }
+
+    @Test
+    void when_aKeyIsMalformed_then_onlyItsCallFails() {
+        assertThrows(IllegalArgumentException.class, () -> direct.register("web/\uD800", "1"));
+        assertThrows(IllegalArgumentException.class, () -> direct.elect("web/\uD800", "1", lock -> {}));
     }
 
     @Test
@@ -155,13 +162,28 @@ class RegistrationIT extends WithCluster {
     }
 
     @Test
-    void when_anOldProcessClosesLate_then_itsSuccessorsRecordStays() {
-        try (Registration other = register(linked, "web/other")) {
-            Registration old = register(linked, "web/a");
-            direct.register("web/a", "2");
-            old.close();
-            assertEquals("2", stored("web/a"));
-            assertNotEquals(leaseOf(other.key()), leaseOf("web/a"));
+    void when_anOldProcessRecoversAndCloses_then_itsSuccessorsRecordsStay() {
+        try (Registration own = register(linked, "web/own")) {
+            List<Registration> old = List.of(register(linked, "web/a"), register(linked, "web/b"));
+            old.forEach(taken -> direct.register(taken.key(), "2"));
+
+            link.cut();
+            Poll.until(() -> stored(own.key()).equals("missing"));
+            link.heal();
+            Poll.until(() -> own.state() == REGISTERED);
+            assertThrows(OutcomeUnknownException.class, () -> old.get(0).update("3"));
+            old.forEach(Registration::close);
+
+            old.forEach(taken ->
+                    assertEquals(2, direct.get(taken.key()).orElseThrow().version()));
         }
+    }
+
+    @Test
+    void when_theClientIsClosed_then_noLossIsReported() throws Exception {
+        register(linked, "web/a");
+        linked.close();
+        events.expect(REGISTERED);
+        events.expect(CLOSED);
     }
 }

@@ -38,11 +38,13 @@ class RecipesRestoreIT {
         try (TrivetCluster trivet = TrivetCluster.nodes(1);
                 TrivetClient client = TrivetClient.builder(trivet.endpoints()).build()) {
             Registration updated = client.register("web/a", "old", o -> o.ttl(TTL));
+            Registration closed = client.register("web/c", "closed", o -> o.ttl(TTL));
             client.put("config/a", "old");
             try (OutputStream out = Files.newOutputStream(backup)) {
                 client.backup(out);
             }
             updated.update("new");
+            closed.close();
             client.register("web/b", "new", o -> o.ttl(TTL));
             client.put("config/a", "new");
             client.put("config/b", "new");

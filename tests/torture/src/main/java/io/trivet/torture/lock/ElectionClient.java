@@ -26,6 +26,11 @@ public final class ElectionClient extends LockClient {
     /** The Java client's threads may be so late on a busy machine. */
     private static final Duration INTERRUPT_LIMIT = TTL.plusSeconds(8);
 
+    private static final String OWN_KEY = PREFIX + "election";
+
+    /** Without rivals, it must lead again while so many writes get their response. */
+    private static final int MAX_WRITES = 200;
+
     private final JavaClient client;
     private final AtomicLong comebacks = new AtomicLong();
 
@@ -51,16 +56,29 @@ public final class ElectionClient extends LockClient {
 
     @Override
     void take(String contended, String value) {
-        String key =
-                random.nextBoolean() ? contended : PREFIX + "election"; // so that even a short run has a second term
+        String key = random.nextBoolean() ? contended : OWN_KEY;
         try (Election election =
                 client.calls().elect(key, value, o -> o.ttl(TTL).onFailure(fault -> {}), this::lead)) {
             Holding first = hold(election, key, value);
             if (first != null) {
                 client.offline(() -> awaitInterrupt(election, first));
                 write(first);
+                if (key.equals(OWN_KEY)) {
+                    awaitComeback(election, first);
+                }
                 comebacks.addAndGet(hold(election, key, value) == null ? 0 : 1);
             }
+        }
+    }
+
+    private void awaitComeback(Election election, Holding last) {
+        for (int writes = 0; !election.isLeader(); writes++) {
+            if (writes == MAX_WRITES) {
+                session.complain("an election does not stand again", "after " + last);
+                return;
+            }
+            write(last);
+            Poll.pause(STEP);
         }
     }
 

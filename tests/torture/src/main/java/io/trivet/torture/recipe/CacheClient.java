@@ -27,6 +27,12 @@ public final class CacheClient implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration STEP = Duration.ofMillis(200);
 
+    /** A cache must catch up while so many linearizable reads succeed. It leaves a frozen node after 30 s. */
+    private static final int MAX_MISSES = 25;
+
+    /** The limit after the last fault. */
+    private static final int MAX_LAST_MISSES = 6;
+
     private final JavaClient client;
     private final History history;
     private final BooleanSupplier stopped;
@@ -34,6 +40,9 @@ public final class CacheClient implements Runnable {
 
     /** The revisions of linearizable reads, by the time of their responses. */
     private final NavigableMap<Long, Long> known = new TreeMap<>();
+
+    /** The waits that have failed since the last successful one. */
+    private int misses;
 
     public CacheClient(List<URI> nodes, String token, History history, BooleanSupplier stopped) {
         this.client = new JavaClient(nodes, token, TIMEOUT);
@@ -50,30 +59,34 @@ public final class CacheClient implements Runnable {
     public void run() {
         try (client) {
             while (!stopped.getAsBoolean()) {
-                if (attempt(this::follow)) {
-                    return;
-                }
+                misses = 0;
+                attempt(this::follow);
             }
         }
     }
 
-    /** Returns false after a fault, or if a revision is compacted. */
-    private static boolean attempt(Runnable step) {
+    private static void attempt(Runnable step) {
         Poll.pause(STEP);
         try {
             step.run();
-            return true;
         } catch (TrivetException e) {
-            return false;
+            // a fault, or a revision that is compacted
         }
     }
 
     private void follow() {
         try (Cache cache = client.calls().cache(BANK, o -> o.staleAfter(TIMEOUT).onFailure(fault -> {}))) {
-            while (!stopped.getAsBoolean()) {
+            while (!stopped.getAsBoolean() && misses < MAX_MISSES) {
                 checkStaleness(cache);
                 attempt(() -> checkSnapshot(cache.snapshot()));
                 attempt(() -> checkWait(cache));
+            }
+            int limit = Math.min(MAX_MISSES, misses + MAX_LAST_MISSES);
+            while (misses > 0 && misses < limit) {
+                attempt(() -> checkWait(cache));
+            }
+            if (misses > 0) {
+                history.complain("a cache does not catch up", "it stays at revision " + cache.revision());
             }
         }
     }
@@ -103,11 +116,13 @@ public final class CacheClient implements Runnable {
     private void checkWait(Cache cache) {
         long revision = client.calls().list(BANK, o -> o.limit(1)).revision();
         known.put(System.nanoTime(), revision);
+        misses++;
         if (known.size() % 2 == 0) {
             cache.sync();
         } else {
             cache.awaitRevision(revision);
         }
+        misses = 0;
         if (cache.revision() < revision) {
             history.complain("a cache lacks a revision after waiting for it", cache.revision() + " < " + revision);
         }
