@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * readers never see a part of it. Thread-safe; no method blocks.
  */
 final class CacheFeed {
+    /** How long the watch may lack a change that a probe has seen, without any progress. */
+    private static final Duration STALL = Duration.ofSeconds(1);
+
     private final Recipes recipes;
     private final Range range;
     private final CachedRecords records;
@@ -53,7 +56,7 @@ final class CacheFeed {
     }
 
     void start() {
-        Subscription first = new Subscription();
+        Subscription first = new Subscription(CachedRecords.NONE);
         current.set(first);
         first.open();
     }
@@ -62,12 +65,20 @@ final class CacheFeed {
     void reload() {
         Subscription old = current.get();
         if (old != null && !old.isLoading) {
-            replace(old);
+            replace(old, CachedRecords.NONE);
         }
     }
 
-    private void replace(Subscription old) {
-        Subscription next = new Subscription();
+    /** Leaves a node that is frozen or cut off. It does so once for each revision, as the next change may just be large. */
+    private void resumeIfStillAt(long revision) {
+        Subscription old = current.get();
+        if (old != null && !old.isLoading && records.revision() == revision && old.resumesAfter != revision) {
+            replace(old, revision);
+        }
+    }
+
+    private void replace(Subscription old, long resumesAfter) {
+        Subscription next = new Subscription(resumesAfter);
         if (current.compareAndSet(old, next)) {
             old.closed.complete(null);
             next.open();
@@ -81,21 +92,29 @@ final class CacheFeed {
         }
     }
 
-    /** One watch, which begins with all records. */
+    /** One watch. */
     private final class Subscription {
         final CompletableFuture<Void> closed = new CompletableFuture<>();
-        volatile boolean isLoading = true;
+        final long resumesAfter;
+        volatile boolean isLoading;
         private final long askedNanos = recipes.transport.nanoTime();
         private NavigableMap<byte[], KeyValue> loading = CachedRecords.newMap();
 
+        /** @param resumesAfter {@link CachedRecords#NONE} to begin with all records */
+        Subscription(long resumesAfter) {
+            this.resumesAfter = resumesAfter;
+            this.isLoading = resumesAfter == CachedRecords.NONE;
+        }
+
         void open() {
-            watch(o -> o.initial().progress(), this::accept, closed).exceptionally(failure -> {
-                if (!closed.isDone()) {
-                    observer.watchFailed(failure);
-                    recipes.transport.after(Recipes.retryPause(), () -> replace(this));
-                }
-                return null;
-            });
+            watch(o -> (isLoading ? o.initial() : o.from(resumesAfter + 1)).progress(), this::accept, closed)
+                    .exceptionally(failure -> {
+                        if (!closed.isDone()) {
+                            observer.watchFailed(failure);
+                            recipes.transport.after(Recipes.retryPause(), () -> replace(this, CachedRecords.NONE));
+                        }
+                        return null;
+                    });
         }
 
         private void accept(WatchEvent event) {
@@ -166,6 +185,11 @@ final class CacheFeed {
             if (event.revision() >= revision) {
                 CompletableFuture<Void> applied = records.reaching(lastChange.get());
                 applied.thenRun(() -> advance(revision));
+                if (!applied.isDone()) {
+                    long stalledAt = records.revision();
+                    Future<?> timer = recipes.transport.after(STALL, () -> resumeIfStillAt(stalledAt));
+                    applied.thenRun(() -> timer.cancel(false));
+                }
                 reached.whenComplete((done, failure) -> applied.cancel(false));
             }
         };

@@ -24,8 +24,8 @@ public final class CacheOptions extends RecipeOptions<CacheOptions, Cache.State>
     }
 
     /**
-     * Sets the {@linkplain Cache#staleness staleness} above which the state is {@link Cache.State#STALE}; 20 s by default. The cache makes
-     * four small reads in this time. Below 20 s, it also opens as many short watches while only other keys change.
+     * Sets the {@linkplain Cache#staleness staleness} above which the state is {@link Cache.State#STALE}; 20 s by default. The cache checks
+     * its staleness four times in this period. Each check costs a small read, and with a shorter period often a short watch too.
      */
     public CacheOptions staleAfter(Duration age) {
         staleAfter = Recipes.positive(age, "the staleness");
@@ -35,7 +35,8 @@ public final class CacheOptions extends RecipeOptions<CacheOptions, Cache.State>
     /**
      * Sets the listener for changes of the records. It is called after the cache has changed, with events of the kind
      * {@link WatchEvent.Kind#CHANGE} whose changes have their previous records. The first event has the initial records, if there are any,
-     * and comes before {@code cache} returns. A reload causes one event, with the differences.
+     * and comes before {@code cache} returns. So take the records from the event, not from a field that holds the cache. A reload causes
+     * one event, with the differences.
      *
      * <p>The cache does not advance while this listener runs, so the listener must not wait for a later revision. Its exceptions count as
      * {@linkplain #onFailure failures}, and do not stop the cache.

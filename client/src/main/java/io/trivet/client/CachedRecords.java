@@ -68,16 +68,19 @@ final class CachedRecords {
         return new Cache.Snapshot(at, copy);
     }
 
-    /** Applies the changes of a revision. Returns them with their previous records. */
+    /** Applies the changes of a revision, unless a replaced watch has done that. Returns them with their previous records. */
     List<Change> apply(WatchEvent event) {
         List<Change> applied = new ArrayList<>();
         write(() -> {
+            if (event.revision() <= revision) {
+                return;
+            }
             for (Change change : event.changes()) {
                 byte[] key = Keys.bytes(change.key());
                 KeyValue previous = change.current() == null ? records.remove(key) : records.put(key, change.current());
                 applied.add(new Change(change.type(), change.key(), change.current(), previous));
             }
-            revision = Math.max(revision, event.revision());
+            revision = event.revision();
         });
         return applied;
     }

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The leader holds a {@link Lock} at the key, and candidates get it in the order of their arrival. Any client can read or watch the key
- * for the leader's value.
+ * for the leader's value. Nothing else should write the key: any record there counts as a leader.
  *
  * <p><b>This process leads until the task returns</b>, throws, or loses the lock. In the last case the task is interrupted, a tenth of the
  * TTL before another process can lead. Once the task has ended, this process is a candidate again within a second. It keeps trying through
  * an outage of any length.
  *
- * <p>A paused process cannot be interrupted in time. Nor can a leader whose key is deleted, or lost in a restore: it notices that at its
+ * <p>A paused process, or a task that ignores its interrupt, does not stop in time. Nor does a leader whose key is deleted, or lost in a restore: it notices that at its
  * next renewal. So guard writes with {@link WriteOptions#whileHeld}, and pass {@link Lock#token} to other systems.
  *
  * <p>Each election has a daemon thread, which runs the task.
@@ -172,8 +172,8 @@ public final class Election implements AutoCloseable {
     }
 
     /**
-     * Withdraws this process. If it leads, the task is interrupted, and the lock is released after the task has ended. This waits for both,
-     * for at most the TTL, unless the task itself calls it.
+     * Withdraws this process. If it leads, the task is interrupted, and the lock is released after the task has ended. The call returns after
+     * that release, or at the latest after the TTL. If the task itself calls it, it returns at once.
      */
     @Override
     public void close() {

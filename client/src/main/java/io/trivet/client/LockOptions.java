@@ -38,7 +38,7 @@ public final class LockOptions {
         return this;
     }
 
-    /** Gives the lock this lease's TTL instead of its own. One keepalive renews all the lease's locks, and one read checks up to 1,000. */
+    /** Gives the lock this lease's TTL instead of its own. Many locks on one lease need far fewer requests to renew. */
     public LockOptions lease(Lease newLease) {
         lease = Objects.requireNonNull(newLease, "lease");
         return this;

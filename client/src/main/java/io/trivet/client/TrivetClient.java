@@ -301,7 +301,7 @@ public final class TrivetClient implements AutoCloseable {
     /**
      * Writes a record that exists while this process lives, and replaces any earlier record at the key. It returns once the record exists.
      *
-     * @throws TrivetException if this first write fails. The client retries only after later failures
+     * @throws TrivetException if this first write is refused, or does not succeed within the client's timeout
      * @throws IllegalStateException if this client has an open registration with the same key and TTL
      */
     public Registration register(String key, String value) {
@@ -316,7 +316,7 @@ public final class TrivetClient implements AutoCloseable {
     /**
      * Loads a range into a local cache, which then follows all changes. It returns once the cache is complete.
      *
-     * @throws TrivetException if this first load fails. The client retries only after later failures
+     * @throws TrivetException if this first load is refused, or the cluster does not respond within the client's timeout
      */
     public Cache cache(Range range) {
         return cache(range, o -> {});
@@ -565,7 +565,7 @@ public final class TrivetClient implements AutoCloseable {
     /**
      * Reports an archive's age to one node, for its status and alerts. It needs no quorum.
      *
-     * @param incarnation that of {@link LogPage#incarnation}. A node with another one ignores the report
+     * @param incarnation the archived cluster's {@link LogPage#incarnation}. A node with another one ignores the report
      * @param age every write that was acknowledged longer ago than this can be restored; null if the caller cannot guarantee that
      */
     public void reportArchive(String incarnation, @Nullable Duration age, Duration timeout) {
@@ -583,8 +583,8 @@ public final class TrivetClient implements AutoCloseable {
     }
 
     /**
-     * Cancels all calls, and closes all watches and recipes, without waiting. Leases, locks and registrations are no longer renewed, and
-     * expire after their TTL. Close them first to release them at once.
+     * Cancels all calls, and closes all watches and recipes, without waiting. Leases, locks, registrations and leaderships are no longer
+     * renewed, and may remain in the cluster until their TTL is over. Close them first to release them at once.
      */
     @Override
     public void close() {

@@ -79,7 +79,10 @@ public final class TrivetClientBuilder {
         return token(() -> clean);
     }
 
-    /** Sets a token that may change. The supplier is called for each request, including renewals, and must not block. */
+    /**
+     * Sets a token that may change. The supplier is called for each request, including renewals, and must not block. If it throws, or its
+     * token is malformed, a blocking call throws {@link IllegalStateException} with that cause.
+     */
     public TrivetClientBuilder token(Supplier<String> newToken) {
         token = Objects.requireNonNull(newToken, "token");
         return this;

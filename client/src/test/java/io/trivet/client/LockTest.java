@@ -257,18 +257,20 @@ class LockTest {
     @Test
     void when_theClientIsClosed_then_itsLocksAreLost_andItsThreadsEnd() throws Exception {
         try (FakeNode node = new FakeNode(GRANTED, SILENCE)) {
-            TrivetClient client = Clients.of(TIMEOUT, node.uri());
-            Lock lock = client.lock("job");
-            var pending = client.async().put("a", "1");
-            node.take();
-            node.take();
-            client.close();
-            lock.lost().join();
-            assertInstanceOf(
-                    OutcomeUnknownException.class,
-                    assertThrows(Exception.class, pending::get).getCause());
-            Poll.until(() -> Thread.getAllStackTraces().keySet().stream()
-                    .noneMatch(thread -> thread.getName().startsWith("trivet-client")));
+            ThreadGroup group = new ThreadGroup("one client");
+            FutureTask<?> program = new FutureTask<>(() -> {
+                TrivetClient client = Clients.of(TIMEOUT, node.uri());
+                Lock lock = client.lock("job");
+                var pending = client.async().put("a", "1");
+                node.take();
+                node.take();
+                client.close();
+                lock.lost().join();
+                return assertThrows(Exception.class, pending::get).getCause();
+            });
+            new Thread(group, program).start();
+            assertInstanceOf(OutcomeUnknownException.class, program.get());
+            Poll.until(() -> group.activeCount() == 0);
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.Objects;
  */
 public record ClusterHistory(
         String node, Instant now, Duration interval, List<LeaderChange> leaders, List<Member> members) {
-    /** Rejects nulls, and copies the collections. */
+    /** Creates the record, with copies of the collections. */
     public ClusterHistory {
         Objects.requireNonNull(node, "node");
         Objects.requireNonNull(now, "now");
@@ -30,7 +30,7 @@ public record ClusterHistory(
 
     /** A new leader, with the time at which the node saw it. */
     public record LeaderChange(Instant time, String leader, long term) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public LeaderChange {
             Objects.requireNonNull(time, "time");
             Objects.requireNonNull(leader, "leader");
@@ -43,7 +43,7 @@ public record ClusterHistory(
      * @param samples oldest first; there are none for times when it was not a member
      */
     public record Member(String id, List<Sample> samples) {
-        /** Rejects nulls, and copies the collections. */
+        /** Creates the record, with copies of the collections. */
         public Member {
             Objects.requireNonNull(id, "id");
             samples = List.copyOf(samples);
@@ -71,7 +71,7 @@ public record ClusterHistory(
             double memoryBytes,
             double freeBytes,
             double behindSeconds) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Sample {
             Objects.requireNonNull(time, "time");
         }

@@ -35,7 +35,7 @@ public record ClusterStatus(
         @Nullable Takeover takeover,
         List<Alert> alerts,
         @Nullable Archive archive) {
-    /** Rejects nulls, and copies the collections. */
+    /** Creates the record, with copies of the collections. */
     public ClusterStatus {
         Objects.requireNonNull(node, "node");
         Objects.requireNonNull(clusterId, "clusterId");
@@ -89,7 +89,7 @@ public record ClusterStatus(
      * @param age the time since it was last complete, or else since the first report
      */
     public record Archive(@Nullable Instant complete, Duration age) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Archive {
             Objects.requireNonNull(age, "age");
         }
@@ -115,7 +115,7 @@ public record ClusterStatus(
             String title,
             String summary,
             String section) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Alert {
             Objects.requireNonNull(name, "name");
             Objects.requireNonNull(severity, "severity");
@@ -164,7 +164,7 @@ public record ClusterStatus(
             boolean votes,
             @Nullable Integer leaderPriority,
             String leadsBecause) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Member {
             Objects.requireNonNull(id, "id");
             Objects.requireNonNull(raft, "raft");

@@ -42,7 +42,7 @@ public record Integrity(
             String digest,
             long readBytes,
             long totalBytes) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Check {
             Objects.requireNonNull(verdict, "verdict");
             Objects.requireNonNull(digest, "digest");
@@ -58,7 +58,7 @@ public record Integrity(
      * @param aside the directory, within its data directory, that keeps the replaced files; empty if there is none
      */
     public record Repair(String damage, String detail, Instant found, Instant repaired, String action, String aside) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Repair {
             Objects.requireNonNull(damage, "damage");
             Objects.requireNonNull(detail, "detail");

@@ -16,7 +16,7 @@ import java.util.Objects;
  * @param keys the keys of its records; empty in a list of leases
  */
 public record LeaseStatus(String id, Duration ttl, List<String> keys) {
-    /** Rejects nulls, and copies the collections. */
+    /** Creates the record, with copies of the collections. */
     public LeaseStatus {
         Objects.requireNonNull(id, "id");
         Objects.requireNonNull(ttl, "ttl");

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param complete false if the node had too many records to examine, so that locks or waiters may be missing
  */
 public record LockList(long revision, List<Entry> locks, boolean more, boolean complete) {
-    /** Rejects nulls, and copies the collections. */
+    /** Creates the record, with copies of the collections. */
     public LockList {
         locks = List.copyOf(locks);
     }
@@ -33,7 +33,7 @@ public record LockList(long revision, List<Entry> locks, boolean more, boolean c
      * @param waiters the first 10, in queue order
      */
     public record Entry(String kind, String key, Client holder, long waiting, List<Client> waiters) {
-        /** Rejects nulls, and copies the collections. */
+        /** Creates the record, with copies of the collections. */
         public Entry {
             Objects.requireNonNull(kind, "kind");
             Objects.requireNonNull(key, "key");
@@ -63,7 +63,7 @@ public record LockList(long revision, List<Entry> locks, boolean more, boolean c
             @Nullable Instant modified,
             @Nullable Duration ttl,
             @Nullable String lease) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Client {
             Objects.requireNonNull(value, "value");
         }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param loggers the loggers with a level of their own; the others inherit their parent's
  */
 public record LogLevels(String node, List<Logger> loggers) {
-    /** Rejects nulls, and copies the collections. */
+    /** Creates the record, with copies of the collections. */
     public LogLevels {
         Objects.requireNonNull(node, "node");
         loggers = List.copyOf(loggers);
@@ -29,7 +29,7 @@ public record LogLevels(String node, List<Logger> loggers) {
             String level,
             @Nullable String configured,
             @Nullable Duration remaining) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Logger {
             Objects.requireNonNull(name, "name");
             Objects.requireNonNull(level, "level");

@@ -30,7 +30,7 @@ public record LogPage(
         boolean hasMore,
         long revision,
         boolean isExact) {
-    /** Rejects nulls, and copies the collections. */
+    /** Creates the record, with copies of the collections. */
     public LogPage {
         Objects.requireNonNull(cluster, "cluster");
         Objects.requireNonNull(incarnation, "incarnation");

@@ -22,7 +22,7 @@ public record NodeLoad(
         List<Client> refusedClients,
         List<SlowRequest> slowRequests,
         @Nullable Instant time) {
-    /** Rejects nulls, and copies the collections. */
+    /** Creates the record, with copies of the collections. */
     public NodeLoad {
         Objects.requireNonNull(node, "node");
         clients = List.copyOf(clients);
@@ -42,7 +42,7 @@ public record NodeLoad(
      * @param tokenName the name of its token; empty without one
      */
     public record Client(String address, String tokenName, double requestsPerSecond) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Client {
             Objects.requireNonNull(address, "address");
             Objects.requireNonNull(tokenName, "tokenName");
@@ -51,7 +51,7 @@ public record NodeLoad(
 
     /** The request rate for the keys with one prefix. */
     public record Prefix(String prefix, double requestsPerSecond) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Prefix {
             Objects.requireNonNull(prefix, "prefix");
         }
@@ -80,7 +80,7 @@ public record NodeLoad(
             @Nullable String start,
             Duration duration,
             Map<String, Duration> waits) {
-        /** Rejects nulls, and copies the collections. */
+        /** Creates the record, with copies of the collections. */
         public SlowRequest {
             Objects.requireNonNull(time, "time");
             Objects.requireNonNull(method, "method");

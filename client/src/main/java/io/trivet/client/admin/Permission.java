@@ -22,7 +22,7 @@ public record Permission(
         @Nullable String prefix,
         @Nullable String start,
         @Nullable String end) {
-    /** Rejects nulls. */
+    /** Creates the record. Only components that are {@code @Nullable} may be null. */
     public Permission {
         Objects.requireNonNull(access, "access");
     }

@@ -29,7 +29,7 @@ public record StoreUsage(
         long revisionsLeft,
         Duration minAge,
         @Nullable Files files) {
-    /** Rejects nulls, and copies the collections. */
+    /** Creates the record, with copies of the collections. */
     public StoreUsage {
         Objects.requireNonNull(all, "all");
         records = List.copyOf(records);
@@ -52,7 +52,7 @@ public record StoreUsage(
      * @param prefixes the largest prefixes of the next level
      */
     public record Prefix(String prefix, Size size, List<Prefix> prefixes) {
-        /** Rejects nulls, and copies the collections. */
+        /** Creates the record, with copies of the collections. */
         public Prefix {
             Objects.requireNonNull(prefix, "prefix");
             Objects.requireNonNull(size, "size");
@@ -62,7 +62,7 @@ public record StoreUsage(
 
     /** The size of one key. */
     public record Key(String key, Size size) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Key {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(size, "size");

@@ -33,7 +33,7 @@ public record Takeover(
         List<String> members,
         List<String> lost,
         Map<String, String> reasons) {
-    /** Rejects nulls, and copies the collections. */
+    /** Creates the record, with copies of the collections. */
     public Takeover {
         Objects.requireNonNull(id, "id");
         Objects.requireNonNull(newest, "newest");

@@ -25,7 +25,7 @@ public record Token(
         List<Permission> allow,
         @Nullable Duration ttl,
         List<String> roles) {
-    /** Rejects nulls, and copies the collections. */
+    /** Creates the record, with copies of the collections. */
     public Token {
         Objects.requireNonNull(id, "id");
         Objects.requireNonNull(name, "name");
@@ -44,7 +44,7 @@ public record Token(
      * @param secret what a program passes to {@code TrivetClient.builder(…).token(secret)}
      */
     public record Created(String id, String secret) {
-        /** Rejects nulls. */
+        /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Created {
             Objects.requireNonNull(id, "id");
             Objects.requireNonNull(secret, "secret");

@@ -158,6 +158,11 @@ public final class Call {
         return isEnough != null || (kind == Kind.WRITE && isNobodyThere);
     }
 
+    /** Whether it gets the next free connection. A wait for a lock does not, as it would keep that for long. */
+    boolean takesPrecedence() {
+        return isUrgent && wait.isZero();
+    }
+
     /** Whether it counts among those of which there may be so many at a time. */
     boolean isOrdinary() {
         return !isUrgent && !isStreamed && wait.isZero();

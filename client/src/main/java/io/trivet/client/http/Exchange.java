@@ -112,7 +112,7 @@ final class Exchange {
             request = request(node, time, shortest(held, MAX_SERVER_TIME));
             sending = request;
             call.attempts.incrementAndGet();
-            transport.connections().send(request, shortest(time.dividedBy(3), NEXT_ADDRESS));
+            transport.connections().send(request, shortest(time.dividedBy(3), NEXT_ADDRESS), call.takesPrecedence());
         } catch (Throwable e) { // an invalid header, or anything from the supplier of the token
             if (isUnsure) { // an earlier attempt may have been applied
                 end(Objects.requireNonNullElseGet(last, () -> Answer.none(node, e, true)));

@@ -122,6 +122,26 @@ class CacheIT extends WithCluster {
         events.expect(CLOSED);
     }
 
+    /** The link stands for the frozen node. The watch alone would leave it after 30 s. */
+    @Test
+    void when_itsNodeFreezes_then_aWaitMovesItToAnother_withoutAReload() throws Exception {
+        direct.put("config/a", "1");
+        try (TrivetClient client = builder(link.endpoints()[0], trivet.endpoints()[0])
+                        .inOrder()
+                        .build();
+                Cache cache = client.cache(CONFIG, o -> o.onChange(this::record))) {
+            link.cut();
+            direct.put("config/a", "2");
+            direct.put("config/a", "3");
+
+            cache.sync();
+
+            for (String change : List.of("none to 1", "1 to 2", "2 to 3")) {
+                assertEquals("[config/a: " + change + "]", changes.take());
+            }
+        }
+    }
+
     private boolean isCompacted(long revision) {
         IntStream.range(0, 20).forEach(i -> direct.put("other", "1"));
         try {

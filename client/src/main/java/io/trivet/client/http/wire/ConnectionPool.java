@@ -11,16 +11,24 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The connections to one node. I/O thread only. */
+/**
+ * The connections to one node. A request that finds none idle takes the next one that is opened or freed, and urgent requests come first.
+ * So a burst of calls does not put its handshakes before a renewal. I/O thread only.
+ */
 final class ConnectionPool {
     /** Nodes and load balancers keep an idle connection for longer. Programs have set the JDK's property for this client. */
     private static final Duration IDLE_TIMEOUT =
             Duration.ofSeconds(Long.getLong("jdk.httpclient.keepalive.timeout", 30));
+
+    /** Each TLS handshake costs both sides milliseconds of CPU time. */
+    private static final int MAX_DIALS = 16;
 
     private final HttpConnections context;
     private final boolean hasTls;
@@ -30,11 +38,18 @@ final class ConnectionPool {
     /** The most recently used connection is the first, so that spare ones expire. */
     private final Deque<Idle> idle = new ArrayDeque<>();
 
+    private final NavigableSet<Waiter> waiting = new TreeSet<>(
+            Comparator.comparing((Waiter waiter) -> !waiter.isUrgent).thenComparingLong(Waiter::arrival));
+    private final Deque<Dialer> dials = new ArrayDeque<>();
+    private long arrivals;
+
     /** One lookup at a time, so that a hung resolver takes one thread for each node. */
     private CompletableFuture<List<InetAddress>> lookup = CompletableFuture.completedFuture(List.of());
 
     /** The address of the last new connection. */
     private @Nullable InetAddress preferred;
+
+    private record Waiter(Request request, Duration nextAddress, boolean isUrgent, long arrival) {}
 
     private final class Idle {
         final Connection connection;
@@ -62,7 +77,7 @@ final class ConnectionPool {
         this.port = hasPort ? Integer.parseInt(authority.substring(colon + 1)) : defaultPort;
     }
 
-    void send(Request request, Duration nextAddress) {
+    void send(Request request, Duration nextAddress, boolean isUrgent) {
         for (Idle next = idle.poll(); next != null; next = idle.poll()) {
             next.expiry.cancel(false);
             if (next.connection.isOpen()) {
@@ -70,25 +85,62 @@ final class ConnectionPool {
                 return;
             }
         }
-        dial(request, nextAddress);
+        Waiter waiter = new Waiter(request, nextAddress, isUrgent, arrivals++);
+        waiting.add(waiter);
+        request.response().whenCompleteAsync((response, failure) -> leave(waiter), context.loop());
+        dialForWaiters();
     }
 
-    private void dial(Request request, Duration nextAddress) {
+    /** A dial that a request has given up on may be stuck, and must not hold up the next request. */
+    private void leave(Waiter waiter) {
+        if (waiting.remove(waiter) && dials.size() > waiting.size()) {
+            dials.element().result().cancel(false);
+        }
+    }
+
+    private void release(Connection connection) {
+        Waiter next = waiting.pollFirst();
+        if (next == null) {
+            idle.push(new Idle(connection));
+        } else {
+            connection.send(next.request);
+        }
+    }
+
+    private void dialForWaiters() {
+        while (dials.size() < Math.min(MAX_DIALS, waiting.size())) {
+            dial(waiting.first().nextAddress);
+        }
+    }
+
+    private void dial(Duration nextAddress) {
         Dialer dialer = new Dialer(context, this::newConnection, port, nextAddress);
-        request.response()
-                .whenCompleteAsync((response, failure) -> dialer.result().cancel(false), context.loop());
+        long arrivedBefore = arrivals;
+        dials.add(dialer);
         dialer.result().whenComplete((dialed, failure) -> {
+            dials.remove(dialer);
             if (failure == null) {
                 preferred = dialed.address();
-                dialed.connection().send(request);
-            } else {
-                request.response().completeExceptionally(failure);
+                release(dialed.connection());
+            } else if (!dialer.result().isCancelled()) {
+                fail(arrivedBefore, failure);
             }
+            dialForWaiters();
         });
         addresses().thenAcceptAsync(dialer::dial, context.loop()).exceptionally(failure -> {
-            request.response().completeExceptionally(failure);
+            context.loop().execute(() -> dialer.result().completeExceptionally(failure));
             return null;
         });
+    }
+
+    /** A failed dial says nothing about requests that came after it began. */
+    private void fail(long arrivedBefore, Throwable failure) {
+        for (Waiter waiter : List.copyOf(waiting)) {
+            if (waiter.arrival < arrivedBefore) {
+                waiting.remove(waiter);
+                waiter.request.response().completeExceptionally(failure);
+            }
+        }
     }
 
     private CompletableFuture<List<InetAddress>> addresses() {
@@ -117,8 +169,7 @@ final class ConnectionPool {
         SocketChannel socket = SocketChannel.open();
         try {
             Conduit conduit = hasTls ? new TlsConduit(socket, context.tls(), host, port) : Conduit.plain(socket);
-            return new Connection(
-                    context.loop(), context.blocking(), socket, conduit, free -> idle.push(new Idle(free)));
+            return new Connection(context.loop(), context.blocking(), socket, conduit, this::release);
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;

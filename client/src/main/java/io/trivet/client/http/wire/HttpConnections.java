@@ -41,12 +41,15 @@ public final class HttpConnections implements AutoCloseable {
         this.connectTimeout = connectTimeout;
     }
 
-    /** @param nextAddress how long to wait for a connection before the node's next address is tried as well */
-    public void send(Request request, Duration nextAddress) {
+    /**
+     * @param nextAddress how long to wait for a connection before the node's next address is tried as well
+     * @param isUrgent whether it gets a connection before other requests that wait for one
+     */
+    public void send(Request request, Duration nextAddress, boolean isUrgent) {
         loop.execute(() -> {
             try {
                 pools.computeIfAbsent(request.node(), node -> new ConnectionPool(this, node))
-                        .send(request, nextAddress);
+                        .send(request, nextAddress, isUrgent);
             } catch (RuntimeException e) {
                 request.response().completeExceptionally(e);
             }

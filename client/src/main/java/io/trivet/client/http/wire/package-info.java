@@ -3,7 +3,8 @@
  *
  * <ol>
  *   <li>{@link HttpConnections} takes a {@link Request} on any thread, and passes it to the {@link EventLoop}, which runs all the rest.
- *   <li>The node's {@link ConnectionPool} has an idle {@link Connection}, or a {@link Dialer} opens one.
+ *   <li>The node's {@link ConnectionPool} gives it an idle {@link Connection}, or the next one that is freed, or that a
+ *       {@link Dialer} opens.
  *   <li>A {@link Transfer} writes the request, and feeds a {@link ResponseParser}.
  *   <li>The connection returns to the pool, if both messages were complete.
  * </ol>

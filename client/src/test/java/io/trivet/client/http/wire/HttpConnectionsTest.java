@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,9 +33,10 @@ class HttpConnectionsTest {
     private static final String STREAM = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n";
 
     private final Queue<FutureTask<?>> timers = new ConcurrentLinkedQueue<>();
+    private volatile Executor resolver = Runnable::run;
     private final HttpConnections connections = new HttpConnections(
             ClientThreads.named("test"),
-            Runnable::run,
+            task -> resolver.execute(task),
             (delay, task) -> {
                 FutureTask<?> timer = new FutureTask<>(task, null);
                 timers.add(timer);
@@ -58,7 +60,7 @@ class HttpConnectionsTest {
     private Request send(int bodyBytes, boolean isStreamed) {
         URI node = URI.create("http://127.0.0.1:" + server.getLocalPort() + "/base");
         Request request = new Request(node, "PUT", "/a?b", Map.of(), new byte[bodyBytes], isStreamed);
-        connections.send(request, Duration.ofMinutes(1));
+        connections.send(request, Duration.ofMinutes(1), false);
         return request;
     }
 
@@ -94,6 +96,30 @@ class HttpConnectionsTest {
 
             timers.forEach(FutureTask::run);
             assertClosed(socket);
+        }
+    }
+
+    /** The lookup stands for slow handshakes. */
+    @Test
+    void when_newConnectionsAreSlow_then_anUrgentRequestTakesTheNextFreeOne() throws Exception {
+        send(0, false);
+        try (Socket socket = server.accept()) {
+            respond(socket, "");
+            resolver = never -> {};
+            Request ordinary = send(0, false);
+            Request urgent = new Request(ordinary.node(), "PUT", "/a?b", Map.of(), new byte[0], false);
+            connections.send(urgent, Duration.ofMinutes(1), true);
+            Request marker =
+                    new Request(URI.create("http://127.0.0.1:99999999999"), "GET", "/", Map.of(), new byte[0], false);
+            connections.send(marker, Duration.ofMinutes(1), false);
+            assertThrows(CompletionException.class, marker.response()::join, "the others are queued by now");
+            socket.getOutputStream().write(OK.getBytes(US_ASCII));
+
+            respond(socket, OK);
+            assertEquals("ok", body(urgent));
+            assertFalse(ordinary.response().isDone());
+            respond(socket, OK);
+            assertEquals("ok", body(ordinary));
         }
     }
 
@@ -142,7 +168,7 @@ class HttpConnectionsTest {
         URI node = URI.create("http://127.0.0.1:" + server.getLocalPort());
         Request stopped = new Request(node, "DELETE", "/a", Map.of(), new byte[0], false);
         assertFalse(stopped.stop());
-        connections.send(stopped, Duration.ofMinutes(1));
+        connections.send(stopped, Duration.ofMinutes(1), false);
         try (Socket socket = server.accept()) {
             connections.close();
             assertClosed(socket);
