@@ -61,6 +61,7 @@
             </goals>
             <configuration>
               <includes>
+                <include>ArgumentsTest</include>
                 <include>JsonTest</include>
                 <include>LockTest</include>
                 <include>WatchTest</include>

@@ -36,8 +36,10 @@ final class ApiBreaks {
         List<String> breaks = new ArrayList<>();
         for (JApiClass type : japicmp.compare(options.getOldArchives(), options.getNewArchives())) {
             Optional<List<String>> components = type.getOldClass().flatMap(ApiBreaks::components);
+            // japicmp also counts package-private members. The report removes those from the type.
+            String report = new StdoutOutputGenerator(options, new ArrayList<>(List.of(type))).generate();
             if (!type.isBinaryCompatible() || !type.isSourceCompatible()) {
-                breaks.add(new StdoutOutputGenerator(options, new ArrayList<>(List.of(type))).generate());
+                breaks.add(report);
             } else if (components.isPresent()
                     && !components.equals(type.getNewClass().flatMap(ApiBreaks::components))) {
                 // japicmp accepts this if the old constructor is kept.

@@ -35,6 +35,8 @@ class ClientCompatibilityIT {
         record A(int x, int y) {}              | record A(int y, int x) {}                                  | record patterns
         interface A { record B() {} }          | interface A { record B(int x) { public B() { this(0); } } } | A$B: record patterns
         class A { public void m() {} }         | class A {}                                                 | REMOVED METHOD
+        class A { public void m() {} }         | class A { void m() {} }                                    | MODIFIED METHOD
+        class A { public A(int x) {} }         | class A { A(int x) {} }                                    | MODIFIED CONSTRUCTOR
         class A { public void m() {} }         | class A { public void m() throws Exception {} }            | NEW EXCEPTION
         interface A {}                         | interface A { void m(); }                                  | NEW METHOD
         class A { public static class B {} }   | class A {}                                                 | REMOVED CLASS
@@ -49,6 +51,7 @@ class ClientCompatibilityIT {
         record A(int x) {}        | record A(int x) { static int y; public void m() {} }
         class A { record B() {} } | class A { record B(int x) {} }
         class A { void m() {} }   | class A { public record B() {} }
+        class A { A(int x) {} }   | class A { A(long x) {} }
         """)
     void when_aChangeOnlyAddsOrIsHidden_then_itIsAccepted(String before, String after) throws IOException {
         assertEquals(List.of(), ApiBreaks.between(jar(before), jar(after)));
