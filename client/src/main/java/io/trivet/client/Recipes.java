@@ -15,7 +15,7 @@ final class Recipes {
     /** Its futures complete on the client's workers, so that no callback of the program delays a recovery. */
     final AsyncTrivetClient client;
 
-    /** For time, threads and the client's end. */
+    /** The source of time, of callback threads, and of the client's close. */
     final Transport transport;
 
     /** The default timeout of a call. */

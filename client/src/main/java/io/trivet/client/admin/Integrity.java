@@ -52,7 +52,8 @@ public record Integrity(
     /**
      * A repair that a member has made by itself.
      *
-     * @param damage what was corrupt or lost: {@code store}, {@code snapshot}, {@code log}, {@code vote}, {@code identity}, {@code outvoted} or {@code forgotten}
+     * @param damage what was corrupt or lost: {@code store}, {@code snapshot}, {@code log}, {@code vote}, {@code identity},
+     *     {@code outvoted} or {@code forgotten}
      * @param detail a description of what it found
      * @param action a description of what it did
      * @param aside the directory, within its data directory, that keeps the replaced files; empty if there is none

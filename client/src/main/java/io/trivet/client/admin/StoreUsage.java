@@ -6,7 +6,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What fills the store at one revision, among the keys that the token may read. Lists are sorted by size, including history, with the largest first.
+ * What fills the store at one revision, among the keys that the token may read. Lists are sorted by size, including history, with the
+ * largest first.
  *
  * <pre>{@code
  * for (StoreUsage.Prefix tenant : client.usage("tenants/").all().prefixes()) {

@@ -22,7 +22,10 @@ public final class NodeMemory {
     /** For requests with their bodies, until their work ends. */
     final Pool requests;
 
-    /** The pool for decoded transactions, which can be a hundred times as large as their bodies. Those that hold it need no more of {@link #requests}. */
+    /**
+     * The pool for decoded transactions, which can be a hundred times as large as their bodies. Those that hold it need no more of
+     * {@link #requests}.
+     */
     final Pool transactions;
 
     /** For what has arrived of requests and messages that have no reservation yet. */
