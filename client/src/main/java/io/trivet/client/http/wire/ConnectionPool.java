@@ -5,6 +5,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -12,6 +13,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -19,16 +21,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections to one node. A request that finds none idle takes the next one that is opened or freed, and urgent requests come first.
- * So a burst of calls does not put its handshakes before a renewal. I/O thread only.
+ * The connections to one node. A request that finds none idle takes the next one that is opened or freed. Urgent requests come first, and
+ * streams last, as they keep their connection. So a burst of calls or watches does not put its handshakes before a renewal. I/O thread
+ * only.
  */
 final class ConnectionPool {
     /** Nodes and load balancers keep an idle connection for longer. Programs have set the JDK's property for this client. */
     private static final Duration IDLE_TIMEOUT =
             Duration.ofSeconds(Long.getLong("jdk.httpclient.keepalive.timeout", 30));
 
-    /** Each TLS handshake costs both sides milliseconds of CPU time. */
-    private static final int MAX_DIALS = 16;
+    /** Each TLS handshake costs both sides milliseconds of CPU time. So dials follow TCP's slow start: each success allows one more. */
+    private static final int INITIAL_WINDOW = 16;
 
     private final HttpConnections context;
     private final boolean hasTls;
@@ -38,10 +41,13 @@ final class ConnectionPool {
     /** The most recently used connection is the first, so that spare ones expire. */
     private final Deque<Idle> idle = new ArrayDeque<>();
 
-    private final NavigableSet<Waiter> waiting = new TreeSet<>(
-            Comparator.comparing((Waiter waiter) -> !waiter.isUrgent).thenComparingLong(Waiter::arrival));
+    private final NavigableSet<Waiter> waiting = new TreeSet<>(Comparator.comparing((Waiter waiter) -> !waiter.isUrgent)
+            .thenComparing(waiter -> waiter.request.isStreamed())
+            .thenComparingLong(Waiter::arrival));
     private final Deque<Dialer> dials = new ArrayDeque<>();
+    private int window = INITIAL_WINDOW;
     private long arrivals;
+    private long releases;
 
     /** One lookup at a time, so that a hung resolver takes one thread for each node. */
     private CompletableFuture<List<InetAddress>> lookup = CompletableFuture.completedFuture(List.of());
@@ -99,6 +105,7 @@ final class ConnectionPool {
     }
 
     private void release(Connection connection) {
+        releases++;
         Waiter next = waiting.pollFirst();
         if (next == null) {
             idle.push(new Idle(connection));
@@ -108,38 +115,57 @@ final class ConnectionPool {
     }
 
     private void dialForWaiters() {
-        while (dials.size() < Math.min(MAX_DIALS, waiting.size())) {
+        if (dials.isEmpty()) {
+            window = INITIAL_WINDOW;
+        }
+        while (dials.size() < Math.min(window, waiting.size())) {
             dial(waiting.first().nextAddress);
         }
     }
 
     private void dial(Duration nextAddress) {
         Dialer dialer = new Dialer(context, this::newConnection, port, nextAddress);
-        long arrivedBefore = arrivals;
+        long releasesBefore = releases;
         dials.add(dialer);
         dialer.result().whenComplete((dialed, failure) -> {
             dials.remove(dialer);
             if (failure == null) {
                 preferred = dialed.address();
+                window++;
                 release(dialed.connection());
+            } else if (isUnreachable(failure) && releases == releasesBefore) {
+                failAll(failure);
             } else if (!dialer.result().isCancelled()) {
-                fail(arrivedBefore, failure);
+                failOne(failure);
             }
             dialForWaiters();
         });
         addresses().thenAcceptAsync(dialer::dial, context.loop()).exceptionally(failure -> {
-            context.loop().execute(() -> dialer.result().completeExceptionally(failure));
+            Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+            context.loop().execute(() -> dialer.result().completeExceptionally(cause));
             return null;
         });
     }
 
-    /** A failed dial says nothing about requests that came after it began. */
-    private void fail(long arrivedBefore, Throwable failure) {
-        for (Waiter waiter : List.copyOf(waiting)) {
-            if (waiter.arrival < arrivedBefore) {
-                waiting.remove(waiter);
-                waiter.request.response().completeExceptionally(failure);
-            }
+    private static boolean isUnreachable(Throwable failure) {
+        return failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException;
+    }
+
+    /** Nothing has come from the node during a whole dial, so all requests should try another node. */
+    private void failAll(Throwable failure) {
+        List<Waiter> failed = List.copyOf(waiting);
+        waiting.clear();
+        List.copyOf(dials).forEach(dial -> dial.result().cancel(false));
+        failed.forEach(waiter -> waiter.request.response().completeExceptionally(failure));
+    }
+
+    /** One broken connection costs at most one request, as if each had its own. */
+    private void failOne(Throwable failure) {
+        window = INITIAL_WINDOW;
+        if (dials.size() < waiting.size()) {
+            Waiter last = waiting.last();
+            waiting.remove(last);
+            last.request.response().completeExceptionally(failure);
         }
     }
 

@@ -14,13 +14,19 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,26 +48,67 @@ class HttpConnectionsTest {
                 timers.add(timer);
                 return timer;
             },
-            null,
+            SSLContext.getDefault(),
             Duration.ofMinutes(1));
+    private final List<Socket> accepted = new ArrayList<>();
     private ServerSocket server;
+    private String scheme = "http";
+
+    HttpConnectionsTest() throws NoSuchAlgorithmException {}
 
     @BeforeEach
     void listen() throws IOException {
-        server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+        server = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
     }
 
     @AfterEach
     void close() throws IOException {
         connections.close();
         server.close();
+        for (Socket socket : accepted) {
+            socket.close();
+        }
     }
 
     private Request send(int bodyBytes, boolean isStreamed) {
-        URI node = URI.create("http://127.0.0.1:" + server.getLocalPort() + "/base");
+        URI node = URI.create(scheme + "://127.0.0.1:" + server.getLocalPort() + "/base");
         Request request = new Request(node, "PUT", "/a?b", Map.of(), new byte[bodyBytes], isStreamed);
         connections.send(request, Duration.ofMinutes(1), false);
         return request;
+    }
+
+    private List<CompletableFuture<Response>> sendBurst(int count, boolean isStreamed) {
+        List<CompletableFuture<Response>> responses = Stream.generate(
+                        () -> send(0, isStreamed).response())
+                .limit(count)
+                .toList();
+        awaitIoThread();
+        return responses;
+    }
+
+    /** Returns once the I/O thread has run its earlier tasks. */
+    private void awaitIoThread() {
+        CompletableFuture.runAsync(() -> {}, connections.loop()).join();
+    }
+
+    /** Accepts connections, and waits for the first byte of each. */
+    private void accept(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            Socket socket = server.accept();
+            accepted.add(socket);
+            assertTrue(socket.getInputStream().read() >= 0);
+        }
+        awaitIoThread();
+    }
+
+    private long countFailures(List<CompletableFuture<Response>> responses) {
+        assertThrows(
+                CompletionException.class,
+                CompletableFuture.anyOf(responses.toArray(CompletableFuture<?>[]::new))::join);
+        awaitIoThread();
+        return responses.stream()
+                .filter(CompletableFuture::isCompletedExceptionally)
+                .count();
     }
 
     private static void respond(Socket socket, String response) throws IOException {
@@ -101,18 +148,16 @@ class HttpConnectionsTest {
 
     /** The lookup stands for slow handshakes. */
     @Test
-    void when_newConnectionsAreSlow_then_anUrgentRequestTakesTheNextFreeOne() throws Exception {
+    void when_newConnectionsAreSlow_then_anUrgentRequestTakesTheNextFreeOne_andAStreamComesLast() throws Exception {
         send(0, false);
         try (Socket socket = server.accept()) {
             respond(socket, "");
             resolver = never -> {};
+            Request stream = send(0, true);
             Request ordinary = send(0, false);
             Request urgent = new Request(ordinary.node(), "PUT", "/a?b", Map.of(), new byte[0], false);
             connections.send(urgent, Duration.ofMinutes(1), true);
-            Request marker =
-                    new Request(URI.create("http://127.0.0.1:99999999999"), "GET", "/", Map.of(), new byte[0], false);
-            connections.send(marker, Duration.ofMinutes(1), false);
-            assertThrows(CompletionException.class, marker.response()::join, "the others are queued by now");
+            awaitIoThread();
             socket.getOutputStream().write(OK.getBytes(US_ASCII));
 
             respond(socket, OK);
@@ -120,7 +165,43 @@ class HttpConnectionsTest {
             assertFalse(ordinary.response().isDone());
             respond(socket, OK);
             assertEquals("ok", body(ordinary));
+            assertFalse(stream.response().isDone());
         }
+    }
+
+    /** A lookup stands for the round trips of a handshake. */
+    @Test
+    void when_manyStreamsConnect_then_eachRoundOpensTwiceAsMany() throws Exception {
+        Queue<Runnable> lookups = new ConcurrentLinkedQueue<>();
+        resolver = lookups::add;
+        sendBurst(16 + 32 + 64, true);
+        for (int dials : List.of(16, 32, 64)) {
+            lookups.remove().run();
+            accept(dials);
+        }
+        assertEquals(List.of(), List.copyOf(lookups));
+    }
+
+    @Test
+    void when_oneHandshakeOfABurstBreaks_then_oneRequestFails() throws Exception {
+        scheme = "https";
+        List<CompletableFuture<Response>> responses = sendBurst(40, false);
+        accept(16);
+
+        accepted.get(15).close();
+
+        assertEquals(1, countFailures(responses));
+    }
+
+    @Test
+    void when_aNodeIsFrozen_then_allRequestsFailAtTheFirstConnectTimeout() throws Exception {
+        scheme = "https";
+        List<CompletableFuture<Response>> responses = sendBurst(40, false);
+        accept(16);
+
+        timers.remove().run();
+
+        assertEquals(40, countFailures(responses));
     }
 
     @ParameterizedTest
