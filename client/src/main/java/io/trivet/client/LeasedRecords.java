@@ -50,8 +50,11 @@ final class LeasedRecords {
         final Registration registration;
         String value = "";
 
-        /** The value to return to, if the cluster refuses this one. */
-        String accepted = "";
+        /** The value before the last update, to return to if the cluster refuses that. */
+        String previous = "";
+
+        /** The value of the last successful write. */
+        String stored = "";
 
         /** The revision of the last successful write; 0 before the first. */
         long written;
@@ -84,6 +87,7 @@ final class LeasedRecords {
     /** Takes effect in the next {@link #reconcile}. */
     void put(Registration registration, String value, CompletableFuture<Long> caller) {
         Entry entry = entries.computeIfAbsent(registration, Entry::new);
+        entry.previous = entry.value;
         entry.value = value;
         entry.caller = caller;
         unwritten.add(entry);
@@ -240,7 +244,8 @@ final class LeasedRecords {
 
     private void written(Entry entry, long revision, Lease lease) {
         unwritten.remove(entry);
-        entry.accepted = entry.value;
+        entry.previous = entry.value;
+        entry.stored = entry.value;
         entry.written = revision;
         entry.replaceable = revision;
         entry.registration.storedOn(lease);
@@ -250,31 +255,36 @@ final class LeasedRecords {
         }
     }
 
-    /** The next check tries again, if the record is missing. */
+    /** The next check writes the previous value, unless the record has it. */
     private void refused(Entry entry, TrivetException failure) {
         unwritten.remove(entry);
-        entry.value = entry.accepted;
-        if (entry.caller != null) {
-            entry.caller.completeExceptionally(failure);
-        }
-        failed(entry, failure);
+        entry.value = entry.previous;
+        entry.previous = entry.stored;
+        report(entry, failure, failure);
     }
 
-    /** A failed update is retried, so its caller must not learn that nothing has changed. A failed registration is dropped. */
+    /** A failed update is retried, so its caller must not learn that nothing has changed. */
     private void failed(Entry entry, Throwable failure) {
+        if (entry.written == 0 || failure instanceof OutcomeUnknownException) {
+            report(entry, failure, failure);
+        } else {
+            report(
+                    entry,
+                    failure,
+                    new OutcomeUnknownException("the value is not stored yet: " + failure.getMessage(), failure));
+        }
+    }
+
+    /** Tells the caller if it still waits, or else the listener. A registration whose first write has failed is dropped. */
+    private void report(Entry entry, Throwable failure, Throwable forCaller) {
         CompletableFuture<Long> caller = entry.caller;
         entry.caller = null;
         if (entry.written == 0) {
             entries.remove(entry.registration);
             unwritten.remove(entry);
         }
-        if (caller == null) {
+        if (caller == null || !caller.completeExceptionally(forCaller)) {
             entry.registration.failed(failure);
-        } else if (entry.written == 0 || failure instanceof OutcomeUnknownException) {
-            caller.completeExceptionally(failure);
-        } else {
-            caller.completeExceptionally(
-                    new OutcomeUnknownException("the value is not stored yet: " + failure.getMessage(), failure));
         }
     }
 
@@ -313,6 +323,7 @@ final class LeasedRecords {
         }
     }
 
+    /** Only a newer record on another lease is a successor's. An older one has come back with a restore. */
     private void compare(Entry entry, Optional<KeyValue> found) {
         long revision = found.map(KeyValue::modRevision).orElse(0L);
         String lease = found.map(KeyValue::lease).orElse(null);
@@ -320,10 +331,12 @@ final class LeasedRecords {
         if (!isOurs) {
             entry.registration.storedOn(null);
         }
-        if (!isOurs && lease != null) {
+        if (!isOurs && lease != null && revision > entry.written) {
             unwritten.remove(entry);
             failed(entry, new TrivetException("the key has a record of another lease, " + lease));
-        } else if (!isOurs || revision != entry.written) {
+        } else if (entry.registration.state() == Registration.State.LOST
+                || revision != entry.written
+                || !entry.value.equals(entry.stored)) {
             entry.replaceable = revision;
             unwritten.add(entry);
         }

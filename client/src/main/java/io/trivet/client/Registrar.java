@@ -8,12 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Passes the calls of a client's registrations with one TTL to their {@link LeasedRecords}. It has a thread while there are any, which
  * alone uses the records. Thread-safe; nothing blocks.
  */
 final class Registrar {
+    /** Lets an attempt that times out tell its caller the cause. */
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
     private final Recipes recipes;
     private final LeasedRecords records;
     private final Map<String, Registration> open = new HashMap<>();
@@ -25,7 +29,7 @@ final class Registrar {
         this.records = new LeasedRecords(recipes, ttl, this::leaseLost);
     }
 
-    /** Completes with the record's revision, or fails after the first attempt. */
+    /** Completes as {@link #update} does. */
     synchronized CompletableFuture<Long> add(Registration registration, String value) {
         if (open.putIfAbsent(registration.key(), registration) != null) {
             throw new IllegalStateException(
@@ -34,12 +38,17 @@ final class Registrar {
         return update(registration, value);
     }
 
-    /** Completes with the record's revision, or fails after the first attempt. */
+    /** Completes with the record's revision, or fails after the first attempt or the client's timeout. */
     synchronized CompletableFuture<Long> update(Registration registration, String value) {
         if (!registration.equals(open.get(registration.key()))) {
             throw new IllegalStateException("the registration is closed");
         }
         CompletableFuture<Long> written = new CompletableFuture<>();
+        Future<?> timeout = recipes.transport.after(
+                GRACE.plusNanos(TimeUnit.NANOSECONDS.convert(recipes.timeout)), // saturates, for a timeout of FOREVER
+                () -> written.completeExceptionally(
+                        new OutcomeUnknownException("the value was not stored within the client's timeout")));
+        written.whenComplete((revision, failure) -> timeout.cancel(false));
         request(() -> records.put(registration, value, written));
         return written;
     }

@@ -17,6 +17,8 @@ import io.trivet.client.admin.Permission;
 import io.trivet.testing.Poll;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -117,6 +119,49 @@ class RegistrationIT extends WithCluster {
 
             assertEquals("3", stored("web/a"));
             assertEquals("missing", stored("web/b"));
+        }
+    }
+
+    @Test
+    void when_anUpdateIsRefused_then_anEarlierOneWithAnUnknownOutcomeStays() {
+        try (Registration me =
+                linked.register("web/a", "1", o -> events.listenTo(o).ttl(TTL.multipliedBy(3)))) {
+            link.dropResponses();
+            assertThrows(OutcomeUnknownException.class, () -> me.update("2"));
+            link.heal();
+            assertEquals(
+                    413,
+                    assertThrows(TrivetException.class, () -> me.update("x".repeat(2_000)))
+                            .status());
+
+            direct.delete("web/a");
+
+            Poll.until(() -> direct.get("web/a").isPresent());
+            assertEquals("2", stored("web/a"));
+        }
+    }
+
+    /** A supplier that blocks stands for an attempt that the call must wait behind. */
+    @Test
+    void when_anotherAttemptIsInProgress_then_aCallStillEndsAfterItsTimeout() {
+        AtomicReference<CompletableFuture<String>> token =
+                new AtomicReference<>(CompletableFuture.completedFuture(ROOT_TOKEN));
+        try (TrivetClient client = builder(trivet.endpoints())
+                .timeout(TTL)
+                .token(() -> token.get().join())
+                .build()) {
+            Duration hour = Duration.ofHours(1);
+            Registration me =
+                    client.register("web/a", "1", o -> events.listenTo(o).ttl(hour));
+            token.set(new CompletableFuture<>());
+            try {
+                assertThrows(OutcomeUnknownException.class, () -> me.update("2"));
+                assertThrows(OutcomeUnknownException.class, () -> client.register("web/b", "1", o -> o.ttl(hour)));
+            } finally {
+                token.get().complete(ROOT_TOKEN);
+            }
+
+            Poll.until(() -> stored("web/a").equals("2") && stored("web/b").equals("missing"));
         }
     }
 
