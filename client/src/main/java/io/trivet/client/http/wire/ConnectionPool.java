@@ -151,11 +151,16 @@ final class ConnectionPool {
         return failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException;
     }
 
-    /** Nothing has come from the node during a whole dial, so all requests should try another node. */
+    /**
+     * Nothing has come from the node during a whole dial, so all requests should try another node. After a timeout the other dials are
+     * stuck too. A refusal can overtake healthy handshakes, as behind a load balancer.
+     */
     private void failAll(Throwable failure) {
         List<Waiter> failed = List.copyOf(waiting);
         waiting.clear();
-        List.copyOf(dials).forEach(dial -> dial.result().cancel(false));
+        if (failure instanceof HttpConnectTimeoutException) {
+            List.copyOf(dials).forEach(dial -> dial.result().cancel(false));
+        }
         failed.forEach(waiter -> waiter.request.response().completeExceptionally(failure));
     }
 

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -191,6 +192,22 @@ class HttpConnectionsTest {
         accepted.get(15).close();
 
         assertEquals(1, countFailures(responses));
+    }
+
+    /** As behind a load balancer with one dead backend. */
+    @Test
+    void when_aConnectionIsRefused_then_handshakesInProgressGoOn() throws Exception {
+        scheme = "https";
+        List<CompletableFuture<Response>> responses = new ArrayList<>(sendBurst(1, false));
+        accept(1);
+        server.close();
+
+        responses.addAll(sendBurst(1, false));
+
+        assertEquals(2, countFailures(responses));
+        Socket handshake = accepted.get(0);
+        handshake.setSoTimeout(1); // a close would have arrived by now
+        assertThrows(SocketTimeoutException.class, handshake.getInputStream()::readAllBytes);
     }
 
     @Test
