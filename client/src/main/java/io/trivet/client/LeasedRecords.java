@@ -72,6 +72,11 @@ final class LeasedRecords {
         String key() {
             return registration.key();
         }
+
+        /** Whether {@code register} has thrown before the first write. That write could replace a successor's record. */
+        boolean isAbandoned() {
+            return written == 0 && caller != null && caller.isDone();
+        }
     }
 
     private record Removal(String key, long revision, CompletableFuture<Void> caller) {}
@@ -87,8 +92,10 @@ final class LeasedRecords {
     /** Takes effect in the next {@link #reconcile}. */
     void put(Registration registration, String value, CompletableFuture<Long> caller) {
         Entry entry = entries.computeIfAbsent(registration, Entry::new);
-        entry.previous = entry.value;
-        entry.value = value;
+        if (!value.equals(entry.value)) {
+            entry.previous = entry.value;
+            entry.value = value;
+        }
         entry.caller = caller;
         unwritten.add(entry);
     }
@@ -201,6 +208,7 @@ final class LeasedRecords {
     }
 
     private void writeUnwritten(Lease lease) {
+        unwritten.removeIf(Entry::isAbandoned);
         inBatches(List.copyOf(unwritten), CONCURRENT_WRITES, batch -> write(batch, lease));
     }
 
@@ -255,11 +263,15 @@ final class LeasedRecords {
         }
     }
 
-    /** The next check writes the previous value, unless the record has it. */
+    /** Returns to the previous value, which may still need its write. The next check tries again, if the record is missing. */
     private void refused(Entry entry, TrivetException failure) {
-        unwritten.remove(entry);
         entry.value = entry.previous;
         entry.previous = entry.stored;
+        if (entry.value.equals(entry.stored)) {
+            unwritten.remove(entry);
+        } else {
+            unwritten.add(entry);
+        }
         report(entry, failure, failure);
     }
 

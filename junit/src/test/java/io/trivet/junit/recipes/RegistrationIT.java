@@ -18,9 +18,10 @@ import io.trivet.testing.Poll;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 class RegistrationIT extends WithCluster {
     private final Events<Registration.State> events = new Events<>();
@@ -141,27 +142,83 @@ class RegistrationIT extends WithCluster {
         }
     }
 
-    /** A supplier that blocks stands for an attempt that the call must wait behind. */
+    /** Holds up a client's attempts, by blocking while it supplies their token. */
+    private static final class Stall implements Supplier<String> {
+        final CompletableFuture<Void> reached = new CompletableFuture<>();
+        private volatile CompletableFuture<String> token = CompletableFuture.completedFuture(ROOT_TOKEN);
+
+        void during(Runnable action) {
+            token = new CompletableFuture<>();
+            try {
+                action.run();
+            } finally {
+                token.complete(ROOT_TOKEN);
+            }
+        }
+
+        @Override
+        public String get() {
+            if (!token.isDone()) {
+                reached.complete(null);
+            }
+            return token.join();
+        }
+    }
+
+    /** Runs a call that an interrupt ends, once the attempt is held up. */
+    private static void giveUp(Stall stall, Executable call) {
+        stall.reached.thenRun(Thread.currentThread()::interrupt);
+        assertThrows(OutcomeUnknownException.class, call);
+        assertTrue(Thread.interrupted());
+    }
+
+    private Registration registerForAnHour(TrivetClient client, String key) {
+        return client.register(key, "1", o -> events.listenTo(o).ttl(Duration.ofHours(1)));
+    }
+
     @Test
     void when_anotherAttemptIsInProgress_then_aCallStillEndsAfterItsTimeout() {
-        AtomicReference<CompletableFuture<String>> token =
-                new AtomicReference<>(CompletableFuture.completedFuture(ROOT_TOKEN));
-        try (TrivetClient client = builder(trivet.endpoints())
-                .timeout(TTL)
-                .token(() -> token.get().join())
-                .build()) {
-            Duration hour = Duration.ofHours(1);
-            Registration me =
-                    client.register("web/a", "1", o -> events.listenTo(o).ttl(hour));
-            token.set(new CompletableFuture<>());
-            try {
+        Stall stall = new Stall();
+        try (TrivetClient client =
+                builder(trivet.endpoints()).timeout(TTL).token(stall).build()) {
+            Registration me = registerForAnHour(client, "web/a");
+            stall.during(() -> {
                 assertThrows(OutcomeUnknownException.class, () -> me.update("2"));
-                assertThrows(OutcomeUnknownException.class, () -> client.register("web/b", "1", o -> o.ttl(hour)));
-            } finally {
-                token.get().complete(ROOT_TOKEN);
-            }
+                assertThrows(OutcomeUnknownException.class, () -> registerForAnHour(client, "web/b"));
+            });
 
             Poll.until(() -> stored("web/a").equals("2") && stored("web/b").equals("missing"));
+        }
+    }
+
+    @Test
+    void when_registerHasGivenUp_then_itTakesNoKeyLater() {
+        Stall stall = new Stall();
+        try (TrivetClient client = builder(trivet.endpoints()).token(stall).build()) {
+            stall.during(() -> {
+                giveUp(stall, () -> registerForAnHour(client, "web/a"));
+                direct.put("web/a", "successor");
+            });
+
+            registerForAnHour(client, "web/b"); // comes after the earlier attempt
+
+            assertEquals("successor", stored("web/a"));
+        }
+    }
+
+    @Test
+    void when_aRepeatedUpdateIsRefused_then_theOneBeforeItIsWrittenBeforeTheNextCheck() {
+        Stall stall = new Stall();
+        try (TrivetClient client = builder(trivet.endpoints()).token(stall).build()) {
+            Registration other = registerForAnHour(client, "web/other");
+            Registration me = registerForAnHour(client, "web/a");
+            String tooLarge = "x".repeat(2_000);
+            stall.during(() -> {
+                giveUp(stall, () -> other.update("2"));
+                List.of("2", tooLarge, tooLarge).forEach(value -> giveUp(stall, () -> me.update(value)));
+            });
+
+            Poll.until(() -> stored("web/a").equals("2"));
         }
     }
 
