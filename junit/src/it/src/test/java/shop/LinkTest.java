@@ -11,6 +11,7 @@ import io.trivet.client.TrivetClient;
 import io.trivet.junit.TrivetExtension;
 import io.trivet.junit.TrivetLink;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -38,6 +39,7 @@ class LinkTest {
             assertThrows(TimeoutException.class, () -> put.get(1, TimeUnit.SECONDS));
 
             link.heal();
+            assertThrows(ExecutionException.class, put::get); // jetcd has now seen its connection close
             assertEquals(1, etcd.getKVClient().get(bytes("dropped")).get().getCount());
         }
     }
@@ -55,6 +57,7 @@ class LinkTest {
             assertFalse(direct.get("cut").isPresent());
 
             link.heal();
+            assertThrows(ExecutionException.class, put::get); // jetcd has now seen its connection close
             assertEquals(1, etcd.getKVClient().get(bytes("before")).get().getCount());
         }
     }

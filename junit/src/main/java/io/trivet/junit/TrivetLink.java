@@ -25,7 +25,10 @@ public interface TrivetLink extends AutoCloseable {
      */
     void dropResponses();
 
-    /** Delivers everything again. Connections that have lost bytes are closed, so that the client reconnects. */
+    /**
+     * Delivers everything again. Connections that have lost bytes are closed, so that the client reconnects. A call that it sends before it
+     * has noticed that can still fail.
+     */
     void heal();
 
     /** Closes the link's ports and connections. Closing the cluster does that too. */
