@@ -200,9 +200,18 @@ class EtcdWebSocketTest {
             assertEquals(RawWebSocket.CLOSE, client.next().type());
             awaitNoCall(node); // although the client does not answer that
         }
+        int limit = 136 << 10;
+        String progress = "{\"progress_request\":{}}";
+        String longest = " ".repeat(limit - progress.length()) + progress;
         for (int type : new int[] {RawWebSocket.TEXT, RawWebSocket.BINARY}) {
             try (RawWebSocket client = watch(node, "long", AS_ROOT)) {
-                client.send(type, " ".repeat(140_000) + "{}");
+                client.send(type, longest);
+                assertTrue(client.message().has("result"));
+
+                client.send(type, " " + longest); // the node closes at its last byte, so the write cannot fail
+                RawWebSocket.Frame close = client.next();
+                assertEquals(RawWebSocket.CLOSE, close.type());
+                assertTrue(close.text().endsWith("a message has at most " + limit + " bytes"), close.text());
                 awaitNoCall(node);
             }
         }

@@ -63,11 +63,13 @@ final class RawWebSocket implements AutoCloseable {
 
     void send(int type, String text) throws IOException {
         byte[] payload = text.getBytes(StandardCharsets.UTF_8);
-        ByteBuffer frame = ByteBuffer.allocate(payload.length + 8).put((byte) (FINAL | type));
+        ByteBuffer frame = ByteBuffer.allocate(payload.length + 14).put((byte) (FINAL | type));
         if (payload.length < 126) {
             frame.put((byte) (MASKED | payload.length));
-        } else {
+        } else if (payload.length <= 0xffff) {
             frame.put((byte) (MASKED | 126)).putShort((short) payload.length);
+        } else {
+            frame.put((byte) (MASKED | 127)).putLong(payload.length);
         }
         frame.putInt(0).put(payload);
         socket.getOutputStream().write(frame.array(), 0, frame.position());
