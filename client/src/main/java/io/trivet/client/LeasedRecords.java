@@ -346,10 +346,10 @@ final class LeasedRecords {
         if (!isOurs && lease != null && revision > entry.written) {
             unwritten.remove(entry);
             failed(entry, new TrivetException("the key has a record of another lease, " + lease));
-        } else if (entry.registration.state() == Registration.State.LOST
-                || revision != entry.written
-                || !entry.value.equals(entry.stored)) {
-            entry.replaceable = revision;
+            return;
+        }
+        entry.replaceable = revision;
+        if (entry.registration.state() == Registration.State.LOST || revision != entry.written) {
             unwritten.add(entry);
         }
     }
