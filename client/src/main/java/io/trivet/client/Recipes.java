@@ -3,7 +3,6 @@ package io.trivet.client;
 import io.trivet.client.http.Transport;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -36,10 +35,6 @@ final class Recipes {
     /** Returns the pause after a failure. It varies, as all processes see the same outage. */
     static Duration retryPause() {
         return Duration.ofMillis(ThreadLocalRandom.current().nextLong(MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
-    }
-
-    static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** Returns a key as the cluster does. A malformed one fails here, and not on each retry. */

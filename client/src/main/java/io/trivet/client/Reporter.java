@@ -1,5 +1,6 @@
 package io.trivet.client;
 
+import io.trivet.client.http.wire.Failures;
 import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -50,7 +51,7 @@ final class Reporter<S> {
     }
 
     void failed(Throwable failure) {
-        if (queueFailure(Recipes.unwrap(failure))) {
+        if (queueFailure(Failures.unwrap(failure))) {
             callbacks.execute(this::drain);
         }
     }

@@ -1,5 +1,6 @@
 package io.trivet.client.http;
 
+import io.trivet.client.http.wire.Failures;
 import io.trivet.client.http.wire.Request;
 import io.trivet.client.http.wire.Response;
 import java.net.ConnectException;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
@@ -132,7 +132,7 @@ final class Exchange {
             if (answer.isDone()) { // no caller waits any more
                 return;
             }
-            boolean isOver = isPart && failure != null && cause(failure) instanceof CancellationException;
+            boolean isOver = isPart && failure != null && Failures.unwrap(failure) instanceof CancellationException;
             if (isOver || (!held.isZero() && transport.nanoTime() - now > time.toNanos())) {
                 failingSince = transport.nanoTime(); // it was well until now
             }
@@ -177,13 +177,10 @@ final class Exchange {
                 node, call.method, call.target(serverTime, held), headers, call.body.apply(held), call.isStreamed);
     }
 
-    private static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
     private static Answer none(Request request, @Nullable Throwable failure, Duration time) {
-        Throwable cause =
-                failure == null ? new IllegalStateException("there is neither answer nor failure") : cause(failure);
+        Throwable cause = failure == null
+                ? new IllegalStateException("there is neither answer nor failure")
+                : Failures.unwrap(failure);
         // With TLS 1.3 a node may refuse the client's certificate after the request has come, which it then ignores.
         boolean mayHaveArrived = request.stop() && !(cause instanceof SSLHandshakeException);
         return Answer.none(

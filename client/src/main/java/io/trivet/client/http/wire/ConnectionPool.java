@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -141,8 +140,7 @@ final class ConnectionPool {
             dialForWaiters();
         });
         addresses().thenAcceptAsync(dialer::dial, context.loop()).exceptionally(failure -> {
-            Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-            context.loop().execute(() -> dialer.result().completeExceptionally(cause));
+            context.loop().execute(() -> dialer.result().completeExceptionally(Failures.unwrap(failure)));
             return null;
         });
     }
