@@ -10,16 +10,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestInputStream;
-import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -69,11 +66,14 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
     public static BackupFile write(Path checkpoint, OutputStream out) throws IOException {
         CheckpointManifest manifest = CheckpointManifest.read(checkpoint);
         MessageDigest whole = Sha256.digest();
-        OutputStream digested = new DigestOutputStream(out, whole);
-        digested.write(head(manifest));
+        byte[] head = head(manifest);
+        whole.update(head);
+        out.write(head);
         byte[] buffer = new byte[BUFFER_BYTES];
-        for (Part part : manifest.parts()) {
-            writePart(checkpoint.resolve(part.name()), part, digested, buffer);
+        try (PartDigests digests = new PartDigests(whole)) {
+            for (Part part : manifest.parts()) {
+                writePart(checkpoint.resolve(part.name()), part, digests, out, buffer);
+            }
         }
         String digest = HexFormat.of().formatHex(whole.digest());
         out.write((digest + '\n').getBytes(StandardCharsets.US_ASCII));
@@ -81,19 +81,19 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
         return new BackupFile(manifest, length(manifest), digest);
     }
 
-    private static void writePart(Path file, Part part, OutputStream out, byte[] buffer) throws IOException {
-        MessageDigest digest = Sha256.digest();
+    private static void writePart(Path file, Part part, PartDigests digests, OutputStream out, byte[] buffer)
+            throws IOException {
         long left = part.bytes();
-        try (InputStream in = new DigestInputStream(open(file), digest)) {
+        try (InputStream in = open(file)) {
             for (int count = read(in, buffer, file); count >= 0; count = read(in, buffer, file)) {
                 left -= count;
                 if (left < 0) {
                     break;
                 }
-                out.write(buffer, 0, count);
+                digests.write(buffer, count, out);
             }
         }
-        if (left != 0 || !HexFormat.of().formatHex(digest.digest()).equals(part.sha256())) {
+        if (left != 0 || !digests.endPart().equals(part.sha256())) {
             throw new DamagedException("the checkpoint's file " + file + " is not what its manifest says", null);
         }
     }
@@ -144,36 +144,51 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
             }
             return new BackupFile(manifest, reader.bytes(), reader.end());
         } catch (IOException e) {
-            throw new AssertionError("nothing is written", e);
+            throw new StoreException("cannot verify " + file + ": " + Disk.reason(e), e);
         }
     }
 
     /**
-     * Writes the parts of a backup file into a new folder, the store that {@link Store#open} opens, and compares every
-     * digest on the way. On disk when this returns; after a failure there is no such folder. A crash leaves a part of it.
+     * Writes the parts of a backup file into a new directory, which {@link Store#open} can then open, and compares every digest on the way.
+     * Syncs nothing. A failure removes the directory; a crash leaves part of it.
      *
-     * @param folder must not exist; the folder above it must
-     * @param progress told how many bytes of the file are read so far, after each step; on the calling thread
-     * @throws StoreException as {@link #verify}, or when the folder exists or cannot be written
+     * @param folder must not exist; its parent must
+     * @param progress receives the number of bytes read so far, on the calling thread
+     * @throws StoreException as {@link #verify}, or when the directory exists or cannot be written
      */
     public static BackupFile extract(Path file, Path folder, LongConsumer progress) {
+        try {
+            return extract(file, folder, progress, part -> {});
+        } catch (IOException e) {
+            throw new StoreException("cannot extract " + file + " to " + folder + ": " + Disk.reason(e), e);
+        }
+    }
+
+    /**
+     * Extracts as {@link #extract(Path, Path, LongConsumer)} does, and reports each part.
+     *
+     * @param extracted receives each file once it is complete and its digest is right, on the calling thread
+     * @throws IOException when the directory exists or cannot be written
+     * @throws StoreException as {@link #verify}
+     */
+    public static BackupFile extract(Path file, Path folder, LongConsumer progress, Consumer<Path> extracted)
+            throws IOException {
         try (BackupReader reader = new BackupReader(file, progress)) {
             CheckpointManifest manifest = reader.head();
             Files.createDirectory(folder);
             try {
                 for (Part part : manifest.parts()) {
-                    extractPart(reader, part, folder.resolve(part.name()));
+                    Path target = folder.resolve(part.name());
+                    try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
+                        reader.part(part, out);
+                    }
+                    extracted.accept(target);
                 }
-                BackupFile backup = new BackupFile(manifest, reader.bytes(), reader.end());
-                Disk.sync(folder);
-                Disk.sync(Disk.parent(folder));
-                return backup;
+                return new BackupFile(manifest, reader.bytes(), reader.end());
             } catch (IOException | RuntimeException | Error e) {
                 discard(folder, e);
                 throw e;
             }
-        } catch (IOException e) {
-            throw new StoreException("cannot extract " + file + " to " + folder + ": " + Disk.reason(e), e);
         }
     }
 
@@ -182,14 +197,6 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
             Disk.deleteTree(folder);
         } catch (IOException | UncheckedIOException e) {
             failure.addSuppressed(e);
-        }
-    }
-
-    private static void extractPart(BackupReader reader, Part part, Path target) throws IOException {
-        try (FileChannel channel = FileChannel.open(target, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
-                OutputStream out = Channels.newOutputStream(channel)) {
-            reader.part(part, out);
-            channel.force(true);
         }
     }
 }

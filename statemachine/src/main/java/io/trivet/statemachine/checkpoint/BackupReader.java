@@ -32,6 +32,7 @@ final class BackupReader implements AutoCloseable {
     private final LongConsumer progress;
     private final InputStream in;
     private final MessageDigest whole = Sha256.digest();
+    private final PartDigests digests = new PartDigests(whole);
     private final byte[] buffer = new byte[BUFFER_BYTES];
     private final long bytes;
     private long position;
@@ -140,16 +141,13 @@ final class BackupReader implements AutoCloseable {
      * @throws IOException when the target fails
      */
     void part(Part part, OutputStream target) throws IOException {
-        MessageDigest digest = Sha256.digest();
         for (long left = part.bytes(); left > 0; ) {
             int count = read((int) Math.min(left, buffer.length));
-            whole.update(buffer, 0, count);
-            digest.update(buffer, 0, count);
-            target.write(buffer, 0, count);
+            digests.write(buffer, count, target);
             left -= count;
             progress.accept(position);
         }
-        if (!HexFormat.of().formatHex(digest.digest()).equals(part.sha256())) {
+        if (!digests.endPart().equals(part.sha256())) {
             throw damaged("the SHA-256 of its part " + part.name() + " differs");
         }
     }
@@ -221,6 +219,7 @@ final class BackupReader implements AutoCloseable {
 
     @Override
     public void close() {
+        digests.close();
         try {
             in.close();
         } catch (IOException e) {
