@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -103,7 +104,8 @@ public record EtcdBackup(
     }
 
     @Override
-    public List<String> extract(Path directory, LongConsumer progress) throws BackupException {
+    public List<String> extract(Path directory, LongConsumer progress, Consumer<Path> extracted)
+            throws BackupException {
         try (Store store = Store.open(directory, clusterId(), StoppedNode.STORE)) {
             return read(path, state, file -> {
                 List<String> warnings = EtcdImport.run(file, revision(), limits, store, progress);

@@ -3,20 +3,21 @@ package io.trivet.server.backup;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.migration.RecordLimits;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.checkpoint.CheckpointManifest;
-import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.disk.Worker;
 import io.trivet.statemachine.storage.ImmutableFiles;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.LongConsumer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The store of a backup, extracted to a temporary folder, which is deleted at the end. One thread. */
+/** The open store of a backup, extracted with every digest and checksum verified. One thread. */
 public final class ExtractedBackup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ExtractedBackup.class);
 
@@ -24,55 +25,80 @@ public final class ExtractedBackup implements AutoCloseable {
     private static final StoreOptions STORE = new StoreOptions(24 << 20, 1 << 20, 32 << 20);
 
     private final Restorable file;
-    private final Path folder;
     private final Store store;
+    private final List<String> warnings;
 
-    private ExtractedBackup(Restorable file, Path folder, Store store) {
+    /** The directory that is deleted on close; null if the store is kept. */
+    private final @Nullable Path temporary;
+
+    private ExtractedBackup(Restorable file, Store store, List<String> warnings, @Nullable Path temporary) {
         this.file = file;
-        this.folder = folder;
         this.store = store;
+        this.warnings = warnings;
+        this.temporary = temporary;
     }
 
     /**
-     * Verifies every digest of a backup and the checksums in its files, and opens its store.
+     * Extracts a file to a temporary directory, which is deleted on close.
      *
-     * @param temporary an existing folder, in which the temporary one is made
+     * @param parent an existing directory, in which the temporary one is created
      */
-    public static ExtractedBackup open(Path file, Path temporary, Progress progress) throws BackupException {
-        Restorable backup = Restorable.verify(file, RecordLimits.HIGHEST, progress);
-        return open(backup, makeFolder(temporary), progress);
+    public static ExtractedBackup open(Path file, Path parent, Progress progress) throws BackupException {
+        Restorable backup = Restorable.inspect(file, RecordLimits.HIGHEST, progress);
+        return open(backup, makeFolder(parent), progress);
     }
 
     /**
-     * The same for a file whose head is read. That of etcd must have a verified digest.
+     * Extracts an inspected file to a temporary directory, which is deleted on close.
      *
-     * @param folder the temporary one; what an interrupted process has left there is deleted
+     * @param temporary what an interrupted process has left there is deleted first
      */
-    static ExtractedBackup open(Restorable backup, Path folder, Progress progress) throws BackupException {
-        Path extracted = folder.resolve("store");
+    static ExtractedBackup open(Restorable backup, Path temporary, Progress progress) throws BackupException {
         try {
-            extract(backup, extracted, progress.begin("extracted"));
-            if (backup instanceof TrivetBackup own) {
-                verifyChecksums(own.file().manifest(), extracted, progress.begin("checked"));
-            }
-            return new ExtractedBackup(backup, folder, Store.open(extracted, backup.clusterId(), STORE));
-        } catch (StoreException e) {
-            delete(folder);
-            throw damaged(backup.path(), e);
+            recreate(temporary);
+            return extract(temporary.resolve("store"), backup, progress, file -> {}, temporary);
         } catch (BackupException | RuntimeException | Error e) {
-            delete(folder);
+            delete(temporary);
             throw e;
         }
     }
 
-    private static void verifyChecksums(CheckpointManifest manifest, Path extracted, LongConsumer progress) {
-        long bytes = 0;
-        for (Part part : manifest.parts()) {
-            if (ImmutableFiles.isOne(extracted.resolve(part.name()))) {
-                ImmutableFiles.verify(extracted.resolve(part.name()));
-            }
-            bytes += part.bytes();
-            progress.accept(bytes);
+    /**
+     * Extracts an inspected file to a directory that stays, also after a failure.
+     *
+     * @param directory must not exist; its parent must
+     * @param extracted receives each file that is copied from the backup, once it is complete
+     */
+    static ExtractedBackup keepIn(Path directory, Restorable backup, Progress progress, Consumer<Path> extracted)
+            throws BackupException {
+        return extract(directory, backup, progress, extracted, null);
+    }
+
+    /** RocksDB's checksums of each file are verified in the background, while the page cache still has it. */
+    private static ExtractedBackup extract(
+            Path directory, Restorable backup, Progress progress, Consumer<Path> extracted, @Nullable Path temporary)
+            throws BackupException {
+        try (Worker checksums = new Worker("trivet-checksums")) {
+            List<String> warnings = writeStore(directory, backup, progress, extracted.andThen(file -> {
+                if (ImmutableFiles.isOne(file)) {
+                    checksums.submit(() -> ImmutableFiles.verify(file));
+                }
+            }));
+            checksums.await();
+            return new ExtractedBackup(backup, Store.open(directory, backup.clusterId(), STORE), warnings, temporary);
+        } catch (StoreException e) {
+            throw damaged(backup.path(), e);
+        } catch (IOException e) {
+            throw Kind.DISK.failed("cannot verify " + directory, e);
+        }
+    }
+
+    private static List<String> writeStore(
+            Path directory, Restorable backup, Progress progress, Consumer<Path> extracted) throws BackupException {
+        try {
+            return backup.extract(directory, progress.begin("extracted"), extracted);
+        } catch (StoreException e) {
+            throw Kind.DISK.because(e);
         }
     }
 
@@ -88,16 +114,18 @@ public final class ExtractedBackup implements AutoCloseable {
         }
     }
 
-    private static void extract(Restorable backup, Path folder, LongConsumer progress) throws BackupException {
+    private static void recreate(Path directory) throws BackupException {
         try {
-            Disk.deleteTree(Disk.parent(folder));
-            Disk.makeFolders(Disk.parent(folder));
-            backup.extract(folder, progress);
+            Disk.deleteTree(directory);
+            Disk.makeFolders(directory);
         } catch (IOException e) {
-            throw Kind.DISK.failed("cannot make " + Disk.parent(folder), e);
-        } catch (StoreException e) {
-            throw Kind.DISK.because(e);
+            throw Kind.DISK.failed("cannot make " + directory, e);
         }
+    }
+
+    /** What the store lacks, or may have wrong. */
+    List<String> warnings() {
+        return warnings;
     }
 
     /** What the file says of itself. */
@@ -112,7 +140,9 @@ public final class ExtractedBackup implements AutoCloseable {
     @Override
     public void close() {
         store.close();
-        delete(folder);
+        if (temporary != null) {
+            delete(temporary);
+        }
     }
 
     private static void delete(Path folder) {

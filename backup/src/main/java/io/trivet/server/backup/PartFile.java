@@ -5,6 +5,7 @@ import io.trivet.server.backup.Target.Saved;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
+import io.trivet.statemachine.disk.Worker;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -90,14 +91,17 @@ final class PartFile implements AutoCloseable {
         }
     }
 
-    /** Writes the backup and verifies it. */
+    /** Writes the backup, and verifies it while it is synced. */
     Saved write(Source source, Progress progress) throws BackupException {
-        try {
+        try (Worker syncs = new Worker("trivet-sync")) {
             OutputStream out = new Counting(Channels.newOutputStream(channel), progress.begin("written"));
             source.writeTo(out);
             out.flush();
-            channel.force(true);
-            return requireSound(source, BackupFile.inspect(path), progress); // extracting it compares every digest
+            syncs.submit(() -> channel.force(true));
+            Saved saved =
+                    requireSound(source, BackupFile.inspect(path), progress); // extracting it compares every digest
+            syncs.await();
+            return saved;
         } catch (IOException e) {
             throw cannotWrite(path, e);
         } catch (StoreException e) {

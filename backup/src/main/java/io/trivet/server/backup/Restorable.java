@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
@@ -15,19 +16,18 @@ import java.util.stream.Stream;
 public sealed interface Restorable permits TrivetBackup, EtcdBackup {
 
     /**
-     * Reads a whole file, and compares every digest.
+     * Reads as little as is needed to describe a file: the head and trailer of a backup, or all of a file of etcd. {@link #extract} compares
+     * the digests.
      *
      * @param limits for the records of etcd
      */
-    static Restorable verify(Path file, RecordLimits limits, Progress progress) throws BackupException {
-        return isOfEtcd(file) ? EtcdBackup.verify(file, limits, progress) : TrivetBackup.verify(file, progress);
+    static Restorable inspect(Path file, RecordLimits limits, Progress progress) throws BackupException {
+        return isOfEtcd(file) ? EtcdBackup.verify(file, limits, progress) : TrivetBackup.inspect(file);
     }
 
-    /** Reads as little as tells what a file has. */
+    /** Inspects a file without limits for the records of etcd. */
     static Restorable inspect(Path file) throws BackupException {
-        return isOfEtcd(file)
-                ? EtcdBackup.verify(file, RecordLimits.HIGHEST, Progress.NONE)
-                : TrivetBackup.inspect(file);
+        return inspect(file, RecordLimits.HIGHEST, Progress.NONE);
     }
 
     private static boolean isOfEtcd(Path file) throws BackupException {
@@ -87,13 +87,14 @@ public sealed interface Restorable permits TrivetBackup, EtcdBackup {
     String description();
 
     /**
-     * Makes its store, which is on disk when this returns.
+     * Creates its store, and compares every digest of the file. The store may not be on disk yet.
      *
-     * @param directory must not exist; the one above it must
+     * @param directory must not exist; its parent must
+     * @param extracted receives each file that is copied from the backup, once it is complete
      * @return warnings of what the store lacks, or may have wrong
      * @throws StoreException when the disk fails
      */
-    List<String> extract(Path directory, LongConsumer progress) throws BackupException;
+    List<String> extract(Path directory, LongConsumer progress, Consumer<Path> extracted) throws BackupException;
 
     /** Whether that store has what the file says. */
     boolean describes(AuditReport store);

@@ -18,33 +18,37 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.checkpoint.RestoredStore;
 import io.trivet.statemachine.command.StoreException;
-import io.trivet.statemachine.disk.Disk;
-import io.trivet.statemachine.storage.Database;
-import io.trivet.statemachine.storage.Meta;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Fills a node's data directory from a backup, so that all members restored from the same file start as one new cluster.
  *
- * <p>Nothing is changed before the whole file is verified. After that the folder is marked as being restored until
- * everything is on disk; no node starts on it in that state. A restore that was interrupted is done again from the
- * beginning.
+ * <ol>
+ *   <li>The {@link Destination} is locked, and refused if its data must not be replaced.
+ *   <li>{@link StagedBackup} extracts and verifies the whole file. Until then, a node's data is unchanged.
+ *   <li>The old node is moved aside, and the directory is marked as being restored. No node starts on it in that state.
+ *   <li>The staged store is renamed into place and rebased, and gets a Raft snapshot and an empty log.
+ *   <li>When all of that is on disk, the mark is removed.
+ * </ol>
+ *
+ * <p>An interrupted restore is repeated from the beginning.
  */
 public final class Restore {
-
     /** The steps after which a crash leaves a different state than before; for tests that crash there. */
     enum Step {
         VERIFIED,
         MOVED_ASIDE,
         MARKED,
-        EXTRACTED,
+        INSTALLED,
         REBASED,
         BOOTSTRAPPED
     }
@@ -117,50 +121,48 @@ public final class Restore {
      * Restores a backup file.
      *
      * @throws BackupException when the file is not a complete backup, or the disk fails
-     * @throws Refusal when the folder is in use, or holds something that must not be overwritten
+     * @throws Refusal when the directory is in use, or holds something that must not be overwritten
      */
     public Result run(Path file, Progress progress) throws BackupException {
-        if (Files.exists(root) && !Files.isDirectory(root)) {
-            throw Kind.DATA_FOLDER.because(root + " is a file, and no data directory");
-        }
-        requireElsewhere(file);
-        Optional<NodeUser> owner = NodeUser.other(root);
-        Restorable backup = Restorable.verify(file, RecordLimits.of(config.limits()), progress);
-        observer.done(Step.VERIFIED);
-        long revision = backup.revision() + bump;
-        Path aside = DataFolder.finishMoveAside(root);
-        long used = 0;
-        String origin;
-        if (isUsed(root)) {
-            try (DataFolder old = DataFolder.stopped(root)) {
-                if (isRestored(old.identity(), backup, progress)) {
-                    return new Result(backup, revision, 0, 0, true, null, List.of());
-                } else if (old.identity().state() != State.RESTORING) {
-                    requirePermission(old.identity());
-                    used = revision(old);
-                    requireNewRevisions(used, backup.revision());
-                    requireSpace(backup.storeBytes());
-                    origin = verifiedOrigin(backup, progress);
-                    aside = setAside(old);
-                } else {
-                    clear(old);
-                    origin = verifiedOrigin(backup, progress);
-                }
+        List<Result> results = new ArrayList<>();
+        runAll(List.of(this), file, progress, (node, result) -> results.add(result));
+        return results.get(0);
+    }
+
+    /**
+     * Restores several members as {@link #run} does, but verifies the file only once. No member's data is replaced until the store is staged
+     * for all. The first member's limits apply to the records of etcd.
+     *
+     * @param done receives each member's result as soon as it is restored
+     */
+    public static void runAll(List<Restore> members, Path file, Progress progress, BiConsumer<NodeConfig, Result> done)
+            throws BackupException {
+        Set<Path> roots = new HashSet<>();
+        for (Restore member : members) {
+            Destination.requireUsable(member.root, file);
+            if (!roots.add(member.root)) {
+                throw Kind.IN_THE_WAY.because("two members have the same data directory, " + member.root);
             }
-        } else {
-            requireSpace(backup.storeBytes());
-            origin = verifiedOrigin(backup, progress);
         }
-        observer.done(Step.MOVED_ASIDE);
-        List<String> warnings = new ArrayList<>();
-        int tokens = fill(backup, origin, aside, progress, warnings);
-        if (backup instanceof EtcdBackup etcd) {
-            warnings.addAll(warnings(etcd.accounts()));
+        Restorable backup =
+                Restorable.inspect(file, RecordLimits.of(members.get(0).config.limits()), progress);
+        List<Job> jobs = new ArrayList<>();
+        try (StagedBackup staged = new StagedBackup(backup, progress)) {
+            for (Restore member : members) {
+                jobs.add(member.new Job(staged));
+            }
+            for (Job job : jobs) {
+                job.check();
+            }
+            for (Job job : jobs) {
+                job.stage();
+            }
+            for (Job job : jobs) {
+                done.accept(job.config(), job.install());
+            }
+        } finally {
+            jobs.forEach(job -> job.destination.close());
         }
-        if (owner.isPresent()) {
-            give(owner.get());
-        }
-        return new Result(backup, revision, used, tokens, false, aside, warnings);
     }
 
     /**
@@ -169,17 +171,75 @@ public final class Restore {
      */
     public static boolean hasData(NodeConfig config) throws BackupException {
         Path root = config.dataDir().toAbsolutePath().normalize();
-        DataFolder.finishMoveAside(root);
-        if (!isUsed(root)) {
-            return false;
-        }
-        try (DataFolder folder = DataFolder.stopped(root)) {
-            NodeIdentity identity = folder.identity();
-            boolean onlyWaited =
-                    identity.state() == State.NEW && identity.origin().equals(NodeIdentity.EMPTY);
-            return !onlyWaited && identity.state() != State.RESTORING;
+        DataFolder.finishMoveAside(root); // a failure of this is no reason to say that there is data
+        try (Destination destination = Destination.open(root)) {
+            NodeIdentity node = destination.node();
+            return node != null && !(node.state() == State.NEW && node.origin().equals(NodeIdentity.EMPTY));
         } catch (Refusal e) { // the node repairs that, or explains it
             return true;
+        }
+    }
+
+    /** This member's progress through one run. */
+    private final class Job {
+        private final Optional<NodeUser> owner = NodeUser.other(root);
+        private final Destination destination = Destination.open(root);
+        private final StagedBackup staged;
+        private final Restorable backup;
+        private boolean isAlreadyRestored;
+        private long usedRevision;
+
+        Job(StagedBackup staged) throws BackupException {
+            this.staged = staged;
+            this.backup = staged.backup();
+        }
+
+        NodeConfig config() {
+            return config;
+        }
+
+        void check() throws BackupException {
+            NodeIdentity node = destination.node();
+            isAlreadyRestored = node != null && isRestoredFromIt(node);
+            if (node != null && !isAlreadyRestored) {
+                requirePermission(node);
+                usedRevision = destination.revision(version);
+                requireNewRevisions(usedRevision, backup.revision());
+            }
+        }
+
+        private boolean isRestoredFromIt(NodeIdentity node) throws BackupException {
+            return node.state() == State.NEW
+                    && !node.origin().equals(NodeIdentity.EMPTY)
+                    && node.nodeId().equals(config.nodeId())
+                    && node.clusterId().equals(config.clusterId())
+                    && node.origin().equals(origin(staged));
+        }
+
+        void stage() throws BackupException {
+            if (!isAlreadyRestored) {
+                destination.clearInterrupted();
+                staged.stage(root);
+                observer.done(Step.VERIFIED);
+            }
+        }
+
+        Result install() throws BackupException {
+            long revision = backup.revision() + bump;
+            if (isAlreadyRestored) {
+                return new Result(backup, revision, 0, 0, true, null, List.of());
+            }
+            Path aside = destination.vacate(staged.store(root));
+            observer.done(Step.MOVED_ASIDE);
+            int tokens = fill(staged, aside);
+            List<String> warnings = new ArrayList<>(staged.warnings());
+            if (backup instanceof EtcdBackup etcd) {
+                warnings.addAll(warnings(etcd.accounts()));
+            }
+            if (owner.isPresent()) {
+                give(owner.get());
+            }
+            return new Result(backup, revision, usedRevision, tokens, false, aside, warnings);
         }
     }
 
@@ -190,36 +250,8 @@ public final class Restore {
         return warnings;
     }
 
-    /** On the data directory's disk, which has space for the store. */
-    private String verifiedOrigin(Restorable backup, Progress progress) throws BackupException {
-        return origin(Verification.origin(backup, work(), progress));
-    }
-
-    private String origin(String digest) {
-        return Origin.restored(digest, bump, dropTokens, config.members());
-    }
-
-    /** A hidden name, which is no part of a node. */
-    private Path work() {
-        return existing().resolve(".trivet-restore-" + root.getFileName());
-    }
-
-    /** The data directory, or else the nearest one above it that exists. */
-    private Path existing() {
-        Path existing = root;
-        while (!Files.exists(existing)) {
-            existing = Disk.parent(existing);
-        }
-        return existing;
-    }
-
-    /** What an interrupted restore has left is of no use, and takes the space. */
-    private void clear(DataFolder interrupted) throws BackupException {
-        try {
-            DataRemoval.clear(interrupted);
-        } catch (IOException e) {
-            throw Kind.DISK.failed("cannot empty " + root, e);
-        }
+    private String origin(StagedBackup staged) throws BackupException {
+        return Origin.restored(staged.origin(root), bump, dropTokens, config.members());
     }
 
     /** Or the node could not use what root has restored. */
@@ -229,35 +261,6 @@ public final class Restore {
         } catch (IOException e) {
             throw Kind.DISK.failed("all is restored, but " + root + " cannot be given to " + owner.name(), e);
         }
-    }
-
-    /** The folder is renamed or cleared before the file is read a second time, so the file must not be in it. */
-    private void requireElsewhere(Path file) throws BackupException {
-        try {
-            if (Files.exists(file) && Files.exists(root) && file.toRealPath().startsWith(root.toRealPath())) {
-                throw Kind.IN_THE_WAY.because(
-                        file + " lies in the data directory that it is to be restored to; move it elsewhere first");
-            }
-        } catch (IOException e) {
-            throw Kind.DISK.failed("cannot look into " + root, e);
-        }
-    }
-
-    private static boolean isUsed(Path root) throws BackupException {
-        try {
-            return DataFolder.isUsed(root);
-        } catch (IOException e) {
-            throw Kind.DISK.failed("cannot look into " + root, e);
-        }
-    }
-
-    private boolean isRestored(NodeIdentity identity, Restorable backup, Progress progress) throws BackupException {
-        return identity.state() == State.NEW
-                && !identity.origin().equals(NodeIdentity.EMPTY)
-                && identity.nodeId().equals(config.nodeId())
-                && identity.clusterId().equals(config.clusterId())
-                && identity.origin()
-                        .equals(backup.isExtract() ? verifiedOrigin(backup, progress) : origin(backup.origin()));
     }
 
     private void requirePermission(NodeIdentity identity) throws BackupException {
@@ -277,54 +280,13 @@ public final class Restore {
         }
     }
 
-    /** No client has seen those of a node that was restored and never ran. */
-    private long revision(DataFolder old) {
-        if (old.identity().state() == State.NEW) {
-            return 0;
-        }
-        try {
-            return new StoppedNode(root, work(), version, false).revision(old);
-        } catch (BackupException e) { // its log may be why there is a restore
-            return storedRevision(old);
-        }
-    }
-
-    private static long storedRevision(DataFolder old) {
-        try (Database database = Database.openToRead(old.store(), StoppedNode.STORE)) {
-            return Meta.open(database).revision();
-        } catch (StoreException e) { // it may be why there is a restore
-            return 0;
-        }
-    }
-
-    private void requireSpace(long bytes) throws BackupException {
-        try {
-            Disk.deleteTree(work()); // of a restore that was interrupted
-            long usable = Files.getFileStore(existing()).getUsableSpace();
-            if (usable < bytes) {
-                throw Kind.DISK.because(
-                        "the restore needs " + bytes + " bytes on the disk of " + root + ", which has " + usable);
-            }
-        } catch (IOException e) {
-            throw Kind.DISK.failed("cannot look at the disk of " + root, e);
-        }
-    }
-
-    private Path setAside(DataFolder old) throws BackupException {
-        try {
-            return old.moveAside();
-        } catch (IOException e) {
-            throw Kind.DISK.failed("cannot move aside what is in " + root, e);
-        }
-    }
-
-    private int fill(Restorable backup, String origin, @Nullable Path aside, Progress progress, List<String> warnings)
-            throws BackupException {
+    /** Returns the number of tokens in the restored store. */
+    private int fill(StagedBackup staged, @Nullable Path aside) throws BackupException {
         try (DataFolder folder = DataFolder.restore(config)) {
             observer.done(Step.MARKED);
             DataRemoval.clear(folder);
-            warnings.addAll(backup.extract(folder.store(), progress.begin("restored")));
-            observer.done(Step.EXTRACTED);
+            staged.moveTo(root, folder.store());
+            observer.done(Step.INSTALLED);
             RestoredStore.rebase(folder.store(), config.clusterId(), bump, StoppedNode.STORE);
             if (dropTokens) {
                 RestoredStore.removeTokens(folder.store(), StoppedNode.STORE);
@@ -334,7 +296,7 @@ public final class Restore {
             try (Store store = Store.open(folder.store(), config.clusterId(), StoppedNode.STORE)) {
                 tokens = store.tokens().size();
                 KnownDigests digests = new KnownDigests();
-                if (backup instanceof TrivetBackup own) {
+                if (staged.backup() instanceof TrivetBackup own) {
                     digests.learn(folder.store(), own.file().manifest());
                 }
                 RaftBootstrap.make(
@@ -348,7 +310,7 @@ public final class Restore {
                 ArchiveNote.copy(aside, folder.raft());
             }
             observer.done(Step.BOOTSTRAPPED);
-            folder.update(folder.identity().with(State.NEW, origin));
+            folder.update(folder.identity().with(State.NEW, origin(staged)));
             return tokens;
         } catch (IOException | UncheckedIOException | StoreException e) {
             throw Kind.DISK.failed("the restore into " + root + " failed, and can be run again", e);

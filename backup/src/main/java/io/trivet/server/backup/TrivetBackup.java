@@ -7,8 +7,8 @@ import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 
 /** A backup that Trivet has made. */
 public record TrivetBackup(Path path, BackupFile file) implements Restorable {
@@ -16,18 +16,10 @@ public record TrivetBackup(Path path, BackupFile file) implements Restorable {
     /** Follows the version in the manifest of an extract of an archive. Earlier releases read any version, but no further field. */
     public static final String EXTRACT = "+extract";
 
-    static TrivetBackup verify(Path path, Progress progress) throws BackupException {
-        return read(path, () -> BackupFile.verify(path, progress.begin("verified")));
-    }
-
     /** Reads its head and trailer; verifies only the manifest's own digest, and the sizes. */
     static TrivetBackup inspect(Path path) throws BackupException {
-        return read(path, () -> BackupFile.inspect(path));
-    }
-
-    private static TrivetBackup read(Path path, Supplier<BackupFile> reader) throws BackupException {
         try {
-            return new TrivetBackup(path, reader.get());
+            return new TrivetBackup(path, BackupFile.inspect(path));
         } catch (StoreException e) {
             throw Kind.NOT_A_BACKUP.because(e);
         }
@@ -65,15 +57,17 @@ public record TrivetBackup(Path path, BackupFile file) implements Restorable {
     }
 
     @Override
-    public List<String> extract(Path directory, LongConsumer progress) throws BackupException {
+    public List<String> extract(Path directory, LongConsumer progress, Consumer<Path> extracted)
+            throws BackupException {
         try {
-            if (!BackupFile.extract(path, directory, progress).digest().equals(digest())) {
+            if (!BackupFile.extract(path, directory, progress, extracted)
+                    .digest()
+                    .equals(digest())) {
                 throw Kind.NOT_A_BACKUP.because(path + " was replaced while it was being restored");
             }
+        } catch (IOException e) {
+            throw Kind.DISK.failed("cannot extract " + path + " to " + directory, e);
         } catch (StoreException e) {
-            if (e.getCause() instanceof IOException) { // of the disk
-                throw e;
-            }
             throw Kind.NOT_A_BACKUP.because(e);
         }
         return List.of();

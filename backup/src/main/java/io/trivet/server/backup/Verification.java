@@ -48,12 +48,11 @@ public record Verification(Restorable backup, AuditReport audit, String content)
         }
     }
 
-    /** As {@link #requireSound}, and returns what all members of a restored cluster must have in common. */
-    static String origin(Restorable digested, Path work, Progress progress) throws BackupException {
-        try (ExtractedBackup backup = ExtractedBackup.open(digested, work, progress)) {
-            audit(digested.path(), backup, progress);
-            return digested.isExtract() ? content(digested.path(), backup, progress) : digested.origin();
-        }
+    /** Audits an extracted store, and returns the digest that all members of a restored cluster must have in common. */
+    static String origin(ExtractedBackup backup, Progress progress) throws BackupException {
+        Restorable file = backup.file();
+        audit(file.path(), backup, progress);
+        return file.isExtract() ? content(file.path(), backup, progress) : file.origin();
     }
 
     private static String content(Path file, ExtractedBackup backup, Progress progress) throws BackupException {

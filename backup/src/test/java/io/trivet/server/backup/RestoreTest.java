@@ -25,21 +25,29 @@ import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -164,8 +172,111 @@ class RestoreTest {
     void when_aBackupIsRestored_then_eachPassOverItsDataShowsProgress() throws Exception {
         Map<String, Long> passes = new LinkedHashMap<>();
         new Restore(config(1), BUMP, false, false, "test").run(file, pass -> bytes -> passes.put(pass, bytes));
-        assertEquals(List.of("verified", "extracted", "checked", "audited", "restored"), List.copyOf(passes.keySet()));
-        assertEquals(Files.size(file), passes.get("restored"));
+        assertEquals(List.of("extracted", "audited"), List.copyOf(passes.keySet()));
+        assertEquals(Files.size(file), passes.get("extracted"));
+    }
+
+    @Test
+    void when_severalMembersAreRestored_then_theFileIsVerifiedOnceAndTheyShareNoFile() throws Exception {
+        List<String> passes = new ArrayList<>();
+        restore(config(2), false, step -> {});
+
+        List<Restore.Result> results = restoreAll(pass -> {
+            passes.add(pass);
+            return bytes -> {};
+        });
+
+        assertEquals(List.of("extracted", "audited", "copied"), passes);
+        assertEquals(
+                List.of(false, true, false),
+                results.stream().map(Restore.Result::again).toList());
+        Set<Object> inodes = new HashSet<>();
+        for (int node = 1; node <= 3; node++) {
+            for (Path stored : Disk.list(config(node).dataDir().resolve("store"))) {
+                assertTrue(inodes.add(Files.getAttribute(stored, "fileKey")), stored::toString);
+            }
+        }
+        assertArrayEquals(assertRestored(config(2)), assertRestored(config(1)));
+        assertArrayEquals(assertRestored(config(2)), assertRestored(config(3)));
+        assertEquals(List.of(), staged());
+    }
+
+    @Test
+    void when_theLastOfSeveralMembersIsRefused_then_noneIsRestored() throws Exception {
+        fillWithOtherNode(config(3));
+
+        BackupException refused = assertThrows(BackupException.class, () -> restoreAll(Progress.NONE));
+
+        assertEquals(Kind.DATA_FOLDER, refused.kind());
+        assertFalse(Files.exists(config(1).dataDir()));
+        DataFolder.open(config(3)).close(); // it is not locked any more
+    }
+
+    @Test
+    void when_twoMembersHaveOneDirectory_then_theyAreRefused() throws Exception {
+        Restore twice = new Restore(config(1), BUMP, true, false, "test");
+
+        BackupException refused = assertThrows(
+                BackupException.class,
+                () -> Restore.runAll(List.of(twice, twice), file, Progress.NONE, (node, result) -> {}));
+
+        assertEquals(Kind.IN_THE_WAY, refused.kind());
+    }
+
+    private List<Restore.Result> restoreAll(Progress progress) throws Exception {
+        List<Restore> members = new ArrayList<>();
+        for (int node = 1; node <= 3; node++) {
+            members.add(new Restore(config(node), BUMP, false, false, "test"));
+        }
+        List<Restore.Result> results = new ArrayList<>();
+        Restore.runAll(members, file, progress, (node, result) -> results.add(result));
+        return results;
+    }
+
+    @Test
+    void when_aKillHasLeftAStagedStore_then_theNextRestoreDeletesItButNotThatOfAnotherNode() throws Exception {
+        Path root = config(1).dataDir();
+        Path other = root.resolveSibling(".trivet-restore-data2.17");
+        for (Path left : List.of(
+                root.resolve(".trivet-restore-data.4"), root.resolveSibling(".trivet-restore-data.17"), other)) {
+            Files.createFile(Files.createDirectories(left.resolve("store")).resolve("000001.sst"));
+        }
+
+        restore(config(1), false, step -> {});
+
+        assertRestored(config(1));
+        assertEquals(List.of(other), staged());
+    }
+
+    @Test
+    void when_theDataDirectoryIsOnAnotherFileSystem_then_theStoreIsStagedInsideIt(
+            @TempDir(factory = OnDisk.class) Path volume) throws Exception {
+        NodeConfig config = config(1);
+        Files.createDirectory(folder.resolve("n1"));
+        Files.createSymbolicLink(config.dataDir(), volume);
+        fillWithOtherNode(config);
+
+        Path aside = restore(config, true, step -> {}).movedAside();
+
+        assertRestored(config);
+        assertEquals("someone else's", Files.readString(aside.resolve("store/data")));
+        assertEquals(List.of(), staged());
+    }
+
+    /** The other temporary directories are in memory, if there is room. */
+    static final class OnDisk implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext extension)
+                throws IOException {
+            return Files.createTempDirectory(Path.of("target"), "volume").toAbsolutePath();
+        }
+    }
+
+    private List<Path> staged() throws Exception {
+        try (Stream<Path> files = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {
+            return files.filter(path -> String.valueOf(path.getFileName()).startsWith(".trivet-restore-"))
+                    .toList();
+        }
     }
 
     /** A cluster that nobody has written to yet. */
@@ -264,6 +375,7 @@ class RestoreTest {
         BackupException refused = assertThrows(BackupException.class, () -> restore(config, true, step -> {}));
         assertEquals(Kind.NOT_A_BACKUP, refused.kind());
         assertFalse(Files.exists(config.dataDir()));
+        assertEquals(List.of(), staged());
     }
 
     /** An interrupted restore, done again, deletes what it finds in the folder. */

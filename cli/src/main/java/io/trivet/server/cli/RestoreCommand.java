@@ -8,8 +8,9 @@ import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.options.RestoreOptions;
 import io.trivet.server.cli.options.ToolCommand;
 import io.trivet.server.config.ConfigException;
-import io.trivet.server.config.NodeConfig;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Restores one node's data directory from a backup. Run it for each member, with the same file, "
                     + "before any of them starts. Together they form a new cluster.",
+            "For several members on one machine, repeat --config: the file is then verified once.",
             "Nothing is changed until the whole file is verified. If it is interrupted, run it again."
         })
 final class RestoreCommand extends ToolCommand {
@@ -31,6 +33,9 @@ final class RestoreCommand extends ToolCommand {
                     "a backup, an etcd snapshot, or member/snap/db of an etcd that no longer runs; - for standard input")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path file;
+
+    @Option(names = "--config", paramLabel = "FILE", required = true, description = "the node's configuration")
+    private List<Path> configs = List.of();
 
     @Mixin
     private final RestoreOptions options = new RestoreOptions();
@@ -47,12 +52,16 @@ final class RestoreCommand extends ToolCommand {
     @Override
     protected void run() throws ConfigException, BackupException {
         Main.logOnlyWarnings();
-        NodeConfig nodeConfig = options.node();
-        Restore.Result result;
+        List<Restore> members = new ArrayList<>();
+        for (Path config : configs) {
+            members.add(options.restore(options.node(config), bump, false));
+        }
         try (BackupInput input = BackupInput.open(file, null, System.in);
                 ProgressLine progress = new ProgressLine(err())) {
-            result = options.restore(nodeConfig, bump, false).run(input.file(), progress);
+            Restore.runAll(members, input.file(), progress, (node, result) -> {
+                progress.endPass();
+                RestoreOptions.report(node, result, out(), err());
+            });
         }
-        RestoreOptions.report(nodeConfig, result, out(), err());
     }
 }

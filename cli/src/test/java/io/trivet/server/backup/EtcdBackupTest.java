@@ -52,14 +52,14 @@ class EtcdBackupTest {
         Path file = write();
         String verified = assertThrows(
                         BackupException.class,
-                        () -> Restorable.verify(file, RecordLimits.HIGHEST, pass -> bytes -> commit()))
+                        () -> Restorable.inspect(file, RecordLimits.HIGHEST, pass -> bytes -> commit()))
                 .getMessage();
         assertTrue(verified.contains(RUNNING), verified);
 
-        Restorable backup = Restorable.verify(file, RecordLimits.HIGHEST, Progress.NONE);
+        Restorable backup = Restorable.inspect(file, RecordLimits.HIGHEST, Progress.NONE);
         commit();
         String extracted = assertThrows(
-                        BackupException.class, () -> backup.extract(folder.resolve("store"), bytes -> {}))
+                        BackupException.class, () -> backup.extract(folder.resolve("store"), bytes -> {}, part -> {}))
                 .getMessage();
         assertTrue(extracted.contains(RUNNING), extracted);
     }

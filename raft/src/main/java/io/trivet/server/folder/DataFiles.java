@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  * aside-removed-INSTANCE/     {@link DataFolder#renew}
  * aside.moving/               {@link DataRemoval}
  * .trivet-restoring           {@link RestoreMarker}
+ * .trivet-restore-NAME*       the temporary files of a restore, here or beside the data directory
  * </pre>
  */
 public final class DataFiles {
@@ -132,6 +133,11 @@ public final class DataFiles {
 
     static Path restoreMarkerBeside(Path root) {
         return root.resolveSibling(".trivet-restoring-" + root.getFileName());
+    }
+
+    /** The temporary directory of a restore. Its name is also the prefix of others. */
+    public static Path staging(Path root) {
+        return root.resolve(".trivet-restore-" + root.getFileName());
     }
 
     // In raft/, or in the directory that a repair makes in its place

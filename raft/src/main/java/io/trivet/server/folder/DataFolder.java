@@ -294,11 +294,12 @@ public final class DataFolder implements AutoCloseable {
     /**
      * Moves the folder's content elsewhere. After that this object can only be closed.
      *
-     * @return the new place: beside the folder, or inside it if the folder cannot be renamed
+     * @param mayRename whether the directory itself may be renamed, which also moves the hidden files in it
+     * @return the new place: beside the directory, or inside it if the directory is not renamed
      */
-    public Path moveAside() throws IOException {
+    public Path moveAside(boolean mayRename) throws IOException {
         closeToOthers();
-        return FolderContent.moveAside(root);
+        return mayRename ? FolderContent.moveAside(root) : FolderContent.moveInside(root);
     }
 
     /**

@@ -30,6 +30,10 @@ final class RestoreCommand extends ReplayCommand {
     @Mixin
     private final PointOptions point = new PointOptions();
 
+    @Option(names = "--config", paramLabel = "FILE", required = true, description = "the node's configuration")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Path config;
+
     @Mixin
     private final RestoreOptions options = new RestoreOptions();
 
@@ -58,7 +62,7 @@ final class RestoreCommand extends ReplayCommand {
         if (point.goals().size() != 1) {
             throw misuse("name the point with exactly one of --at TIME and --revision N");
         }
-        node = options.node();
+        node = options.node(config);
     }
 
     @Override

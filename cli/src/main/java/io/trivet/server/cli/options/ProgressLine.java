@@ -30,7 +30,7 @@ public final class ProgressLine implements Progress, AutoCloseable {
 
     @Override
     public LongConsumer begin(String pass) {
-        close();
+        endPass();
         what = pass;
         return this::reached;
     }
@@ -48,9 +48,13 @@ public final class ProgressLine implements Progress, AutoCloseable {
         }
     }
 
-    /** Prints the last line of a pass. */
     @Override
     public void close() {
+        endPass();
+    }
+
+    /** Prints the last line of a pass. */
+    public void endPass() {
         if (bytes > 0) {
             print();
         }

@@ -15,10 +15,6 @@ import picocli.CommandLine.Option;
 
 /** The options and the output of the commands that restore a data directory. */
 public final class RestoreOptions {
-    @Option(names = "--config", paramLabel = "FILE", required = true, description = "the node's configuration")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private Path config;
-
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "overrides a setting, as for the server")
     private List<String> overrides = List.of();
 
@@ -34,7 +30,7 @@ public final class RestoreOptions {
                     "omits the backup's tokens, which may have been revoked since; must be the same on all members")
     private boolean dropTokens;
 
-    public NodeConfig node() throws ConfigException {
+    public NodeConfig node(Path config) throws ConfigException {
         return ConfigLoader.load(config, overrides);
     }
 

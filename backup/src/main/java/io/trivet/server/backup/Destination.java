@@ -1,0 +1,116 @@
+package io.trivet.server.backup;
+
+import io.trivet.server.backup.BackupException.Kind;
+import io.trivet.server.folder.DataFiles;
+import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataRemoval;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.storage.Database;
+import io.trivet.statemachine.storage.Meta;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** A data directory as a restore finds it. If it has data, it is locked until it is vacated or closed. One thread. */
+final class Destination implements AutoCloseable {
+    private final Path root;
+    private final @Nullable DataFolder old;
+
+    /** The result of an interrupted move, which was finished when the directory was opened. */
+    private final @Nullable Path movedAside;
+
+    private Destination(Path root, @Nullable DataFolder old, @Nullable Path movedAside) {
+        this.root = root;
+        this.old = old;
+        this.movedAside = movedAside;
+    }
+
+    /** Finishes an interrupted move, and locks the directory if it has data. */
+    static Destination open(Path root) throws BackupException {
+        Path movedAside = DataFolder.finishMoveAside(root);
+        try {
+            return new Destination(root, DataFolder.isUsed(root) ? DataFolder.stopped(root) : null, movedAside);
+        } catch (IOException e) {
+            throw Kind.DISK.failed("cannot look into " + root, e);
+        }
+    }
+
+    /** The node that the directory holds; null if there is none, or only an interrupted restore. */
+    @Nullable NodeIdentity node() {
+        return old == null || old.identity().state() == State.RESTORING ? null : old.identity();
+    }
+
+    /** The highest revision that clients may have seen from that node; 0 if it never ran, or its data cannot be read. */
+    long revision(String version) {
+        if (old == null || node() == null || old.identity().state() == State.NEW) {
+            return 0;
+        }
+        try {
+            return new StoppedNode(root, DataFiles.staging(root), version, false).revision(old);
+        } catch (BackupException e) { // a corrupt log may be the reason for the restore
+            return storedRevision(old);
+        }
+    }
+
+    private static long storedRevision(DataFolder old) {
+        try (Database database = Database.openToRead(old.store(), StoppedNode.STORE)) {
+            return Meta.open(database).revision();
+        } catch (StoreException e) { // a corrupt store may be the reason for the restore
+            return 0;
+        }
+    }
+
+    /** Deletes what an interrupted restore has written, whose space the next one needs. */
+    void clearInterrupted() throws BackupException {
+        try {
+            if (old != null && node() == null) {
+                DataRemoval.clear(old);
+            }
+        } catch (IOException e) {
+            throw Kind.DISK.failed("cannot empty " + root, e);
+        }
+    }
+
+    /**
+     * Moves the node aside, and unlocks the directory.
+     *
+     * @param staged stays where it is, even if that is inside the directory
+     * @return where the node is now; null if there was none
+     */
+    @Nullable Path vacate(Path staged) throws BackupException {
+        try {
+            return old == null || node() == null ? movedAside : old.moveAside(!staged.startsWith(root));
+        } catch (IOException e) {
+            throw Kind.DISK.failed("cannot move aside what is in " + root, e);
+        } finally {
+            close();
+        }
+    }
+
+    /** Refuses a path that is no directory, or that contains the backup: a repeated restore would delete that, or no longer find it. */
+    static void requireUsable(Path root, Path backup) throws BackupException {
+        if (Files.exists(root) && !Files.isDirectory(root)) {
+            throw Kind.DATA_FOLDER.because(root + " is a file, and no data directory");
+        }
+        try {
+            if (Files.exists(backup)
+                    && Files.exists(root)
+                    && backup.toRealPath().startsWith(root.toRealPath())) {
+                throw Kind.IN_THE_WAY.because(
+                        backup + " lies in the data directory that it is to be restored to; move it elsewhere first");
+            }
+        } catch (IOException e) {
+            throw Kind.DISK.failed("cannot look into " + root, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (old != null) {
+            old.close();
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.trivet.server.backup;
+
+import io.trivet.server.backup.BackupException.Kind;
+import io.trivet.server.folder.DataFiles;
+import io.trivet.statemachine.disk.Disk;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The hidden directory in which a restore prepares a store, before it changes the data directory. One rename then moves the store into
+ * place.
+ *
+ * <p>It is beside the data directory if a rename from there is possible, and otherwise inside it, as on a mount point. Its name has a
+ * random number, so that no restore ever takes over files that another one wrote. After a crash, the next restore deletes it.
+ */
+final class StagingDirectory implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StagingDirectory.class);
+
+    private final Path path;
+
+    private StagingDirectory(Path path) {
+        this.path = path;
+    }
+
+    /** Deletes the staging directories of earlier restores of a data directory, and creates a new one. */
+    static StagingDirectory create(Path root) throws BackupException {
+        Path parent = Disk.parent(root);
+        String prefix = DataFiles.staging(root).getFileName().toString();
+        try {
+            Disk.makeFolders(parent);
+            deleteAbandoned(parent, prefix);
+            if (!Disk.exists(root)) {
+                return new StagingDirectory(Files.createTempDirectory(parent, prefix + "."));
+            }
+            deleteAbandoned(root, prefix);
+            return new StagingDirectory(moveIfPossible(Files.createTempDirectory(root, prefix + "."), parent));
+        } catch (IOException e) {
+            throw Kind.DISK.failed("cannot make a temporary directory for " + root, e);
+        }
+    }
+
+    private static void deleteAbandoned(Path directory, String prefix) throws IOException {
+        try {
+            for (Path path : Disk.list(directory)) {
+                String name = path.getFileName().toString();
+                if (name.startsWith(prefix) && name.substring(prefix.length()).matches("(\\.[0-9]+)?")) {
+                    Disk.deleteTree(path);
+                }
+            }
+        } catch (AccessDeniedException e) { // the parent may belong to another user
+            LOG.debug("cannot clean up {}: {}", directory, Disk.reason(e));
+        }
+    }
+
+    /** Only an attempt tells whether it is: a rename also fails between two mounts of one file system. */
+    private static Path moveIfPossible(Path inside, Path parent) {
+        try {
+            return Files.move(inside, parent.resolve(inside.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            return inside;
+        }
+    }
+
+    Path path() {
+        return path;
+    }
+
+    Path store() {
+        return DataFiles.store(path);
+    }
+
+    /** Deletes what is still in it. */
+    @Override
+    public void close() {
+        try {
+            Disk.deleteTree(path);
+        } catch (IOException e) {
+            LOG.warn("{} is of no more use and could not be deleted: {}", path, Disk.reason(e));
+        }
+    }
+}
