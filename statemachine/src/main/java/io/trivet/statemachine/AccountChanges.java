@@ -9,7 +9,7 @@ import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
 import io.trivet.statemachine.storage.Database.Batch;
 
-/** Changes users and roles, and turns authentication on and off. The apply thread uses it, once. */
+/** Changes users and roles, and turns authentication on and off. Single use, on the apply thread. */
 final class AccountChanges {
     private final ApplyBatch pending;
     private final Batch batch;
@@ -21,7 +21,7 @@ final class AccountChanges {
         this.tokens = pending.tokens();
     }
 
-    /** The proposer has decided by all accounts that it is right, so none may have changed since. */
+    /** Applies a change. The proposer validated it against all accounts, so it is rejected if any has changed since. */
     Outcome change(Command.ChangeAccounts command, long index) {
         if (command.revision() != tokens.revision()) {
             return pending.rejected(Reason.ACCOUNTS_CHANGED);
@@ -31,15 +31,15 @@ final class AccountChanges {
         return new Outcome.TokenWritten(pending.state().revision());
     }
 
-    /** Returns false when there is no room for it. */
+    /** Applies a change. Returns false if it would exceed the limits on tokens and roles. */
     boolean change(AccountChange change, long index) {
         boolean isOn = tokens.isOn();
         boolean fits = true;
         if (change instanceof AccountChange.Enable enable) {
             isOn = enable.isOn();
-            pending.flush(); // the log has it too, but a node that starts serves before it has read that
+            pending.flush(); // it is in the log too, but a starting node serves before it replays the log
         } else if (change instanceof AccountChange.PutUser put) {
-            pending.expireTokens(); // there may be no room otherwise
+            pending.expireTokens(); // expired tokens count toward the limits
             fits = tokens.put(batch, new Token(put.id(), put.name(), put.hash(), put.login(), index));
         } else if (change instanceof AccountChange.DeleteUser delete) {
             tokens.remove(batch, delete.id());

@@ -8,12 +8,12 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
-/** How many bytes the records of an answer take in the format that its client gets. */
+/** Counts the bytes that the records of a response take in the client's format. */
 final class AnswerSize {
     private static final long MAX_JSON_BYTES = 8 << 20;
     private static final long MAX_PROTOBUF_BYTES = 16 << 20;
 
-    /** In JSON: the names of the fields, the numbers and the times. */
+    /** The overhead of a record in JSON: field names, numbers and timestamps. */
     private static final int JSON_FIELDS = 210;
 
     private static final int PROTOBUF_FIELDS = 50;
@@ -27,7 +27,6 @@ final class AnswerSize {
         this.format = format;
     }
 
-    /** Adds a record. */
     void add(byte[] key, KeyRecord record) {
         bytes += format == Answer.PROTOBUF
                 ? PROTOBUF_FIELDS + key.length + record.value().length
@@ -42,7 +41,7 @@ final class AnswerSize {
         return bytes > (format == Answer.PROTOBUF ? MAX_PROTOBUF_BYTES : MAX_JSON_BYTES);
     }
 
-    /** Text has some of its characters escaped; everything else is in base64. */
+    /** The size of a byte string in JSON. Text has some characters escaped; anything else is encoded in base64. */
     private static long inJson(byte[] bytes) {
         if (!isText(bytes)) {
             return (bytes.length + 2L) / 3 * 4;

@@ -34,18 +34,18 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each command does. Everything it decides is a function of the store and the entries, so replicas agree whatever
- * the grouping of the entries. The apply thread owns it; after a failure it applies nothing more. Whether it
- * failed may be asked on any thread.
+ * Applies log entries to the store. Every decision is a function of the store and the entries, so replicas agree
+ * however the entries are batched. The apply thread owns it; after a failure it applies nothing more. Any thread may
+ * check whether it has failed.
  */
 final class Applier {
-    /** So many of the records that commands are about are in memory at once, however long they are. */
+    /** How many records are prefetched for commands at a time. This bounds memory, as records may be long. */
     private static final int LOOKED_UP_AT_ONCE = 8;
 
-    /** A batch is written once it has so much, with all of the entry that made it so long. */
+    /** A batch is written once it reaches this size, but never in the middle of an entry. */
     private static final long BATCH_BYTES = 8 << 20;
 
-    /** How many writes with an idempotency key are remembered. */
+    /** The maximum number of stored outcomes of writes with an idempotency key. */
     private static final long MAX_OUTCOMES = 1_000_000;
 
     private static final long MAX_OUTCOME_BYTES = 256L << 20;
@@ -108,7 +108,7 @@ final class Applier {
         return outcomes.oldestMillis();
     }
 
-    /** @throws StoreException when applying failed before: what is in memory may differ from what is stored */
+    /** @throws StoreException when an earlier apply failed, as the state in memory may differ from the stored one */
     void requireHealthy() {
         Throwable earlier = failure;
         if (earlier != null) {
@@ -126,7 +126,9 @@ final class Applier {
         }
     }
 
-    /** Decodes all before any is applied, so that an entry that cannot be decoded leaves no trace of its neighbours. */
+    /**
+     * Decodes all entries before any is applied, so that an undecodable entry leaves no changes of the others behind.
+     */
     private static List<Proposal> decoded(List<Entry> entries) {
         List<Proposal> proposals = new ArrayList<>(entries.size());
         for (Entry entry : entries) {
@@ -200,8 +202,8 @@ final class Applier {
     }
 
     /**
-     * What cannot be done leaves nothing, and may be tried again with the same key; but a lease that has ended never comes back, and
-     * neither does a lock.
+     * Applies a write at most once per idempotency key. A rejected write stores no outcome, and may be retried with the
+     * same key. The exceptions are a missing lease and a lost lock, because neither ever comes back.
      */
     private static Outcome once(Write write, long index, ApplyBatch pending) {
         IdempotencyKey key = write.idempotencyKey();
@@ -247,7 +249,7 @@ final class Applier {
                 : pending.rejected(Reason.LOCK_LOST);
     }
 
-    /** Whether a client would change records or leases with it. */
+    /** Whether this is a client's command that changes records or leases. */
     private static boolean changesRecords(Command command) {
         return command instanceof Command.Put
                 || command instanceof Command.Delete
@@ -362,7 +364,7 @@ final class Applier {
         return new Outcome.LevelRaised(pending.state().revision(), pending.level());
     }
 
-    /** Everything before it is written already: the changes to forget may be among that. */
+    /** Applies a compaction. All earlier entries are already written, as it may have to delete their changes. */
     private Outcome compact(Entry entry, Command.Compact compact, ApplyBatch pending) {
         long revision = pending.state().revision();
         long target = Math.min(compact.revision(), revision);
@@ -373,7 +375,7 @@ final class Applier {
         }
         if (target > pending.state().compactedRevision()) {
             pending.compact(target, compact.isAutomatic());
-            // Readers learn that the past is compacted before its rows disappear.
+            // Publish the compacted revision before the rows disappear, so that readers notice.
             published.publish(published.state().withCompactedRevision(target));
             pending.write();
         }
@@ -387,7 +389,7 @@ final class Applier {
         return new Outcome.Checked(pending.state().revision(), entry.index());
     }
 
-    /** Everything before it is written already. It is one batch, so a crash leaves all of it or nothing. */
+    /** Applies a takeover. All earlier entries are already written. It is one batch, so it is atomic across a crash. */
     private Outcome takeOver(Entry entry, Command.TakeOver takeOver, ApplyBatch pending) {
         if (pending.level() < Level.FIFTH_RELEASE) {
             pending.raiseLevel(Level.FIFTH_RELEASE);
@@ -396,7 +398,7 @@ final class Applier {
         Membership next = takeOver.membership();
         pending.changeMembers(new Membership(entry.index(), next.members(), next.removed()));
         pending.advance(entry.index(), entry.term());
-        // Readers learn that the past is compacted before its rows disappear, as in a compaction.
+        // As in a compaction, publish the compacted revision before the rows disappear.
         StoreState before = published.state();
         published.publish(before.withCompactedRevision(before.revision()));
         pending.flush();
@@ -406,9 +408,9 @@ final class Applier {
         return new Outcome.MembersChanged(pending.state().revision(), true);
     }
 
-    /** As a takeover, it is one batch behind everything else. */
+    /** Applies a migration step. Like a takeover, it is one batch, written after all earlier entries. */
     private Outcome migrate(Entry entry, Command.Migrate migrate, ApplyBatch pending) {
-        pending.lookUp(List.of()); // forgets rows that the step may replace
+        pending.lookUp(List.of()); // drops prefetched rows that the step may replace
         Migrating step = new Migrating(database, pending, published.migration());
         Outcome outcome = step.apply(migrate, entry.index());
         pending.advance(entry.index(), entry.term());

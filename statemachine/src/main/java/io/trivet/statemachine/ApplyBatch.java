@@ -52,9 +52,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as the apply thread sees it: the database with the changes laid over it that are decided and not written
- * yet. {@link #write} makes them visible together with the applied index, the revision and the clock that belong to
- * them. Made for one list of entries and used by the apply thread alone.
+ * The store as the apply thread sees it: the database, overlaid with the pending changes that are applied but not yet
+ * written. {@link #write} makes them visible atomically with their applied index, revision and clock. Created for one
+ * list of entries, and confined to the apply thread.
  */
 final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private final Database database;
@@ -68,7 +68,10 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private final Map<ByteBuffer, Row> changed = new HashMap<>();
     private final Map<ByteBuffer, Row> lookedUp = new HashMap<>();
 
-    /** The long values that outcomes hold. Hundreds of commands in one entry may return the same one, and share it. */
+    /**
+     * The long values that outcomes hold. Hundreds of commands in one entry may return the same value, so they share
+     * one array.
+     */
     private final Map<ValueRef, WeakReference<byte[]>> returned = new HashMap<>();
 
     private final Batch batch;
@@ -78,7 +81,10 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private int level;
     private long now;
 
-    /** Of the long values that {@link #changes} supersede. They are not in the batch, but are read for listeners. */
+    /**
+     * The size of the long values that {@link #changes} supersede. They are not in the batch, but are loaded for
+     * listeners.
+     */
     private long supersededBytes;
 
     private boolean flushes;
@@ -111,12 +117,12 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return state;
     }
 
-    /** The outcome of a command that cannot be done. */
+    /** The outcome of a rejected command. */
     Outcome rejected(Reason reason) {
         return new Outcome.NotPossible(state.revision(), reason, 0);
     }
 
-    /** Says that an entry begins; what it writes has the time of its leader's clock. */
+    /** Begins an entry. Its writes get their timestamp from the clock of the leader that proposed it. */
     void begin(Proposal proposal, long term) {
         long clock = proposal.wallMillis();
         now = level >= Level.THIRD_RELEASE ? clock : Math.max(state.wallMillis(), clock);
@@ -125,7 +131,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         }
     }
 
-    /** What ends by itself. */
+    /** The leases, the expiry of records, and the cluster's time. */
     Leases leases() {
         return leases;
     }
@@ -134,14 +140,17 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return leases.grant(batch, grant, token == null ? "" : token.id(), now);
     }
 
-    /** Has a write done by its token; returns false when that has ended or was changed, or when it needs one. */
+    /**
+     * Makes a write's token the current one. Returns false if the token has expired, was deleted or changed, or is
+     * required and missing.
+     */
     boolean useToken(Write write) {
         TokenVersion allowing = write.token();
         token = TokenVersion.ROOT.equals(allowing) ? null : allowing;
         return tokens.allow(write, leases.time());
     }
 
-    /** Tokens, users and roles, to be changed in {@link #batch}. */
+    /** The tokens, users and roles. Changes to them go into {@link #batch}. */
     Tokens tokens() {
         return tokens;
     }
@@ -150,17 +159,19 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return batch;
     }
 
-    /** Has the next {@link #write} put everything on disk, so that this node knows it from its next start on. */
+    /**
+     * Requests a flush to disk after the next {@link #write}, so that this node has the change as soon as it restarts.
+     */
     void flush() {
         flushes = true;
     }
 
-    /** By which the command is allowed that is applied now; null where that does not matter. */
+    /** The token that authorizes the current command; null if it needs no token of the store. */
     @Nullable TokenVersion token() {
         return token;
     }
 
-    /** Removes the tokens whose time is over. */
+    /** Removes the expired tokens. */
     void expireTokens() {
         tokens.removeOver(batch, leases.time());
     }
@@ -169,16 +180,16 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return locking;
     }
 
-    /** Says that the entry is applied. */
+    /** Marks an entry as applied. */
     void advance(long index, long term) {
         state = new StoreState(index, term, state.revision(), state.compactedRevision(), now, state.keys());
         published.entries().add(index, state.revision());
     }
 
     /**
-     * Fetches the records of keys together, which is cheaper than one by one. They are kept until the next call.
+     * Prefetches the records of several keys, which is cheaper than one by one. They are kept until the next call.
      *
-     * @param keys those that the next commands are about; all their records must fit into memory
+     * @param keys the keys of the next commands; all their records must fit into memory
      */
     void lookUp(List<byte[]> keys) {
         lookedUp.clear();
@@ -188,18 +199,18 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         }
     }
 
-    /** That of the key's record, 0 when it has none. */
+    /** The mod revision of the key's record, 0 when it has none. */
     long modRevision(byte[] key) {
         byte[] row = currentRow(key);
         return row == null ? 0 : Version.of(row).modRevision();
     }
 
-    /** Whether the key has a record that can end by itself. */
+    /** Whether the key has a record with a TTL or a lease. */
     boolean expires(byte[] key) {
         return RecordCodec.expires(currentRow(key));
     }
 
-    /** Starts a revision and makes a record the key's. */
+    /** Writes the key's record at a new revision. */
     void put(byte[] key, String contentType, byte[] value) {
         byte[] previous = currentRow(key);
         long revision = nextRevision(previous == null ? 1 : 0);
@@ -207,19 +218,19 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         write(Kind.PUT, key, previous, row, revision, 0);
     }
 
-    /** Starts a revision and removes the key's record, which must exist. */
+    /** Deletes the key's record, which must exist, at a new revision. */
     void delete(byte[] key) {
         change(List.of(new KeyDraft(key, currentRow(key), null)));
     }
 
-    /** Whether no lease gets too many records by these changes. */
+    /** Whether all leases stay within their limits after these changes. */
     boolean hasRoomFor(Collection<KeyDraft> drafts) {
         Leases.LeaseCapacity capacity = leases.new LeaseCapacity();
         drafts.forEach(draft -> capacity.replace(draft.key, draft.before, draft.row));
         return capacity.isEnough(level);
     }
 
-    /** Starts a revision and makes all changes of a transaction in it. */
+    /** Writes all changes of a transaction at one new revision. */
     void change(Collection<KeyDraft> changes) {
         int keysMore = 0;
         for (KeyDraft change : changes) {
@@ -239,16 +250,16 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         }
     }
 
-    /** Puts a whole row in the place of one that says the same of its key, but for how long it stays. Takes no revision. */
+    /** Replaces a key's row with a whole row that differs only in its lifetime. Takes no revision. */
     void replace(byte[] key, byte[] whole) {
         byte[] previous = Objects.requireNonNull(currentRow(key));
         setRow(key, previous, LongValues.inPlaceOf(previous, whole));
     }
 
     /**
-     * Makes a row the key's, without a revision and without a history.
+     * Sets a key's row, without a revision and without history.
      *
-     * @param whole null for none
+     * @param whole the row with its value; null deletes the key
      */
     void load(byte[] key, byte @Nullable [] whole) {
         byte[] previous = currentRow(key);
@@ -260,23 +271,26 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         state = state.withKeys(state.keys() + keysMore);
     }
 
-    /** Makes a revision the store's, and the only one that is readable. There must be no history. */
+    /** Sets both the current and the compacted revision. The store must have no history. */
     void skipTo(long revision) {
         state = new StoreState(
                 state.appliedIndex(), state.appliedTerm(), revision, revision, state.wallMillis(), state.keys());
     }
 
-    /** Whether a migration from etcd is not finished. Its steps are written at once, so the published state tells. */
+    /**
+     * Whether a migration from etcd is in progress. Each step is written immediately, so the published state is up to
+     * date.
+     */
     boolean isMigrating() {
         return published.migration() != null;
     }
 
-    /** The wall clock of the entry. */
+    /** The wall clock time of the current entry. */
     long now() {
         return now;
     }
 
-    /** The first record of a key. */
+    /** Builds the first version of a key's record. */
     KeyRecord created(long revision, String contentType, byte[] value) {
         return following(new Version(0, revision, 0, 0), revision, contentType, value);
     }
@@ -287,9 +301,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     /**
-     * The row of a record that follows another; of a new one behind null.
+     * Builds the row of the version after {@code previous}, or of a first version if that is null.
      *
-     * @param replaced the record whose lifetime can be kept, null when there is none
+     * @param replaced the record whose lifetime may be inherited, null when there is none
      */
     byte[] next(
             byte @Nullable [] previous,
@@ -329,7 +343,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         changed.put(ByteBuffer.wrap(key), new Row(key, row));
     }
 
-    /** A key's row, whether it was looked up before or not. */
+    /** A key's row including pending changes, whether or not it was prefetched. */
     @Override
     public byte @Nullable [] currentRow(byte[] key) {
         ByteBuffer wrapped = ByteBuffer.wrap(key);
@@ -353,7 +367,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return record;
     }
 
-    /** Goes on with the index of the locks from before {@link Level#SIXTH_RELEASE}; see {@link #isWritten}. */
+    /** Indexes more of the locks from before {@link Level#SIXTH_RELEASE}. Requires {@link #isWritten}. */
     void indexOlderLocks() {
         if (level >= Level.SIXTH_RELEASE) {
             LockIndex.addOlder(database, batch);
@@ -368,18 +382,18 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return Objects.equals(expiry, record.expiry()) ? record : record.withExpiry(expiry);
     }
 
-    /** Whether everything decided is visible in the database too. */
+    /** Whether all applied entries are visible in the database. */
     boolean isWritten() {
         return state.appliedIndex() == published.state().appliedIndex();
     }
 
-    /** As they are in the database, where everything decided must be visible; see {@link #isWritten}. */
+    /** Reads the database and ignores pending changes, so it requires {@link #isWritten}. */
     @Override
     public Cursor rows(KeyRange range) {
         return database.rows(Family.LATEST, range.start(), range.end());
     }
 
-    /** As {@link #rows} does. */
+    /** Reads the database and ignores pending changes, so it requires {@link #isWritten}. */
     @Override
     public ListResult list(ListRequest request) {
         try (View view = database.view()) {
@@ -387,7 +401,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         }
     }
 
-    /** What a write with this idempotency key did before; null when that is not known. */
+    /** The stored outcome of an earlier write with this idempotency key; null when there is none. */
     KeptOutcomes.@Nullable Kept kept(byte[] key) {
         return outcomes.find(key, ageClock());
     }
@@ -421,7 +435,10 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return level;
     }
 
-    /** From {@link Level#THIRD_RELEASE} on there is no revision 0: an empty store begins with revision 1, which has no change. */
+    /**
+     * Raises the cluster's level. From {@link Level#THIRD_RELEASE} on there is no revision 0: an empty store moves to
+     * revision 1, which has no change.
+     */
     void raiseLevel(int raised) {
         if (level < Level.THIRD_RELEASE && raised >= Level.THIRD_RELEASE) {
             outcomes.followClusterTime(batch, leases.time().millis());
@@ -434,7 +451,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     /**
-     * Forgets the past before a revision, all of which must be in the database; see {@link #isWritten}.
+     * Compacts the history before a revision. All of it must be in the database; see {@link #isWritten}.
      *
      * @param isAutomatic as in {@link Command.Compact}
      */
@@ -448,12 +465,12 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         state = state.withCompactedRevision(revision);
     }
 
-    /** Raises the revision and forgets the past, all of which must be in the database; see {@link #isWritten}. */
+    /** Raises the revision and discards the history. All of it must be in the database; see {@link #isWritten}. */
     void rebase(long bump) {
         state = Rebase.into(database, batch, state, leases, level, bump);
     }
 
-    /** @param keysMore how many keys more the store holds from this revision on */
+    /** @param keysMore the change in the number of keys at this revision */
     private long nextRevision(int keysMore) {
         long revision = state.revision() + 1;
         state = new StoreState(
@@ -471,13 +488,13 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return batch.bytes() + supersededBytes;
     }
 
-    /** Makes everything decided so far visible, and starts anew from there. */
+    /** Makes all pending changes visible, and starts an empty batch. */
     void write() {
         Meta.putState(batch, state);
         leases.write(batch);
-        // Before the rows: a reader that sees them must find out that its token has ended before they were written.
-        // One that gains a permission may see the rows from before for a moment, which it may read as an earlier
-        // revision anyway.
+        // Publish the tokens before the rows: a reader that sees the rows must also see that its token became invalid
+        // before they were written. A reader that gains a permission may briefly see the older rows, which it may read
+        // at an earlier revision anyway.
         published.publish(tokens.all());
         published.announce(state.revision());
         latest.write(batch, changed.values());
@@ -490,7 +507,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         values.written();
         batch.reset();
         changed.clear();
-        returned.clear(); // after a migration, the same name may stand for another value
+        returned.clear(); // after a migration, the same reference may name another value
         changes = new ArrayList<>();
         supersededBytes = 0;
         if (flushes) {

@@ -26,23 +26,30 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that what a store holds could have come about by applying commands. Every revision after the compacted one has the
- * change that made it; the record that a change wrote is the key's current one or what its next change superseded, once; {@code
- * history} notes the changes that it should. So nothing is missing, and nothing is there that compaction should have taken.
- * One thread, once; takes a bit of memory for each revision.
+ * Checks that a store's content could have resulted from applying commands:
+ *
+ * <ul>
+ *   <li>Every revision after the compacted one has its changes.
+ *   <li>The record that a change wrote exists exactly once: as the key's current record, or in the change that
+ *       superseded it.
+ *   <li>{@code history} notes exactly the changes that it should.
+ * </ul>
+ *
+ * <p>So nothing is missing, and nothing is left that compaction should have deleted. Single use, one thread; takes one
+ * bit of memory per revision.
  */
 final class Audit {
     private final View view;
     private final StoreState state;
     private final LongConsumer progress;
 
-    /** Whether revision 1 may be that of a store without any write. */
+    /** Whether revision 1 may have no change, as in a store that reached it without a write. */
     private final boolean mayBeginEmpty;
 
-    /** The first changes of revisions whose record was found, by their distance from the compacted revision. */
+    /** The revisions whose first change has had its record found, indexed by distance from the compacted revision. */
     private final BitSet found = new BitSet();
 
-    /** The sum of the fingerprints of the later changes of revisions, less those whose record was found. */
+    /** The sum of the fingerprints of the changes with an ordinal above 0, minus those whose record was found. */
     private long laterMissing;
 
     private long keys;
@@ -51,12 +58,12 @@ final class Audit {
     private long noted;
     private long readBytes;
 
-    /** The sum of the fingerprints of the long values that the records have. */
+    /** The sum of the fingerprints of the long values that records refer to. */
     private long longValues;
 
     private long supersededValues;
 
-    /** @param progress receives how many bytes of records and values are read so far */
+    /** @param progress receives the number of bytes of records and values read so far */
     Audit(View view, LongConsumer progress) {
         this.progress = progress;
         this.view = view;
@@ -64,7 +71,7 @@ final class Audit {
         this.mayBeginEmpty = Meta.level(view) >= Level.THIRD_RELEASE;
     }
 
-    /** @throws StoreException that names the first disagreement */
+    /** @throws StoreException naming the first inconsistency */
     AuditReport run() {
         require(
                 state.compactedRevision() <= state.revision(),
@@ -89,7 +96,7 @@ final class Audit {
         expiries.requireNothingElse();
     }
 
-    /** Checks a record, current or superseded, against the change that wrote it, if that is kept. */
+    /** Checks a current or superseded record against the change that wrote it, unless that is compacted. */
     private void auditRecord(byte[] key, byte[] row) {
         KeyRecord record = RecordCodec.decodeWithoutValue(row);
         longValues += RecordCodec.isValueApart(row) ? fingerprint(LongValues.key(row), RecordCodec.bytesApart(row)) : 0;
@@ -113,7 +120,10 @@ final class Audit {
         require(find(revision, record.ordinal()), "the record of revision " + revision + " is there twice", key);
     }
 
-    /** Returns false if it is the first change of a revision, and was found before. */
+    /**
+     * Marks a change's record as found. Returns false for a duplicate, which it detects only for a revision's first
+     * change.
+     */
     private boolean find(long revision, int ordinal) {
         if (ordinal > 0) {
             laterMissing -= fingerprint(revision, ordinal);
@@ -129,7 +139,9 @@ final class Audit {
         require(sound, "a record's version contradicts its revisions", key);
     }
 
-    /** Without those of a {@linkplain Meta#putRecalled recalled} revision, which lack the records before them. */
+    /**
+     * All changes except those of a {@linkplain Meta#putRecalled recalled} revision, which lack their previous records.
+     */
     private Cursor wholeChanges() {
         return Meta.recalled(view) == state.compactedRevision()
                 ? view.rows(Family.CHANGES, Keys.change(state.compactedRevision() + 1, 0), null)
@@ -186,7 +198,7 @@ final class Audit {
         }
     }
 
-    /** That it notes what it should was seen with the changes. */
+    /** Checks that {@code history} has no extra rows. {@link #auditChange} has checked that none is missing. */
     private void auditHistory() {
         try (Cursor rows = view.rows(Family.HISTORY)) {
             int count = rows.skip(Integer.MAX_VALUE);
@@ -194,7 +206,10 @@ final class Audit {
         }
     }
 
-    /** Reads them in the order of their files, and compares two sums: a look-up for each record would read the disk at random. */
+    /**
+     * Reads the long values sequentially and compares two sums, because a lookup per record would cause random disk
+     * reads.
+     */
     private void auditValues() {
         long there = 0;
         try (Cursor rows = view.rows(Family.VALUES)) {

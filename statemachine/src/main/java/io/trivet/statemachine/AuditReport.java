@@ -1,7 +1,7 @@
 package io.trivet.statemachine;
 
 /**
- * What {@link StoreView#audit} found where everything agrees.
+ * The result of a successful {@link StoreView#audit}.
  *
  * @param revision the store's revision
  * @param compactedRevision the oldest readable revision

@@ -5,35 +5,38 @@ import io.trivet.statemachine.command.Command;
 import java.util.List;
 
 /**
- * Learns of the changes of a {@link Store}, as soon as reads see them. Called on the apply thread, which must not be held up: leave the
- * work to another. Must not throw.
+ * Receives the changes of a {@link Store} as soon as reads can see them. Called on the apply thread, so it must not
+ * block: hand the work to another thread. Must not throw.
  */
 public interface ChangeListener {
-    /** @param changes of one or more whole revisions, in their order; the list does not change any more */
+    /** @param changes the changes of one or more complete revisions, in order; the list is never modified afterwards */
     void changed(List<KeyChange> changes);
 
-    /** Whether it has use for changes now; otherwise it gets none. Any thread; must not block. */
+    /** Whether the listener wants changes now; if not, it receives none. Any thread; must not block. */
     default boolean isAwaiting() {
         return true;
     }
 
     /**
-     * Whether it needs the previous records of changes that have so many bytes in all. If not, long values are not read for it, and it must not
-     * decode those records.
+     * Whether the listener needs the previous records for changes of this total size. If not, their long values are not
+     * loaded, and it must not decode those records.
      */
     default boolean needsPrevious(long bytes) {
         return true;
     }
 
-    /** A {@link Command.Check} was applied, and nothing after it. */
+    /** Called when a {@link Command.Check} has been applied, before any later entry. */
     default void checked(long index, Command.Check check) {}
 
-    /** The store holds another content, in which any key may differ; or a takeover has raised and compacted its revision. */
+    /**
+     * Called when the store's content was replaced, so that any key may differ, or when a takeover has raised and
+     * compacted its revision.
+     */
     void replaced();
 
     /**
-     * A migration may have changed the records of this revision in place, so that no change tells of it. What a client knows of that revision
-     * or an earlier one is void. {@link #replaced} follows.
+     * Called when a migration may have rewritten the records of this revision in place, without reporting changes. What
+     * a client knows of that revision or an earlier one is invalid. A call of {@link #replaced} follows.
      */
     default void rewritten(long revision) {}
 }

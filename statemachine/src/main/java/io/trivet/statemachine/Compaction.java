@@ -17,27 +17,31 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 /**
- * Forgets what no readable revision can see. A change and the record that it superseded are needed only to read at an earlier
- * revision; they are one row, and all that go lie together, so they go at once. What {@code history} notes of them goes one by
- * one, as do long values: the cost follows their number and that of deletions, and hardly that of other writes. Runs on the apply thread.
+ * Deletes the history that no readable revision needs. A change and the record that it superseded are needed only for
+ * reads at an earlier revision. They share one row, and the compacted rows are adjacent, so one range deletion removes
+ * them. Their notes in {@code history} and their long values are deleted one by one. So the cost grows with the number
+ * of those and of deletions, and hardly with other writes. Runs on the apply thread.
  */
 final class Compaction {
     private static final long MAX_REVISIONS = 2_000;
     private static final int MAX_NOTES = 20_000;
 
-    /** The limit for the keys in the notes of one step. */
+    /** The maximum total size of the keys in the notes of one step. */
     private static final int MAX_NOTE_BYTES = 8 << 20;
 
     private Compaction() {}
 
-    /** The last revision up to the target that has few deletions and long values before it; at least the next one. */
+    /**
+     * The revision at which the next step stops: at most the target, with a bounded number of notes and long values
+     * before it. It advances by at least one revision.
+     */
     static long step(View view, long target) {
         long first = Meta.state(view).compactedRevision() + 1;
         long last = lastWithFewNotes(view, first, Math.min(target, first + MAX_REVISIONS), Keys::note);
         return lastWithFewNotes(view, first, last, revision -> Keys.supersededValue(revision, 0));
     }
 
-    /** @param notes where those of a revision begin */
+    /** @param notes maps a revision to the row key at which its notes begin */
     private static long lastWithFewNotes(View view, long first, long last, LongFunction<byte[]> notes) {
         try (Cursor rows = view.rows(Family.HISTORY, notes.apply(first), notes.apply(last + 1))) {
             for (long count = 0, bytes = 0; rows.hasRow() && count < MAX_NOTES && bytes < MAX_NOTE_BYTES; count++) {
@@ -48,7 +52,10 @@ final class Compaction {
         }
     }
 
-    /** Adds the deletions from one revision up to, but not including, another to the store's {@link CompactedDeletions}. All deletions are noted. */
+    /**
+     * Adds the deletions of the revisions from {@code first} to {@code end} (exclusive) to the store's
+     * {@link CompactedDeletions}. Every deletion has a note in {@code history}.
+     */
     static void summarize(Database database, Batch batch, long first, long end) {
         List<Deletion> deletions = new ArrayList<>();
         try (Cursor notes = database.rows(Family.HISTORY, Keys.note(first), Keys.note(end))) {
@@ -70,7 +77,7 @@ final class Compaction {
         }
     }
 
-    /** Has a batch delete the changes from one revision up to, but not including, another. */
+    /** Adds to a batch the deletion of all changes from revision {@code first} to {@code end} (exclusive). */
     static void into(Database database, Batch batch, long first, long end) {
         try (Cursor notes = database.rows(Family.HISTORY, Keys.note(first), Keys.note(end))) {
             for (; notes.hasRow(); notes.next()) {
@@ -79,6 +86,6 @@ final class Compaction {
         }
         batch.delete(Family.HISTORY, Keys.note(first), Keys.note(end));
         SupersededValues.delete(database, batch, first, end);
-        batch.delete(Family.CHANGES, Keys.change(first - 1, 0), Keys.change(end, 0)); // with a recalled revision
+        batch.delete(Family.CHANGES, Keys.change(first - 1, 0), Keys.change(end, 0)); // also a recalled revision
     }
 }

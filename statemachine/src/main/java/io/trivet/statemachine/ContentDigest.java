@@ -7,8 +7,8 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link StoreView#digest} of a store at one moment, computed in steps while the store goes on. The disk space of what was deleted
- * since is not given back until it is closed. Thread-safe.
+ * The {@link StoreView#digest} of a store at one moment, computed in steps while writes continue. Until it is closed,
+ * the disk space of rows deleted since then is not reclaimed. Thread-safe.
  */
 public final class ContentDigest implements AutoCloseable {
     private final Store store;
@@ -25,10 +25,10 @@ public final class ContentDigest implements AutoCloseable {
     }
 
     /**
-     * Reads about so many more bytes.
+     * Reads about {@code bytes} more bytes.
      *
-     * @return the digest in hexadecimal, once; null before all is read
-     * @throws StoreException when it cannot be read, or this was closed, or the store has another content
+     * @return the digest in hexadecimal, only once; null until everything is read
+     * @throws StoreException when a read fails, this digest is closed, or the store's content was replaced
      */
     public @Nullable String advance(long bytes) {
         return store.<@Nullable String>use(live -> {
@@ -47,7 +47,7 @@ public final class ContentDigest implements AutoCloseable {
         return rows.bytes();
     }
 
-    /** May wait for a step. */
+    /** May block until a running step completes. */
     @Override
     public synchronized void close() {
         isClosed = true;

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Groups the entries of a replay for {@link Store#apply}. {@link Store#revisionUpTo} knows all entries of a batch. One thread. */
+/**
+ * Groups the entries of a replay for {@link Store#apply}. A batch is small enough for {@link Store#revisionUpTo} to
+ * know all its entries. One thread.
+ */
 public final class EntryBatcher {
     private static final int MAX_ENTRIES = EntryRevisions.SIZE / 2;
     private static final int MAX_BYTES = 8 << 20;
@@ -26,7 +29,7 @@ public final class EntryBatcher {
         }
     }
 
-    /** Passes on the entries that are left, if there are any. */
+    /** Passes on the buffered entries, if there are any. */
     public void flush() {
         if (!batch.isEmpty()) {
             target.accept(batch);

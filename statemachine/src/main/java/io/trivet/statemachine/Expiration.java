@@ -15,9 +15,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Ends leases, and records, tokens and idempotency results whose time is over. The apply thread uses it, once. */
+/**
+ * Revokes leases, and deletes expired leases, records, tokens and idempotency results. Single use, on the apply thread.
+ */
 final class Expiration {
-    /** Once so much was deleted the rest waits for another command, as writes wait meanwhile. */
+    /** After deleting this many bytes, the rest is left to a later command, because expiry blocks other writes. */
     private static final long MAX_BYTES = 8 << 20;
 
     private static final int LOOKED_UP_AT_ONCE = 8;
@@ -30,7 +32,7 @@ final class Expiration {
         this.batch = batch;
     }
 
-    /** Ends a lease, whose keys must be in the database. */
+    /** Revokes a lease. Its keys must be in the database. */
     Outcome end(long id) {
         Lease lease = batch.leases().lease(id);
         if (lease == null) {
@@ -40,12 +42,12 @@ final class Expiration {
         return new Outcome.RecordsDeleted(batch.state().revision(), records);
     }
 
-    /** Ends what is over; all of it must be in the database. */
+    /** Deletes what has expired. All of it must be in the database. */
     Outcome expire(Command.Expire expire) {
         batch.indexOlderLocks();
         batch.expireTokens();
         batch.expireOutcomes();
-        if (batch.isMigrating()) { // etcd ends its leases, and the migration follows
+        if (batch.isMigrating()) { // etcd expires its leases, and the migration copies that
             return new Outcome.RecordsDeleted(batch.state().revision(), 0);
         }
         expireRecords(expire.keys());
@@ -58,7 +60,10 @@ final class Expiration {
         return new Outcome.RecordsDeleted(batch.state().revision(), records);
     }
 
-    /** Ends a lease that is over. One that a leader has renewed gets the deadline that it has by that, and is found no more until then. */
+    /**
+     * Deletes a lease if it has expired. If a new leader has renewed it, stores the new deadline, so that the lease is
+     * not found due again before then.
+     */
     private void expire(Lease lease) {
         ExpiryTime expiry = batch.leases().time().renewed(lease.expiry());
         if (batch.leases().time().isOver(expiry)) {
@@ -87,7 +92,7 @@ final class Expiration {
         change(over.values());
     }
 
-    /** Looks up some at a time, until so much was deleted. */
+    /** Visits keys, prefetching a few at a time, until {@code maxBytes} have been deleted. */
     private void forEach(List<byte[]> keys, long maxBytes, Consumer<byte[]> use) {
         for (int i = 0; i < keys.size() && bytes < maxBytes; i += LOOKED_UP_AT_ONCE) {
             List<byte[]> next = keys.subList(i, Math.min(i + LOOKED_UP_AT_ONCE, keys.size()));

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store at one moment, for an answer that is read page by page while its client takes it: a compaction does not change what it
- * sees. The disk space of what was deleted since is not given back until it is closed. Thread-safe.
+ * A view of the store at one moment, for a response that is read page by page as the client consumes it. Compaction
+ * does not affect it. Until it is closed, the disk space of rows deleted since then is not reclaimed. Thread-safe.
  */
 public final class HeldView implements AutoCloseable {
     private final Store store;
@@ -34,25 +34,25 @@ public final class HeldView implements AutoCloseable {
     }
 
     /**
-     * As {@link StoreView#list}, at that moment, but records may be {@link ListResult.Row}s. After {@link Store#replaceWith} the new content is
-     * read: each revision that it has is the same there.
+     * Lists like {@link StoreView#list}, but records may be {@link ListResult.Row}s. After {@link Store#replaceWith} it
+     * reads the new content, in which each readable revision has the same records.
      */
     public ListResult list(ListRequest request) {
         return orNow(ifHeld(live -> Lister.rows(view, live.counts(), request)), request);
     }
 
-    /** As {@link #list}, but long values may be left {@link ListResult.Unread}, for {@link #readValues}. */
+    /** Lists like {@link #list}, but long values may be left {@link ListResult.Unread}, for {@link #readValues}. */
     public ListResult outline(ListRequest request) {
         return orNow(ifHeld(live -> Lister.outline(view, live.counts(), request)), request);
     }
 
-    /** As {@link #list}, but all records are {@link ListResult.Item}s. */
+    /** Lists like {@link #list}, but all records are {@link ListResult.Item}s. */
     public ListResult items(ListRequest request) {
         return orNow(
                 ifHeld(live -> Lister.list(view, live.counts(), live.published().time(), request)), request);
     }
 
-    /** As {@link StoreView#changes}, at that moment. After {@link Store#replaceWith} the new content is read. */
+    /** Reads changes like {@link StoreView#changes}. After {@link Store#replaceWith} it reads the new content. */
     public ChangesResult changes(ChangesRequest request) {
         ChangesResult held = ifHeld(live -> ChangeReader.read(view, request));
         return held != null ? held : store.view(now -> now.changes(request));
@@ -62,10 +62,13 @@ public final class HeldView implements AutoCloseable {
         return held != null ? held : store.view(now -> now.list(request));
     }
 
-    /** Where in an array a value belongs. */
+    /** The offset in an array to which a value is to be copied. */
     public record Gap(int at, ValueRef value) {}
 
-    /** Copies values that {@link #outline} has named into an array. Returns false after {@link Store#replaceWith}: list them again. */
+    /**
+     * Copies values that {@link #outline} left unread into an array. Returns false after {@link Store#replaceWith}; the
+     * caller must then list them again.
+     */
     public boolean readValues(List<Gap> gaps, byte[] into) {
         return ifHeld(live -> {
                     LongValues values = new LongValues(view);
@@ -76,9 +79,10 @@ public final class HeldView implements AutoCloseable {
     }
 
     /**
-     * Does all steps of a scan, which may take many seconds. Returns null after {@link Store#replaceWith}, which waits only for a step.
+     * Runs a scan to completion, which may take many seconds. Returns null after {@link Store#replaceWith}, which waits
+     * only for the current step.
      *
-     * @param beforeStep may throw to end the scan
+     * @param beforeStep may throw to abort the scan
      */
     public @Nullable Usage usage(UsageScan scan, Runnable beforeStep) {
         while (scan.result() == null) {
@@ -94,7 +98,10 @@ public final class HeldView implements AutoCloseable {
         return scan.result();
     }
 
-    /** Does the next step of a scan. Returns false after {@link Store#replaceWith}: begin another scan. */
+    /**
+     * Runs the next step of a scan. Returns false after {@link Store#replaceWith}; the caller must then start a new
+     * scan.
+     */
     public boolean step(LastChangeScan scan) {
         return ifHeld(live -> {
                     scan.step(view);
@@ -103,7 +110,7 @@ public final class HeldView implements AutoCloseable {
                 != null;
     }
 
-    /** Null if the view has ended. */
+    /** Runs a read. Returns null if the view is closed or the database was replaced. */
     private <T> @Nullable T ifHeld(Function<OpenStore, T> read) {
         return store.<@Nullable T>serve(live -> {
             synchronized (this) {
@@ -112,7 +119,7 @@ public final class HeldView implements AutoCloseable {
         });
     }
 
-    /** May wait for a page that is being read. */
+    /** May block until a running read completes. */
     @Override
     public synchronized void close() {
         isClosed = true;

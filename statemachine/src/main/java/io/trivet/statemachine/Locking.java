@@ -20,8 +20,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks: records that only one client can create. A request for one that is held can wait for it, and gets it when its record is
- * deleted. The apply thread uses it, for one {@link ApplyBatch}.
+ * Grants and renews locks. A lock is a record that only one client can create. A request for a held lock can queue, and
+ * gets the lock when its record is deleted. Used on the apply thread, for one {@link ApplyBatch}.
  */
 final class Locking {
     private final ApplyBatch batch;
@@ -32,7 +32,7 @@ final class Locking {
         this.waiters = waiters;
     }
 
-    /** Whether the record of a key is there and has this create revision. */
+    /** Whether the key has a record whose create revision is the fencing token. */
     boolean isHeld(byte[] key, long fencingToken) {
         byte[] row = batch.currentRow(key);
         return row != null && Version.of(row).createRevision() == fencingToken;
@@ -76,13 +76,16 @@ final class Locking {
         return locked(created);
     }
 
-    /** Notes which requests still wait. */
+    /** Refreshes the requests that are still waiting. */
     Outcome keepWaiting(Command.KeepWaiting keep) {
         keep.tickets().forEach(one -> waiters.hear(batch.batch(), one.key(), one.ticket(), time()));
         return new Outcome.LockQueued(batch.state().revision());
     }
 
-    /** The next request in the queue has the lock at the revision that deletes its record, and for good once it has asked again. */
+    /**
+     * Hands a lock to the next waiter, at the revision that deletes its record. The grant is provisional until the
+     * waiter asks again.
+     */
     void handOver(KeyDraft deleted) {
         LockWaiters.Next next = waiters.next(
                 batch.batch(), deleted.key, time(), token -> batch.tokens().isCurrent(token, time()));
@@ -114,7 +117,7 @@ final class Locking {
         return locked(record);
     }
 
-    /** Has a record stay for so long from now on. */
+    /** Gives a record a new lifetime that starts now. */
     private Outcome setExpiry(byte[] key, KeyRecord record, Lifetime lifetime, String ttl) {
         Holder holder =
                 record.holder() == null ? null : new Holder(record.holder().ticket(), ttl);
@@ -137,7 +140,7 @@ final class Locking {
         return new Outcome.Locked(batch.state().revision(), record.createRevision(), ttl(record));
     }
 
-    /** How long a record stays from a renewal on, as its client wrote that where it is known. */
+    /** A record's TTL as text, in the client's spelling if that is known. */
     private String ttl(KeyRecord record) {
         Lease lease = record.lease() == 0 ? null : batch.leases().lease(record.lease());
         if (lease != null) {

@@ -32,18 +32,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Does one {@link MigrationStep}. Everything before it must be in the database. The apply thread uses it, once. */
+/** Applies one {@link MigrationStep}. All earlier entries must be in the database. Single use, on the apply thread. */
 final class Migrating {
     private static final String CONTENT_TYPE = "application/octet-stream";
     private static final byte[] FIRST_KEY = {};
 
-    /** Above the ordinal of any change. */
+    /** The first ordinal for copied long values. It is above the ordinal of any change. */
     private static final int FIRST_COPIED_ORDINAL = 1 << 20;
 
     /** How many records, or leases, one step of an abort deletes. */
     private static final int ABORTED_AT_ONCE = 5_000;
 
-    /** From {@link Level#NINTH_RELEASE} on, it also ends after so many bytes of keys. */
+    /** From {@link Level#NINTH_RELEASE} on, a step of an abort also stops after this many bytes of keys. */
     private static final int ABORTED_KEY_BYTES = 8 << 20;
 
     private final Database database;
@@ -64,18 +64,18 @@ final class Migrating {
         this.longValues = before == null ? 0 : before.longValues();
     }
 
-    /** Whether records may have changed without a history. */
+    /** Whether the step may have changed records without writing history. */
     boolean replacesRecords() {
         return replacesRecords;
     }
 
-    /** @param index of its log entry */
+    /** @param index the index of the command's log entry */
     Outcome apply(Command.Migrate command, long index) {
         Reason refusal = apply(command.source(), command.step(), index);
         return refusal == null ? new Outcome.Migrated(pending.state().revision()) : pending.rejected(refusal);
     }
 
-    /** This and the following methods return why a step cannot be done, or null. */
+    /** Applies a step. Like the methods below, returns the reason for rejecting it, or null on success. */
     private @Nullable Reason apply(long source, MigrationStep step, long index) {
         if (step instanceof MigrationStep.Abort) {
             return before == null ? Reason.MIGRATION_ELSEWHERE : abort();
@@ -162,7 +162,10 @@ final class Migrating {
         return new KeyDraft(record.key(), pending.currentRow(record.key()), row);
     }
 
-    /** Makes those that are missing, as leases that are over. Returns whether all have room for their records. */
+    /**
+     * Creates the missing leases of these records, with no time left. Returns whether all leases stay within their
+     * limits.
+     */
     private boolean makeLeases(List<CopiedRecord> records, Collection<KeyDraft> drafts) {
         for (CopiedRecord record : records) {
             if (record.lease() != 0 && leases.lease(record.lease()) == null) {
@@ -172,7 +175,7 @@ final class Migrating {
         return pending.hasRoomFor(drafts);
     }
 
-    /** One that has ended stays while it has records. */
+    /** Creates, updates or removes a copied lease. A lease that is gone in etcd stays while it has records. */
     private void setLease(CopiedLease copied) {
         Lease known = leases.lease(copied.id());
         if (copied.ttl() > 0 || (known != null && known.keys() > 0)) {
@@ -182,7 +185,7 @@ final class Migrating {
         }
     }
 
-    /** The revisions before one that cannot be made stay. */
+    /** Replays revisions in order. If one is rejected, those before it stay applied. */
     private @Nullable Reason follow(List<CopiedRecord> changes) {
         for (int first = 0, end = 0; first < changes.size(); first = end) {
             while (end < changes.size()
@@ -267,7 +270,7 @@ final class Migrating {
 
     private @Nullable Reason abort() {
         Meta.forgetHistory(database, batch, pending.state());
-        // In each step, because a client may have read what the last one has left.
+        // Each step takes a revision, because a client may have read what the previous step left.
         boolean takesRevision =
                 pending.level() >= Level.EIGHTH_RELEASE && pending.state().keys() > 0;
         moveTo(Migration.ABORTED, new Position(pending.state().revision() + (takesRevision ? 1 : 0), FIRST_KEY));

@@ -16,7 +16,7 @@ import io.trivet.statemachine.storage.StoreState;
 import io.trivet.statemachine.storage.TableMerger;
 import java.nio.file.Path;
 
-/** An open database with what reads it and what applies to it: what {@link Store} swaps as a whole. */
+/** An open database with its reader and its applier: the unit that {@link Store} swaps. */
 record OpenStore(
         Database database,
         PublishedState published,
@@ -26,7 +26,7 @@ record OpenStore(
         GarbageCollector collector,
         TableMerger merger) {
 
-    /** Makes a store without a key, on disk when this returns. */
+    /** Creates an empty store, which is on disk when this returns. */
     static void create(Path folder, String clusterId, StoreOptions options) {
         try (Database database = Database.create(folder, options)) {
             clear(database, clusterId);
@@ -34,7 +34,7 @@ record OpenStore(
         }
     }
 
-    /** Leaves no key. */
+    /** Resets a database to an empty store. */
     static void clear(Database database, String clusterId) {
         try (Batch batch = database.batch()) {
             for (Family family : Family.values()) {
@@ -48,8 +48,8 @@ record OpenStore(
     /**
      * Opens a store.
      *
-     * @param rows what holds none of another store's rows
-     * @throws StoreException when it cannot be read, is of a newer format, or is another cluster's
+     * @param rows the row cache, which must hold no rows of another store
+     * @throws StoreException when it cannot be read, is of a newer format, or belongs to another cluster
      */
     static OpenStore open(Path folder, String clusterId, StoreOptions options, StoreDisk disk, RowCache rows) {
         Database database = Database.open(folder, options, disk);
@@ -61,7 +61,7 @@ record OpenStore(
         }
     }
 
-    /** Reads the state that a database has. */
+    /** Loads the state of an open database. */
     static OpenStore of(Database database, String clusterId, StoreOptions options, RowCache rows) {
         StoreState state = Meta.open(database, clusterId);
         Leases leases = new Leases(database);

@@ -1,24 +1,24 @@
 package io.trivet.statemachine;
 
-/** What a read at a chosen revision finds. */
+/** The result of a read at a given revision. */
 public sealed interface PastRead {
 
     /**
-     * The key as it was.
+     * The revision is readable.
      *
-     * @param read the key at the revision that was asked for
+     * @param read the key at the requested revision
      */
     record At(Read read) implements PastRead {}
 
     /**
-     * The revision that was asked for is forgotten.
+     * The requested revision is compacted.
      *
      * @param compactedRevision the oldest revision that is readable
      */
     record Compacted(long compactedRevision) implements PastRead {}
 
     /**
-     * The revision that was asked for is not here yet.
+     * This store has not reached the requested revision yet.
      *
      * @param revision the newest revision that is readable here
      */

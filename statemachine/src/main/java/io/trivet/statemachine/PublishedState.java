@@ -15,11 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What readers know of the apply thread's work. The apply thread alone writes it; any thread reads it.
+ * The state that the apply thread publishes to readers. Only the apply thread writes it; any thread reads it.
  *
- * <p>A batch is announced before it becomes visible in the database and published after. A reader who finds the
- * announced revision equal to the published one it began with knows that nothing newer was visible to it; the published
- * revision alone cannot tell, as a batch is visible shortly before it is published.
+ * <p>A batch is announced before it becomes visible in the database, and published afterwards. If a reader finds the
+ * announced revision equal to the published one that it began with, nothing newer was visible to it. The published
+ * revision alone cannot prove that, as a batch is visible shortly before it is published.
  */
 final class PublishedState {
     private final EntryRevisions entries = new EntryRevisions();
@@ -54,7 +54,7 @@ final class PublishedState {
         announcedRevision = revision;
     }
 
-    /** The revisions after the latest entries; also after those that are applied and not published yet. */
+    /** The revisions after the latest entries, including entries that are applied but not yet published. */
     EntryRevisions entries() {
         return entries;
     }
@@ -64,9 +64,9 @@ final class PublishedState {
     }
 
     /**
-     * Publishes the state that these changes lead to.
+     * Publishes the state after these changes, and notifies the listeners.
      *
-     * @param values has those that the changes superseded, which are read only if a listener has use for them
+     * @param values the source of the superseded long values, which are loaded only if a listener needs them
      */
     void publish(StoreState state, List<KeyChange> changes, LongValues values) {
         this.state = state;
@@ -86,7 +86,7 @@ final class PublishedState {
         }
     }
 
-    /** Tells the listeners that the published state does not follow from the changes that they have heard of. */
+    /** Notifies the listeners that the published state does not follow from the changes that they have received. */
     void replaced() {
         listeners.forEach(ChangeListener::replaced);
     }
@@ -120,7 +120,7 @@ final class PublishedState {
         level = raised;
     }
 
-    /** The cluster's time, as the last entry said that had it. */
+    /** The cluster's time, from the last entry that carried it. */
     ClusterTime time() {
         return time;
     }
@@ -155,7 +155,7 @@ final class PublishedState {
         clientCompacted = revision;
     }
 
-    /** Publishes what no ordinary write changes. */
+    /** Reloads and publishes the fields that no ordinary write changes. */
     void publishRare(RowSource rows) {
         migration = Migration.of(rows);
         recalled = Meta.recalled(rows);

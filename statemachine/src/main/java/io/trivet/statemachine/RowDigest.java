@@ -11,13 +11,16 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** SHA-256 over all rows of all families of a view, in steps. It does not depend on the files that have the rows. One thread. */
+/**
+ * Computes SHA-256 over all rows of all families of a view, in steps. The result does not depend on how the rows are
+ * spread over files. One thread.
+ */
 final class RowDigest {
     private final View view;
     private final MessageDigest digest = Sha256.digest();
     private final Queue<Family> families = new ArrayDeque<>(List.of(Family.values()));
 
-    /** The next row of the first of these families; null before it is begun. */
+    /** The next row key in the first of {@link #families}; null before that family is started. */
     private byte @Nullable [] next;
 
     private long bytes;
@@ -26,7 +29,7 @@ final class RowDigest {
         this.view = view;
     }
 
-    /** Reads about so many more bytes. Returns the digest once all rows are read, and null before. */
+    /** Reads about {@code moreBytes} more bytes. Returns the digest once all rows are read, and null until then. */
     byte @Nullable [] advance(long moreBytes) {
         long end = bytes + moreBytes;
         for (; !families.isEmpty(); families.remove(), next = null) {
@@ -48,14 +51,14 @@ final class RowDigest {
         return digest.digest();
     }
 
-    /** Returns how many bytes these are. */
+    /** Adds a part, prefixed with its length, to the digest. Returns the length. */
     private long update(byte[] part) {
         digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, part.length));
         digest.update(part);
         return part.length;
     }
 
-    /** Of the keys and values that were read. */
+    /** The total size of the keys and values read so far. */
     long bytes() {
         return bytes;
     }

@@ -11,12 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The folder of the live database, and the folders beside it by which another database takes its place. Each step is one
- * rename, so that whatever moment a crash comes at, {@link #recover} finds either the old database or the new one whole:
+ * The directory of the live database, and the sibling directories through which another database replaces it. Each step
+ * is one rename, so after a crash at any moment {@link #recover} finds either the old or the new database, complete:
  *
  * <ol>
- *   <li>{@code X.staging} is being made and worth nothing,
- *   <li>{@code X.incoming} is complete, on disk, and will be the live one,
+ *   <li>{@code X.staging} is being built, and may be discarded,
+ *   <li>{@code X.incoming} is complete and on disk, and will become the live one,
  *   <li>{@code X.outgoing} was the live one.
  * </ol>
  *
@@ -48,7 +48,7 @@ public final class StoreFolder {
         return staging;
     }
 
-    /** Ends what a crash interrupted; afterwards only the live folder is there, if any. */
+    /** Completes or rolls back what a crash interrupted. Afterwards at most the live directory is left. */
     void recover() {
         attempt("make the folder above " + live, () -> Files.createDirectories(Disk.parent(live)));
         unstage();
@@ -69,7 +69,10 @@ public final class StoreFolder {
         }
     }
 
-    /** Whether there is a database, or anything else that must not be taken for one that was never made. */
+    /**
+     * Whether the live path holds a database, or anything else that must not be mistaken for a store that was never
+     * created.
+     */
     boolean isTaken() {
         try {
             return Disk.exists(live)
@@ -79,7 +82,7 @@ public final class StoreFolder {
         }
     }
 
-    /** Copies a checkpoint, without its manifest. */
+    /** Copies a checkpoint to the staging directory, without its manifest. */
     void stage(Path checkpoint) {
         attempt("copy " + checkpoint, () -> {
             Disk.deleteTree(staging);
@@ -92,7 +95,7 @@ public final class StoreFolder {
         attempt("delete " + staging, () -> Disk.deleteTree(staging));
     }
 
-    /** Puts what was staged on disk and decides that it will be the live database. */
+    /** Syncs the staged database, and commits to making it the live one. */
     void commit() {
         attempt("keep " + staging, () -> {
             Disk.syncFolder(staging);
@@ -100,7 +103,7 @@ public final class StoreFolder {
         });
     }
 
-    /** Moves the live folder out of the way, if there is one. It must not be open. */
+    /** Moves the live directory out of the way, if there is one. It must not be open. */
     void retire() {
         attempt("move " + live, () -> {
             if (Disk.exists(live)) {
@@ -118,7 +121,7 @@ public final class StoreFolder {
         attempt("delete " + outgoing, () -> Disk.deleteTree(outgoing));
     }
 
-    /** Something that the file system may fail at. */
+    /** A file system operation. */
     private interface Step {
         void run() throws IOException;
     }

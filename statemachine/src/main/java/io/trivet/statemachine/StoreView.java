@@ -29,8 +29,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Store} at one moment, for a function that {@link Store#view} calls. One thread. The database keeps every file of that
- * moment until the function returns, so what may be long comes in pages.
+ * A {@link Store} at one moment, passed to the function of {@link Store#view}. One thread. The database retains every
+ * file of that moment until the function returns, so results that may be large are paged.
  */
 public final class StoreView {
     private static final int PROGRESS_BYTES = 4 << 20;
@@ -54,8 +54,8 @@ public final class StoreView {
     }
 
     /**
-     * Lists records of a range, all as of one revision. Takes some milliseconds, also where the range is large: then the page has
-     * a rest.
+     * Lists the records of a range at one revision. Takes a few milliseconds even for a large range, because it then
+     * returns a partial page.
      */
     public ListResult list(ListRequest request) {
         return Lister.list(view, counts, time, request);
@@ -66,12 +66,12 @@ public final class StoreView {
         return ChangeReader.read(view, request);
     }
 
-    /** Does a transaction that only reads. */
+    /** Runs a read-only transaction. */
     public Outcome read(Command.Transaction transaction) {
         return reading().run(transaction);
     }
 
-    /** Does a transaction that only reads, and returns how many bytes its records would take in the response. */
+    /** Runs a read-only transaction, and returns how many bytes its records would take in the response. */
     public long responseBytes(Command.Transaction transaction) {
         TransactionRun run = reading();
         run.run(transaction);
@@ -83,25 +83,25 @@ public final class StoreView {
                 new ViewedRecords(view, time), Meta.state(view).revision());
     }
 
-    /** Lists locks with their holders and waiters. Looks at as many candidates as the query allows. */
+    /** Lists locks with their holders and waiters. Examines no more candidates than the query allows. */
     public LockList locks(LockQuery query) {
         return LockLister.list(view, time, published.accounts(), query);
     }
 
-    /** A lease, null when there is none with this id. */
+    /** The lease with this id, or null. */
     public @Nullable Lease lease(long id) {
         Lease lease = ExpiryRows.find(view, id);
         return lease == null ? null : lease.at(time);
     }
 
-    /** The leases with ids above one, in their order, as many as wanted. */
+    /** Lists up to {@code max} leases with ids above {@code after}, in order. */
     public List<Lease> leases(long behind, int most) {
         return ExpiryRows.leases(view, behind, most).stream()
                 .map(lease -> lease.at(time))
                 .toList();
     }
 
-    /** The keys of a lease from one on, in their order, as many as wanted. */
+    /** Lists up to {@code max} keys of a lease from {@code start} on, in order. */
     public List<byte[]> keysOfLease(long id, byte[] start, int most) {
         return ExpiryRows.keys(view, id, start, most);
     }
@@ -117,9 +117,9 @@ public final class StoreView {
     }
 
     /**
-     * Finds what has to end by itself.
+     * Finds what is due to expire.
      *
-     * @param most how many records and leases, at most
+     * @param most the maximum number of records and leases
      */
     public Due findDue(int most) {
         long nextToken = published.accounts().tokens().values().stream()
@@ -131,14 +131,14 @@ public final class StoreView {
         Due due = Migration.of(view) == null
                 ? ExpiryRows.findDue(view, most)
                 : new Due(List.of(), List.of(), time.millis(), Long.MAX_VALUE);
-        return due.orAt(nextToken); // any Expire removes the tokens that are over
+        return due.orAt(nextToken); // any Expire removes the expired tokens
     }
 
     public StoreState state() {
         return Meta.state(view);
     }
 
-    /** The migration from etcd that is not finished; null when there is none. */
+    /** The migration from etcd that is in progress; null when there is none. */
     public @Nullable Migration migration() {
         return Migration.of(view);
     }
@@ -149,15 +149,15 @@ public final class StoreView {
     }
 
     /**
-     * How far one compaction may go so that it does not take long, whatever its revisions have changed.
+     * The revision up to which one compaction can go in bounded time, however much its revisions have changed.
      *
-     * @param target where it is to end at last, above the compacted revision
+     * @param target the final goal, above the compacted revision
      */
     public long compactionStep(long target) {
         return Compaction.step(view, target);
     }
 
-    /** The same view, whose {@link #digest} and {@link #audit} tell how many bytes they have read so far. */
+    /** Returns this view with a callback, to which {@link #digest} and {@link #audit} report the bytes read so far. */
     public StoreView withProgress(LongConsumer read) {
         return new StoreView(view, published, counts, read);
     }
@@ -174,10 +174,11 @@ public final class StoreView {
     }
 
     /**
-     * Reads all families and checks that they agree with each other and with the counters: every record that some readable
-     * revision sees is there with the change that wrote it and the change that superseded it, and nothing else is.
+     * Reads all families, and checks that they are consistent with each other and with the counters. Every record that
+     * a readable revision sees must exist, with the change that wrote it and the change that superseded it, and nothing
+     * else may.
      *
-     * @throws StoreException when they do not; its message names the first disagreement
+     * @throws StoreException when they are inconsistent; its message names the first inconsistency
      */
     public AuditReport audit() {
         return new Audit(view, progress).run();

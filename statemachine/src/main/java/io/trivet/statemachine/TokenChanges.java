@@ -7,7 +7,7 @@ import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
 import org.jspecify.annotations.Nullable;
 
-/** Makes, changes and ends tokens. The apply thread uses it, once. */
+/** Creates, changes and revokes tokens. Single use, on the apply thread. */
 final class TokenChanges {
     private final ApplyBatch batch;
 
@@ -16,7 +16,7 @@ final class TokenChanges {
     }
 
     Outcome create(Command.CreateToken create, long index) {
-        batch.expireTokens(); // there may be no room otherwise
+        batch.expireTokens(); // expired tokens count toward the limits
         ExpiryTime expiry = create.ttlMillis() == 0
                 ? null
                 : ExpiryTime.from(batch.leases().time().millis(), create.ttlMillis());
@@ -43,7 +43,7 @@ final class TokenChanges {
         return new Outcome.TokenWritten(batch.state().revision());
     }
 
-    /** Users are changed by {@link AccountChanges}. */
+    /** Finds a token that is not a user. Users are changed by {@link AccountChanges}. */
     private @Nullable Token find(String id) {
         Token token = batch.tokens().find(id);
         return token == null || token.login() != null ? null : token;

@@ -35,26 +35,32 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does one transaction. Its operations change a map in memory, which later ones see; only when all are done do the changes go to the
- * {@link ApplyBatch}, at one revision and in the order of the operations. So one that cannot be done leaves nothing. The apply thread
- * uses it, once.
+ * Executes one transaction. Its operations change a map in memory, which later operations see. Only when all have
+ * succeeded do the changes go to the {@link ApplyBatch}, at one revision and in the order of the operations. So a
+ * rejected transaction leaves no trace. Single use, on the apply thread unless it only reads.
  */
 final class TransactionRun {
-    /** How many records one revision may replace or delete, and of how many bytes: all are in memory until they are written. */
+    /**
+     * The limits on the number and size of the records that one revision may replace or delete. All are in memory until
+     * they are written.
+     */
     static final int MAX_CHANGES = 100_000;
 
     static final long MAX_CHANGED_BYTES = 64 << 20;
 
-    /** How many records that it has deleted before a transaction may pass; each operation on a range passes those in it anew. */
+    /**
+     * The limit on how often a transaction may skip a record that it has deleted itself. Each range operation skips
+     * those in its range again.
+     */
     private static final int MAX_PASSED = 1_000_000;
 
-    /** What it takes to look at a record, beside its bytes, in as many. */
+    /** The fixed cost of examining a record, in bytes, added to its size. */
     private static final int ROW_BYTES = 64;
 
-    /** For a page of the past, which may pass thousands of records that did not exist yet. */
+    /** The cost in bytes of a page at a past revision, which may skip thousands of records that did not exist yet. */
     private static final int PAST_PAGE_BYTES = 512 << 10;
 
-    /** Programs that read JSON may take larger numbers for others. */
+    /** The largest magnitude of a sum. JSON parsers may round larger numbers. */
     private static final long MAX_NUMBER = (1L << 53) - 1;
 
     private static final String NUMBER_TYPE = "text/plain; charset=utf-8";
@@ -67,7 +73,7 @@ final class TransactionRun {
         boolean recreated;
         boolean expired;
 
-        /** Which of the transaction's changes was the last of this key. */
+        /** The sequence number, within the transaction, of the last change to this key. */
         int step;
 
         KeyDraft(byte[] key, byte @Nullable [] before, byte @Nullable [] row) {
@@ -84,14 +90,14 @@ final class TransactionRun {
         }
     }
 
-    /** The records that a transaction finds. */
+    /** The records that a transaction reads. */
     interface Records {
         byte @Nullable [] currentRow(byte[] key);
 
         /** The record of a row, with its value. */
         KeyRecord record(byte[] row);
 
-        /** A record as an answer has it: with its expiry as it is now, be it that of its lease. */
+        /** The record as a response shows it: with its current expiry, or that of its lease. */
         KeyRecord withCurrentExpiry(KeyRecord record);
 
         /** The rows of a range as they were before the transaction. */
@@ -101,7 +107,7 @@ final class TransactionRun {
         ListResult list(ListRequest request);
     }
 
-    /** Ends the transaction without a trace. */
+    /** Aborts the transaction without any change. */
     private static final class RejectedException extends RuntimeException {
         private final Reason reason;
 
@@ -115,7 +121,10 @@ final class TransactionRun {
     private final long revision;
     private final TreeMap<byte[], KeyDraft> changed = new TreeMap<>(Arrays::compareUnsigned);
 
-    /** Keys that a comparison found without a record. No cache has those, and a creation would look for them again. */
+    /**
+     * Keys that a comparison found absent. No cache holds absent keys, so creating one would otherwise look it up
+     * again.
+     */
     private final Set<byte[]> absent = new TreeSet<>(Arrays::compareUnsigned);
 
     private int steps;
@@ -128,7 +137,7 @@ final class TransactionRun {
 
     private final @Nullable ApplyBatch batch;
 
-    /** @param batch takes the changes */
+    /** @param batch receives the changes */
     TransactionRun(ApplyBatch batch) {
         this.records = batch;
         this.batch = batch;
@@ -136,9 +145,9 @@ final class TransactionRun {
     }
 
     /**
-     * For a transaction that only reads.
+     * Prepares a read-only transaction.
      *
-     * @param revision that of the records
+     * @param revision the revision of the records
      */
     TransactionRun(Records records, long revision) {
         this.records = records;
@@ -165,8 +174,8 @@ final class TransactionRun {
     }
 
     /**
-     * The changes as watches tell them: each key where it got what it has in the end, so that a record which is written last is told last.
-     * Before {@link Level#FOURTH_RELEASE} they had the order of the keys.
+     * The changes in the order in which watches report them. Each key is placed by its last change, so a record that is
+     * written last is reported last. Before {@link Level#FOURTH_RELEASE} they are in key order.
      */
     private Collection<KeyDraft> inOrder() {
         if (Objects.requireNonNull(batch).level() < Level.FOURTH_RELEASE) {
@@ -186,7 +195,7 @@ final class TransactionRun {
         return succeeds;
     }
 
-    /** Looks at what was there before the transaction, also for one within it. */
+    /** Evaluates a comparison against the state before the transaction, even in a nested transaction. */
     private boolean holds(Comparison comparison) {
         KeyRange range = comparison.range();
         boolean needsValue = comparison instanceof Comparison.ValueIs;
@@ -351,7 +360,7 @@ final class TransactionRun {
         }
     }
 
-    /** Also with white space around it, which tools and editors leave. */
+    /** Parses a decimal integer. Allows surrounding white space, which tools and editors leave. */
     private static long parsed(byte[] value) {
         String text = new String(value, StandardCharsets.ISO_8859_1).strip();
         if (!text.matches("[+-]?[0-9]+")) {
@@ -442,7 +451,7 @@ final class TransactionRun {
         }
     }
 
-    /** A value that is stored apart counts only where it is read. */
+    /** Counts a row toward the read limit. A value that is stored apart counts only if it is read. */
     private void read(byte[] key, byte[] row, boolean withValue) {
         read(ROW_BYTES + key.length + (withValue ? RecordCodec.wholeBytes(row) : row.length));
     }
@@ -471,12 +480,15 @@ final class TransactionRun {
         return new OperationResult.Listed(items, more[0], list.values());
     }
 
-    /** How many bytes the records of the result take in its response; a little more than the limit if that has rejected it. */
+    /**
+     * The size of the result's records in the response; slightly above the limit if the transaction was rejected for
+     * exceeding it.
+     */
     long responseBytes() {
         return answer.bytes();
     }
 
-    /** Counts a row towards the size of the answer, and returns its record as the answer has it. */
+    /** Counts a row toward the size of the response, and returns its record as the response shows it. */
     private KeyRecord addToAnswer(byte[] key, byte[] row) {
         KeyRecord record = records.withCurrentExpiry(records.record(row));
         addToAnswer(key, record);
@@ -491,12 +503,12 @@ final class TransactionRun {
         }
     }
 
-    /** Sees a record; false to see no more. */
+    /** Receives records; returns false to stop. */
     private interface Visitor {
         boolean visit(byte[] key, byte[] row);
     }
 
-    /** Walks what was there before the transaction; returns false when the visitor wants no more. */
+    /** Walks the rows as they were before the transaction. Returns false if the visitor stopped it. */
     private boolean walkStored(KeyRange range, boolean reverse, Visitor visitor) {
         try (Cursor rows = records.rows(range)) {
             if (reverse) {
@@ -509,7 +521,7 @@ final class TransactionRun {
         }
     }
 
-    /** Walks what the database has, with the changes of this transaction laid over it. */
+    /** Walks the stored rows, overlaid with the changes of this transaction. */
     private void walk(KeyRange range, boolean reverse, Visitor visitor) {
         if (range.isEmpty()) {
             return;

@@ -14,7 +14,7 @@ import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.LongValues;
 import org.jspecify.annotations.Nullable;
 
-/** The current records of a view, for a transaction that only reads. */
+/** The current records of a view, for a read-only transaction. */
 record ViewedRecords(View view, ClusterTime time) implements TransactionRun.Records {
     @Override
     public byte @Nullable [] currentRow(byte[] key) {

@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * Reads a blob file, in which RocksDB stores long values. Its Java API cannot verify one, or list its keys. The format is that of {@code
- * db/blob/blob_log_format.h} in RocksDB: a header, records and a footer, little-endian, with masked CRC32C checksums. One thread, once.
+ * Reads a blob file, in which RocksDB stores long values. Its Java API cannot verify one, or list its keys. The format
+ * is that of {@code db/blob/blob_log_format.h} in RocksDB: a header, records and a footer, little-endian, with masked
+ * CRC32C checksums. Single use, one thread.
  */
 final class BlobFile {
     static final String SUFFIX = ".blob";
@@ -58,10 +59,10 @@ final class BlobFile {
     }
 
     /**
-     * Reads a whole file, compares all checksums, and passes the key of each value on.
+     * Reads a whole file, verifies all checksums, and passes the key of each value to a consumer.
      *
-     * @return the length of all values before compression
-     * @throws DamagedException when anything differs
+     * @return the total length of the values before compression
+     * @throws DamagedException when the file is corrupt
      */
     static long read(Path file, Consumer<byte[]> keys) throws IOException {
         try (FileChannel channel = FileChannel.open(file);
@@ -72,7 +73,7 @@ final class BlobFile {
         }
     }
 
-    /** Compares all checksums as the disk has them. */
+    /** Verifies all checksums, bypassing the page cache. */
     static void scrub(Path file) throws IOException {
         try (InputStream in = UncachedStream.open(file)) {
             new BlobFile(file, in).read(Files.size(file) - FOOTER_BYTES, key -> {});
@@ -92,7 +93,7 @@ final class BlobFile {
         require(isSound, "its footer is wrong");
     }
 
-    /** Returns its key. */
+    /** Reads and verifies the next record, and returns its key. */
     private byte[] nextRecord(long footerAt) throws IOException {
         ByteBuffer header = next(RECORD_HEADER_BYTES);
         require(hasChecksum(header, RECORD_HEADER_CHECKSUM_AT), "the checksum of a record's header differs");
@@ -128,7 +129,7 @@ final class BlobFile {
         return number;
     }
 
-    /** Whether the checksum at a position is that of the bytes before it. */
+    /** Whether the checksum at an offset matches the bytes before it. */
     private boolean hasChecksum(ByteBuffer bytes, int at) {
         checksum.reset();
         checksum.update(bytes.slice(0, at));

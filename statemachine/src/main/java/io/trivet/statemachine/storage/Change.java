@@ -10,37 +10,39 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one revision did to one key: the value of a row of {@code changes}. It keeps the record that it superseded, so the
- * versions of a key are a chain: the record that a change wrote names that change by its modRevision, and the change has the
- * record before.
+ * What one revision did to one key: the value of a row of {@code changes}. It keeps the record that it superseded, so
+ * the versions of a key are a chain: a record's modRevision points to the change that wrote it, and that change holds
+ * the previous record.
  *
  * @param kind what was done to the key
  * @param key the key
  * @param previous the row of the record that it superseded, null when the key had none
  */
-@SuppressWarnings("EnumOrdinal") // kinds are stored by their order
+@SuppressWarnings("EnumOrdinal") // kinds are stored by ordinal
 public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
     static final int VERSION = 2;
 
-    /** Every so many versions of a key, the change is noted in {@code history}: it bounds the walk along the chain, */
+    /**
+     * A change is noted in {@code history} once in this many versions of a key. That bounds the walk along the chain.
+     */
     static final int VERSIONS_A_NOTE = 64;
 
-    /** and so does a note of every change that superseded a row of so many bytes: a walk reads one such row at most. */
+    /** A change that supersedes a row of this size or more is noted too, so that a walk reads at most one such row. */
     static final int LONG_ROW_BYTES = 4 << 10;
 
     private static final byte[] NONE = {};
     private static final List<Kind> KINDS = List.of(Kind.values());
     private static final int FIXED_BYTES = 2 + 2 * Integer.BYTES;
 
-    /** What a revision did to a key, all in all. Stored by their order, from 1. */
+    /** The net effect of a revision on a key. Stored as the ordinal plus 1. */
     public enum Kind {
-        /** The key has a record, which is the next version of the one before. */
+        /** The key has a record: its first version, or the successor of the previous one. */
         PUT,
-        /** The key has none any more. Where it had none before either, the revision has created and deleted it. */
+        /** The key has no record now. If it had none before either, the revision created and deleted it. */
         DELETE,
         /** The key was deleted, and has a new record. */
         RECREATE,
-        /** The time of the key's record was over, and it has none any more. */
+        /** The key's record expired. */
         EXPIRE;
 
         /** Whether the key has a record afterwards. */
@@ -49,12 +51,15 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
         }
     }
 
-    /** How many more records the store has by it: 1, 0 or -1. */
+    /** The change in the store's number of records: 1, 0 or -1. */
     public int keysMore() {
         return (kind.leavesRecord() ? 1 : 0) - (previous == null ? 0 : 1);
     }
 
-    /** Whether the change has a row in {@code history}. */
+    /**
+     * Whether the change has a <i>note</i>: index rows in {@code history}, through which a read of the past finds it by
+     * key.
+     */
     public boolean isNoted() {
         return kind != Kind.PUT
                 || (previous != null
@@ -62,7 +67,7 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
                                 || (Version.of(previous).number() + 1) % VERSIONS_A_NOTE == 0));
     }
 
-    /** Keeps the change as one of a revision. */
+    /** Adds the change and its notes to a batch. */
     public void write(Batch batch, long revision, int ordinal) {
         batch.put(Family.CHANGES, Keys.change(revision, ordinal), encode());
         if (isNoted()) {
@@ -74,7 +79,7 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
         }
     }
 
-    /** What {@code history} has at {@link Keys#history}: the ordinal, unless it is 0. */
+    /** The value of the row at {@link Keys#history}: the ordinal, or empty for 0. */
     public static byte[] noted(int ordinal) {
         return ordinal == 0
                 ? NONE

@@ -10,25 +10,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time by which records and leases end, in milliseconds that some leader has counted: what the last log entry said that had it. While
- * anything has an expiry, the leader has such an entry written every second. So the log also says when there was no leader, and nothing
- * could be renewed: what came due then stays a little longer.
+ * The clock by which records and leases expire: milliseconds that leaders have counted, from the last log entry that
+ * carried a time. While anything has an expiry, the leader proposes such an entry every second. So the log also shows
+ * when there was no leader and nothing could be renewed; what came due then gets a grace period.
  *
  * @param millis the time, 0 at first
- * @param term that of the last entry with a time
- * @param leaderless the latest times without a leader, oldest first
- * @param leaderSince when the latest leader began, as far as leases and locks are renewed by that; 0 before {@link
- *     Level#FOURTH_RELEASE}
+ * @param term the term of the last entry with a time
+ * @param leaderless the latest periods without a leader, oldest first
+ * @param leaderSince when the latest leader took over and thereby renewed leases and locks; 0 before
+ *     {@link Level#FOURTH_RELEASE}
  */
 public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderless, long leaderSince) {
     public static final ClusterTime ZERO = new ClusterTime(0, 0, List.of(), 0);
 
-    /** How much longer something stays that came due without a leader, or as long as its own ttl if that is shorter. */
+    /** The grace period for what came due without a leader. A shorter TTL caps it. */
     private static final long GRACE_MILLIS = 5_000;
 
     /**
-     * A leader that is silent for longer was frozen, or had no majority. What it wrote last may have waited for one too, so the time
-     * without a leader begins as much earlier.
+     * A leader that is silent for longer was frozen, or had no quorum. Its last entry may have waited for a quorum too,
+     * so the leaderless period starts this much earlier.
      */
     private static final long MAX_SILENCE_MILLIS = 2_500;
 
@@ -36,13 +36,13 @@ public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderles
 
     private static final int WITHOUT_LEADER = 1;
 
-    /** A time without a leader: from shortly before one entry with a time to the next. */
+    /** A period without a leader: from shortly before one entry with a time until the next. */
     public record LeaderlessTime(long from, long to) {}
 
     /**
-     * The time when another entry says it; it never goes back.
+     * Returns the clock after another entry with a time. It never goes back.
      *
-     * @param renews whether a leader that begins renews all leases and locks
+     * @param renews whether a new leader renews all leases and locks
      */
     public ClusterTime at(long entryMillis, long entryTerm, boolean renews) {
         long now = Math.max(millis, entryMillis);
@@ -58,20 +58,20 @@ public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderles
     }
 
     /**
-     * The expiry of a lease or a lock as it is now. Each leader renews them all when it begins, as etcd's does, so that no owner loses one
-     * because it could not renew it. Nothing is written for that: the latest such moment is known, and every ttl.
+     * The effective expiry of a lease or a lock. Each new leader renews them all, as in etcd, so that no owner loses
+     * one because it could not renew it. That needs no writes: it follows from {@link #leaderSince} and each TTL.
      */
     public ExpiryTime renewed(ExpiryTime stored) {
         long deadline = leaderSince + stored.ttlMillis();
         return leaderSince > 0 && deadline > stored.deadline() ? new ExpiryTime(stored.ttlMillis(), deadline) : stored;
     }
 
-    /** Whether something has to end. */
+    /** Whether an expiry has passed, including any grace period. */
     public boolean isOver(ExpiryTime expiry) {
         return end(expiry) < millis;
     }
 
-    /** The last moment of something, if it is not renewed and the cluster keeps its leader. */
+    /** The deadline including any grace period, assuming no renewal and no loss of the leader. */
     public long end(ExpiryTime expiry) {
         for (LeaderlessTime time : leaderless) {
             if (time.from() <= expiry.deadline() && expiry.deadline() < time.to()) {
@@ -94,7 +94,7 @@ public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderles
     /**
      * Decodes a row.
      *
-     * @param row null for a store in which nothing has ended by itself yet
+     * @param row null for a store that has not applied an entry with a time yet
      * @throws StoreException when the bytes are of a newer format or malformed
      */
     public static ClusterTime decode(byte @Nullable [] row) {

@@ -55,7 +55,7 @@ public record CompactedDeletions(long since, List<Deletion> entries) {
         return row == null ? new CompactedDeletions(Meta.state(rows).compactedRevision(), List.of()) : decode(row);
     }
 
-    /** The last compacted revision that may have deleted a key of the range. */
+    /** The last compacted revision that may have deleted a key in the range. */
     public long last(KeyRange range) {
         long last = since;
         for (Deletion entry : entries) {
@@ -81,7 +81,10 @@ public record CompactedDeletions(long since, List<Deletion> entries) {
                 since, fit(distinct, MAX_ENTRIES).stream().sorted(BY_KEY).toList());
     }
 
-    /** Covers sorted entries with at most {@code budget}. Their branches share it evenly, and what a small one leaves goes to the larger ones. */
+    /**
+     * Covers sorted entries with at most {@code budget} entries. Their branches share the budget evenly, and what a
+     * small branch does not use goes to the larger ones.
+     */
     private static List<Deletion> fit(List<Deletion> sorted, int budget) {
         if (sorted.size() <= budget) {
             return sorted;

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of {@code latest}, with a {@link RowCache} in front. All that is written to the family goes through here. Any
- * thread, except for {@link #write}, which is the apply thread's.
+ * The rows of {@code latest}, with a {@link RowCache} in front. All writes to the family go through here. Any thread,
+ * except for {@link #write}, which only the apply thread calls.
  */
 public final class CurrentRecords {
     private final Database database;
@@ -34,7 +34,7 @@ public final class CurrentRecords {
         return remembered(key, hash, generation, database.get(Family.LATEST, key));
     }
 
-    /** As {@link #get}, but null where it would have to read a file. */
+    /** Looks a key up like {@link #get}, but returns null if that would read a file. */
     public @Nullable Found tryGet(byte[] key) {
         int hash = RowCache.hash(key);
         byte[] cached = cache.get(key, hash);
@@ -57,8 +57,8 @@ public final class CurrentRecords {
     }
 
     /**
-     * Looks keys up together, which is cheaper. The rows are in the order of the keys, null where there is none. What is read
-     * is not remembered: the apply thread asks, which is about to write these keys.
+     * Looks up several keys at once, which is cheaper. The rows are in the order of the keys, null where there is none.
+     * They are not cached, because the caller is the apply thread, which is about to overwrite them.
      */
     public List<byte @Nullable []> get(List<byte[]> keys) {
         List<byte @Nullable []> rows = new ArrayList<>(keys.size());
@@ -82,7 +82,7 @@ public final class CurrentRecords {
     /**
      * Makes a batch visible, as {@link Database#write} does.
      *
-     * @param rows what it writes to this family
+     * @param rows the rows that the batch writes to this family
      */
     public void write(Batch batch, Collection<Row> rows) {
         rows.forEach(row -> cache.beginWrite(row.key()));

@@ -7,13 +7,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks rows in the order of their keys, or against it, as they were when it was made. Begins at the first. One thread.
+ * Iterates over rows in ascending or descending key order, as they were when the cursor was created. Starts at the
+ * first row. One thread.
  *
- * <p>A plain {@link Scan} steps over every deleted row that RocksDB has not compacted yet, also on the apply thread, where writes wait
- * for it. So a cursor skips the family's {@link DeletedRanges}, and adds a range where it had to pass many deleted rows.
+ * <p>A plain {@link Scan} steps over every deleted row that RocksDB has not compacted yet, also on the apply thread,
+ * where writes wait for it. So a cursor skips the family's {@link DeletedRanges}, and adds a range where it had to step
+ * over many deleted rows.
  */
 public final class Cursor implements AutoCloseable {
-    /** One that passes more deleted rows than this at once looks for a deleted range, or makes one. */
+    /** After stepping over more consecutive deleted rows than this, a cursor looks for a deleted range, or adds one. */
     private static final int MAX_PASSED = 200;
 
     private final Database database;
@@ -24,21 +26,21 @@ public final class Cursor implements AutoCloseable {
     private final long sequence;
     private final DeletedRanges deletedRanges;
 
-    /** Gives up where many rows were deleted. */
+    /** A scan that gives up after {@link #MAX_PASSED} deleted rows. */
     private final Scan quick;
 
-    /** Used in its place there. */
+    /** A scan without that limit, used where {@link #quick} gave up. */
     private @Nullable Scan thorough;
 
-    /** The one that stands at the row; null when there is none. */
+    /** The scan that is positioned at the current row; null when there is no row. */
     private @Nullable Scan here;
 
-    /** That of the last row. */
+    /** The key of the row found last. */
     private byte[] key = {};
 
     /**
-     * @param scans of the rows as they are to be seen
-     * @param sequence the number of the last write that it sees
+     * @param scans opens scans of the state that the cursor is to see
+     * @param sequence the sequence number of the last write that it sees
      */
     Cursor(Database database, Family family, Scan.Source scans, byte[] from, byte @Nullable [] before, long sequence) {
         this.database = database;
@@ -52,7 +54,7 @@ public final class Cursor implements AutoCloseable {
         seek(from);
     }
 
-    /** Whether there is a row here; false is the end, never an error. */
+    /** Whether the cursor is at a row. False means the end, never an error. */
     public boolean hasRow() {
         return here != null;
     }
@@ -82,7 +84,10 @@ public final class Cursor implements AutoCloseable {
         seek(behind(key));
     }
 
-    /** As so many calls of {@link #next}, but without reading the keys between. Returns how many rows it has left; fewer at the end. */
+    /**
+     * Advances by up to {@code max} rows without reading their keys. Returns the number of rows skipped, which is less
+     * at the end.
+     */
     public int skip(int most) {
         int skipped = 0;
         while (hasRow() && skipped < most) {
@@ -94,7 +99,7 @@ public final class Cursor implements AutoCloseable {
                 if (isSettled(quick)) {
                     return skipped + rows;
                 }
-                seek(key); // to pass the deleted rows it needs the last key before them, so it goes this way again
+                seek(key); // skipping deleted rows needs the last key before them, so repeat these steps
             }
             for (int i = 0; i < rows; i++) {
                 next();
@@ -123,7 +128,7 @@ public final class Cursor implements AutoCloseable {
         }
     }
 
-    /** Takes the row at which a scan stands, if there is one; false when the scan gave up. */
+    /** Moves to a scan's current row, if it has one. Returns false if the scan gave up. */
     private boolean isSettled(Scan scan) {
         here = scan.hasRow() ? scan : null;
         if (here != null) {
@@ -132,7 +137,7 @@ public final class Cursor implements AutoCloseable {
         return here != null || scan.isAtEnd();
     }
 
-    /** Goes to the first row from a key on. */
+    /** Goes to the first row at or after a key. */
     public void seek(byte[] target) {
         here = null;
         byte[] at = Arrays.compareUnsigned(target, from) < 0 ? from : target;
@@ -216,7 +221,7 @@ public final class Cursor implements AutoCloseable {
         return isSettled(Objects.requireNonNull(thorough)) && here != null;
     }
 
-    /** Goes behind the last row. */
+    /** Goes past the last row. */
     public void toEnd() {
         here = null;
     }

@@ -45,20 +45,20 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * One RocksDB, which only this package reads and writes. Its write-ahead log is off, because the Raft log is one: what
- * was not flushed is lost with the process and applied again. All families flush together, so what is found after a crash
- * is the state right after some earlier {@link #write}.
+ * One RocksDB instance, which only this package reads and writes. Its write-ahead log is off, because the Raft log
+ * serves as one: unflushed writes are lost with the process, and replayed. All families flush atomically, so a crash
+ * leaves the state right after some earlier {@link #write}.
  *
- * <p>All methods may be called from any thread, but {@link #close} only when no other call is under way and every
- * {@link Batch}, {@link View} and {@link Cursor} is closed, but for views that are held; {@link Store} sees to that. Methods throw
- * {@link StoreException} when RocksDB fails and after close.
+ * <p>All methods may be called from any thread. But {@link #close} requires that no other call is in flight, and that
+ * every {@link Batch}, {@link View} and {@link Cursor} is closed, except held views; {@link Store} ensures that.
+ * Methods throw {@link StoreException} when RocksDB fails and after close.
  */
 public final class Database implements RowSource, AutoCloseable {
     static {
         RocksDB.loadLibrary();
     }
 
-    /** A key space of its own; the order is that of {@link StoreView#digest}. */
+    /** A column family. {@link StoreView#digest} hashes them in this order. */
     public enum Family {
         LATEST,
         HISTORY,
@@ -80,10 +80,13 @@ public final class Database implements RowSource, AutoCloseable {
     private final Map<Family, DeletedRanges> deletedRanges = new EnumMap<>(Family.class);
     private final RecentPuts recentPuts = new RecentPuts();
 
-    /** Views that outlast the call that made them. Guarded by itself. */
+    /** Views that outlive the call that created them. Guarded by itself. */
     private final Set<View> held = new HashSet<>();
 
-    /** Held while a batch is written and while a deleted range is added, so that no row comes into one unseen. */
+    /**
+     * Held while a batch is written and while a deleted range is added, so that no row is written into a range
+     * unnoticed.
+     */
     private final ReentrantLock writing = new ReentrantLock();
 
     private final ReadOptions readOptions = natives.keep(new ReadOptions());
@@ -92,7 +95,7 @@ public final class Database implements RowSource, AutoCloseable {
     private final RocksDB rocks;
     private final DatabaseFiles files;
 
-    /** How many bytes of long values were deleted since it was opened. Written under {@link #writing}. */
+    /** How many bytes of long values were deleted since the database was opened. Written under {@link #writing}. */
     private final AtomicLong deletedValueBytes = new AtomicLong();
 
     private volatile ValueCache.Generation cachedValues = new ValueCache(0).renew();
@@ -120,7 +123,7 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    /** Makes an empty database in a folder that does not exist or is empty. */
+    /** Creates an empty database in a directory that is absent or empty. */
     public static Database create(Path folder, StoreOptions options) {
         try {
             return new Database(folder, options, StoreDisk.UNLIMITED, Mode.CREATE);
@@ -134,12 +137,15 @@ public final class Database implements RowSource, AutoCloseable {
         return open(folder, options, StoreDisk.UNLIMITED);
     }
 
-    /** The same on a disk that may be short of space. The caller must keep {@link DatabaseFiles#limitCompactions} up to date. */
+    /**
+     * Opens a database on a disk that may be short of space. The caller must keep
+     * {@link DatabaseFiles#limitCompactions} up to date.
+     */
     public static Database open(Path folder, StoreOptions options, StoreDisk disk) {
         return open(folder, options, disk, Mode.OPEN);
     }
 
-    /** Opens a database as {@link #open} does, but only to read: nothing in the folder changes. */
+    /** Opens a database read-only: nothing in the directory changes. */
     public static Database openToRead(Path folder, StoreOptions options) {
         return open(folder, options, StoreDisk.UNLIMITED, Mode.READ);
     }
@@ -154,7 +160,10 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    /** Whether a file or a family is missing or unreadable. A full disk, a lock or a permission is no damage. */
+    /**
+     * Whether a file or a family is missing or unreadable. A full disk, a lock or a denied permission is not
+     * corruption.
+     */
     private static boolean isIncomplete(RocksDBException e) {
         Status.Code code = e.getStatus() == null ? null : e.getStatus().getCode();
         boolean isMissing =
@@ -198,7 +207,7 @@ public final class Database implements RowSource, AutoCloseable {
         return opened;
     }
 
-    /** Frees everything native; changes that were not flushed are lost. */
+    /** Frees all native resources. Unflushed changes are lost. */
     @Override
     public void close() {
         if (!closed) {
@@ -212,12 +221,15 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    /** Has its long values cached from now on, beginning with none. Views that are open do without. */
+    /** Caches long values in this cache from now on, starting empty. Views that are already open do not use it. */
     public void cacheValuesIn(ValueCache cache) {
         cachedValues = cache.renew();
     }
 
-    /** The thread that writes must call this between deleting a long value and writing another one under its key. */
+    /**
+     * Empties the cache of long values. The writing thread must call this between deleting a long value and writing
+     * another under its key.
+     */
     public void forgetCachedValues() {
         cachedValues = cachedValues.next();
     }
@@ -240,7 +252,9 @@ public final class Database implements RowSource, AutoCloseable {
         return get(family, key, readOptions);
     }
 
-    /** Looks keys up together, which is cheaper. The rows are in the order of the keys, null where there is none. */
+    /**
+     * Looks up several keys at once, which is cheaper. The rows are in the order of the keys, null where there is none.
+     */
     public List<byte @Nullable []> get(Family family, List<byte[]> keys) {
         checkOpen();
         List<byte @Nullable []> rows =
@@ -248,7 +262,7 @@ public final class Database implements RowSource, AutoCloseable {
         List<byte @Nullable []> checked = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
             byte[] row = rows.get(i);
-            // Together, RocksDB's Java interface gives null also for a row that it failed to read.
+            // The multi-get of RocksDB's Java API also returns null for a row that it failed to read.
             checked.add(row != null ? row : get(family, keys.get(i)));
         }
         return checked;
@@ -263,13 +277,13 @@ public final class Database implements RowSource, AutoCloseable {
     }
 
     /**
-     * What a look-up found.
+     * The result of a lookup.
      *
      * @param row the value, null when there is no such row
      */
     public record Found(byte @Nullable [] row) {}
 
-    /** As {@link #get}, but null where it would have to read a file. */
+    /** Looks a key up like {@link #get}, but returns null if that would read a file. */
     public @Nullable Found tryGet(Family family, byte[] key) {
         checkOpen();
         try {
@@ -298,7 +312,7 @@ public final class Database implements RowSource, AutoCloseable {
 
     private @Nullable Row lastRow(Family family, byte[] from, byte[] upTo, @Nullable Snapshot snapshot) {
         checkOpen();
-        // The bound, or RocksDB would step back over whatever was deleted before it.
+        // Without the lower bound, RocksDB would step back over all deleted rows before it.
         try (Slice first = new Slice(from);
                 ReadOptions options = new ReadOptions().setIterateLowerBound(first)) {
             if (snapshot != null) {
@@ -314,20 +328,23 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    /** The rows from a key on and before another as they are now. For the thread that writes, which must not until it is done with them. */
+    /**
+     * Opens a cursor from {@code from} to {@code before} (exclusive). Only for the writing thread, which must not write
+     * until it is done with the cursor.
+     */
     @Override
     public Cursor rows(Family family, byte[] from, byte @Nullable [] before) {
         checkOpen();
         return new Cursor(this, family, scans(family, null, true), from, before, rocks.getLatestSequenceNumber());
     }
 
-    /** Everything as it is now. */
+    /** Opens a snapshot of the current state. */
     public View view() {
         checkOpen();
         return new View();
     }
 
-    /** The same for longer than a call: until {@link #release(View)}, or {@link #close}. */
+    /** Opens a view that may outlive the call: until {@link #release(View)} or {@link #close}. */
     public View hold() {
         View view = view();
         synchronized (held) {
@@ -336,7 +353,7 @@ public final class Database implements RowSource, AutoCloseable {
         return view;
     }
 
-    /** Ends a view that was held. It may have ended with the database. */
+    /** Closes a held view, unless it was already closed with the database. */
     public void release(View view) {
         synchronized (held) {
             if (held.remove(view)) {
@@ -350,7 +367,7 @@ public final class Database implements RowSource, AutoCloseable {
         return new Batch();
     }
 
-    /** Makes a batch visible, all of it or nothing; on disk it is only after {@link #flush}. */
+    /** Makes a batch visible atomically. It is durable only after {@link #flush}. */
     public void write(Batch batch) {
         checkOpen();
         writing.lock();
@@ -368,13 +385,14 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    /** How many bytes of long values were deleted since it was opened. */
+    /** How many bytes of long values were deleted since the database was opened. */
     long deletedValueBytes() {
         return deletedValueBytes.get();
     }
 
     /**
-     * Writes a batch of long values that were read from here, unless a value was deleted since, which must not come back.
+     * Writes a batch of long values that were read from this database, unless any value was deleted since: a deleted
+     * value must not reappear.
      *
      * @param deletedBefore {@link #deletedValueBytes} before the first value was read
      * @return whether it was written
@@ -392,18 +410,17 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    /** What its files take, and how they come to take less. */
     public DatabaseFiles files() {
         return files;
     }
 
-    /** Puts everything written so far on disk. One thread at a time, as two could keep each other flushing. */
+    /** Flushes everything written so far to disk. One thread at a time, as two could keep each other flushing. */
     public synchronized void flush() {
         checkOpen();
-        // Otherwise it would wait for compactions before writes have to.
+        // Without allowing a stall, the flush would wait for compactions even before writes have to.
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
-            // RocksDB 11.8 may return when an earlier flush ends: AtomicFlushMemTables waits for each family with the
-            // memtable number of another.
+            // RocksDB 11.8 may return when an earlier flush completes: AtomicFlushMemTables waits for each family with
+            // the memtable number of another.
             do {
                 rocks.flush(options, List.copyOf(families.values()));
             } while (files.isFlushing());
@@ -412,7 +429,7 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    /** Makes a copy of the flushed state in a new folder, by hard links on the same file system. */
+    /** Copies the flushed state to a new directory, with hard links on the same file system. */
     public void checkpoint(Path target) {
         checkOpen();
         try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
@@ -430,7 +447,10 @@ public final class Database implements RowSource, AutoCloseable {
         return Objects.requireNonNull(deletedRanges.get(family));
     }
 
-    /** Adds a range that has no rows, neither at a sequence number nor since. Does without where a write is under way: reads do not wait. */
+    /**
+     * Adds a range that has had no rows since a sequence number. Does nothing during a write, because reads must not
+     * wait.
+     */
     void addDeletedRange(Family family, byte[] start, byte @Nullable [] end, long sequence) {
         if (writing.tryLock()) {
             try {
@@ -454,7 +474,10 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    /** Unless a bad sector counts as damage, each start would apply the same entry, and fail at the same place. */
+    /**
+     * Wraps a failed read. A bad sector must count as corruption, or each start would apply the same entry and fail at
+     * the same place.
+     */
     static StoreException unread(Path folder, RocksDBException cause) {
         StoreException failure = failed("read " + folder, cause);
         return Disk.isUnreadable(cause) ? new DamagedException(String.valueOf(failure.getMessage()), cause) : failure;
@@ -468,7 +491,7 @@ public final class Database implements RowSource, AutoCloseable {
                 : new StoreException(message, cause);
     }
 
-    /** Changes that {@link #write} makes at once. One thread. */
+    /** Changes that {@link #write} makes visible atomically. One thread. */
     public final class Batch implements AutoCloseable {
         private final WriteBatch rows = new WriteBatch();
         private final List<Put> puts = new ArrayList<>();
@@ -493,13 +516,15 @@ public final class Database implements RowSource, AutoCloseable {
             }
         }
 
-        /** Deletes a long value of some length. */
+        /** Deletes a long value, and counts its length as garbage. */
         public void deleteValue(byte[] key, int length) {
             delete(Family.VALUES, key);
             deletedValueBytes += length;
         }
 
-        /** Deletes the rows from a key on and before another, however many, at the cost of one. */
+        /**
+         * Deletes the rows from {@code from} to {@code before} (exclusive) with one range tombstone, at constant cost.
+         */
         public void delete(Family family, byte[] from, byte[] before) {
             try {
                 rows.deleteRange(family(family), from, before);
@@ -526,7 +551,7 @@ public final class Database implements RowSource, AutoCloseable {
             return rows.getDataSize();
         }
 
-        /** Forgets its changes, so that it can take others. */
+        /** Empties the batch for reuse. */
         public void reset() {
             rows.clear();
             puts.clear();
@@ -539,9 +564,9 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    /** The database at one moment. One thread. */
+    /** A snapshot of the database. One thread. */
     public final class View implements RowSource, AutoCloseable {
-        /** Taken before the snapshot, so that it is never of a later generation. */
+        /** The cache generation. Read before the snapshot is taken, so that it is never newer than the snapshot. */
         private final ValueCache.Generation cached = cachedValues;
 
         private final Snapshot snapshot = rocks.getSnapshot();
@@ -573,12 +598,12 @@ public final class Database implements RowSource, AutoCloseable {
             return cursor(family, from, before, true);
         }
 
-        /** The rows from a key on, for a pass over the whole store: it displaces nothing from the block cache. */
+        /** Opens a cursor from a key on, for a scan of the whole store. It evicts nothing from the block cache. */
         public Cursor uncachedRows(Family family, byte[] from) {
             return uncachedRows(family, from, null);
         }
 
-        /** The same before a key, null for no end. */
+        /** Opens an uncached cursor that stops before a key; null means no upper bound. */
         public Cursor uncachedRows(Family family, byte[] from, byte @Nullable [] before) {
             return cursor(family, from, before, false);
         }

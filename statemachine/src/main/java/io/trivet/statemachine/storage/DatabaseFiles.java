@@ -25,13 +25,13 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
 
-/** What the files of a {@link Database} take, and the compactions that make them take less. Any thread, as the database. */
+/** The disk usage of a {@link Database}, and the compactions that reduce it. Any thread, like the database. */
 public final class DatabaseFiles {
-    /** A line of the property {@code rocksdb.sstables}: the Java API tells the garbage of single blob files nowhere else. */
+    /** A line of the property {@code rocksdb.sstables}: the Java API reports the garbage per blob file nowhere else. */
     private static final Pattern BLOB_FILE = Pattern.compile(
             "^blob_file_number: (\\d+) .*total_blob_bytes: (\\d+) .*garbage_blob_bytes: (\\d+)$", Pattern.MULTILINE);
 
-    /** So many new tables show that their compaction does not fit. RocksDB begins one at four. */
+    /** This many tables in level 0 show that their compaction does not fit on the disk. RocksDB starts one at four. */
     private static final int MERGED_NEW_TABLES = 8;
 
     private final Database database;
@@ -41,13 +41,13 @@ public final class DatabaseFiles {
     private final CompactRangeOptions reclaiming;
     private volatile Allowance allowance = new Allowance(Long.MAX_VALUE, 0);
 
-    /** What {@link #immutable} has returned last. Guarded by this. */
+    /** The last result of {@link #immutable}. Guarded by this. */
     private @Nullable Set<Path> listed;
 
     /**
      * A blob file. Sizes are those on disk, after compression.
      *
-     * @param garbageBytes of the values in it that compactions have found to be deleted or rewritten
+     * @param garbageBytes the size of its values that compactions have found to be deleted or rewritten
      */
     record Blobs(long number, long bytes, long garbageBytes) {
         long liveBytes() {
@@ -59,7 +59,7 @@ public final class DatabaseFiles {
         }
     }
 
-    /** The last limit, and what was in memory then. */
+    /** The last compaction limit, and the size of the memtables at that time. */
     private record Allowance(long bytes, long memoryBytes) {}
 
     DatabaseFiles(Database database, RocksDB rocks, CompactionLimit limit, NativeObjects natives) {
@@ -100,7 +100,7 @@ public final class DatabaseFiles {
         return property(family, "rocksdb.current-super-version-number");
     }
 
-    /** A family's tables. Level 0 has the newest first, and the others are in the order of their keys. */
+    /** A family's tables, by level. Level 0 has the newest first, and the other levels are in key order. */
     List<LevelMetaData> levels(Family family) {
         return ask("its tables", () -> rocks.getColumnFamilyMetaData(database.family(family)))
                 .levels();
@@ -127,34 +127,38 @@ public final class DatabaseFiles {
         return files;
     }
 
-    /** Whether a file that was listed is still needed. None comes back, so one new list serves all files that a merge has replaced. */
+    /**
+     * Whether a listed file is still live. A dropped file never returns, so one new listing answers for all files that
+     * a merge has replaced.
+     */
     private synchronized boolean isStillLive(Path file) {
         return (listed == null || listed.contains(file)) && immutable().contains(file);
     }
 
     /**
-     * Reads one of these files from the disk. Does nothing if a compaction has replaced it.
+     * Verifies one of the {@link #immutable} files, bypassing the page cache. Does nothing if a compaction has replaced
+     * it.
      *
-     * @throws DamagedException when it is damaged or missing
+     * @throws DamagedException when it is corrupt or missing
      */
     public void scrub(Path file) {
         try {
             ImmutableFiles.scrub(file);
         } catch (StoreException e) {
-            boolean isMissing = Files.notExists(file); // first: RocksDB deletes a file after it has left the list
+            boolean isMissing = Files.notExists(file); // check first: RocksDB unlists a file, then deletes it
             if (isStillLive(file)) {
                 throw isMissing ? new DamagedException("the store lacks its file " + file.getFileName(), e) : e;
             }
         }
     }
 
-    /** The number of the last write. */
+    /** The sequence number of the last write. */
     long sequence() {
         database.checkOpen();
         return rocks.getLatestSequenceNumber();
     }
 
-    /** Whether a view is open that does not have a write. No compaction removes what that has deleted. */
+    /** Whether an open view predates a write. If so, no compaction can remove what that write has deleted. */
     boolean hasViewBefore(long sequence) {
         long oldest = property("rocksdb.oldest-snapshot-sequence");
         return oldest != 0 && oldest < sequence;
@@ -164,18 +168,20 @@ public final class DatabaseFiles {
         return sum("rocksdb.num-immutable-mem-table") > 0;
     }
 
-    /** How many more bytes may be written before files are deleted, beside what is in memory. Negative if that does not fit. */
+    /**
+     * How many more bytes may be written before files are deleted, besides the memtables. Negative if those do not fit.
+     */
     long spareBytes() {
         Allowance last = allowance;
         return last.bytes() - Math.max(0, sum("rocksdb.size-all-mem-tables") - last.memoryBytes());
     }
 
-    /** Over all families. */
+    /** Sums a property over all families. */
     private long sum(String property) {
         return ask(property, () -> rocks.getAggregatedLongProperty(property));
     }
 
-    /** Of the whole database, which any family tells. */
+    /** Reads a property of the whole database, which any family reports. */
     private long property(String property) {
         return property(Family.LATEST, property);
     }
@@ -197,7 +203,7 @@ public final class DatabaseFiles {
         }
     }
 
-    /** Gives back the disk space of a family's deleted rows. */
+    /** Reclaims the disk space of a family's deleted rows. */
     public void compact(Family family) {
         database.checkOpen();
         try {
@@ -208,17 +214,17 @@ public final class DatabaseFiles {
     }
 
     /**
-     * Limits what compactions may write in all until the next call. Each counts as much as its input. With little space, the files that
-     * they replace stay until then. One thread at a time.
+     * Limits the total that compactions may write until the next call. Each compaction is charged the size of its
+     * input. When space is short, the files that they replace are kept until that call. One thread at a time.
      *
-     * @param bytes measures the space, beside what a flush needs
+     * @param bytes measures the free space, minus what a flush needs
      */
     public void limitCompactions(LongSupplier bytes) {
         long inMemory = sum("rocksdb.size-all-mem-tables");
         allowance = new Allowance(ask("a limit", () -> limit.renew(rocks, bytes)), inMemory);
     }
 
-    /** Deletes the files that {@link #limitCompactions} has kept. For the thread that closes the database. */
+    /** Deletes the files that {@link #limitCompactions} has kept. Called by the thread that closes the database. */
     void deleteReplaced() {
         try {
             limit.deleteDeferred(rocks);
@@ -227,15 +233,15 @@ public final class DatabaseFiles {
         }
     }
 
-    /** Valid until the database is closed. */
+    /** The write throttle, which is valid until the database is closed. */
     public WriteThrottle throttle() {
         database.checkOpen();
         return throttle;
     }
 
     /**
-     * Gives back the disk space of deleted rows, some at a time: in each family of those that the table file with most
-     * deletions is about. May take long, until {@link #stopReclaiming}.
+     * Reclaims some disk space of deleted rows: in each family, it compacts the key range of the table file with the
+     * most deletions. May take long; {@link #stopReclaiming} cancels it.
      */
     public void reclaim() {
         database.checkOpen();
@@ -252,8 +258,8 @@ public final class DatabaseFiles {
     }
 
     /**
-     * Each flush adds a table, which each read has to look at. If there is no space to compact them with the older tables, the newest are
-     * merged with each other.
+     * Merges the newest tables with each other, for when there is no space to compact them with the older ones. Each
+     * flush adds a table, which every read has to check.
      */
     private void mergeNewTables(Family family) {
         List<SstFileMetaData> newest = new ArrayList<>();
@@ -270,7 +276,7 @@ public final class DatabaseFiles {
         }
     }
 
-    /** Replaces neighbours in a level with one table. Returns whether it has done that. */
+    /** Merges adjacent tables of a level into one. Returns whether it succeeded. */
     boolean merge(Family family, List<SstFileMetaData> tables, int level) {
         List<String> names = tables.stream().map(SstFileMetaData::fileName).toList();
         try (CompactionOptions options = new CompactionOptions()) {
@@ -280,19 +286,22 @@ public final class DatabaseFiles {
             if (Database.failed("merge tables of " + database.folder(), e) instanceof DamagedException damage) {
                 throw damage;
             }
-            // Another compaction has taken the files, or the space. A disk that fails shows where data is written.
+            // Another compaction has taken the files or the space. A failing disk is detected when data is written.
             return false;
         }
     }
 
-    /** A new file goes with its neighbours whatever the range; below, only what is in the range is written anew. */
+    /**
+     * Compacts a file. In level 0 it is compacted with its neighbours whatever the range; in lower levels only the
+     * range is rewritten.
+     */
     private void reclaim(Family family, LiveFileMetaData file) {
         tryCompact(family, file.smallestKey(), file.level() == 0 ? file.smallestKey() : file.largestKey());
     }
 
     /**
-     * Flushes, and compacts the references to the long values. Then RocksDB knows the garbage of each blob file, and deletes those that
-     * have nothing else. Returns whether it has done that.
+     * Flushes, and compacts the references to the long values. Then RocksDB knows the garbage of each blob file, and
+     * deletes those that hold only garbage. Returns whether it succeeded.
      */
     boolean compactValues() {
         database.checkOpen();
@@ -304,12 +313,11 @@ public final class DatabaseFiles {
             rocks.compactRange(database.family(family), first, last, reclaiming);
             return true;
         } catch (RocksDBException e) {
-            return false; // There is no space for it yet, or it was stopped. A disk that fails shows where data is
-            // written.
+            return false; // no space yet, or canceled; a failing disk is detected when data is written
         }
     }
 
-    /** Ends {@link #reclaim} and {@link #compactValues} soon, for good. */
+    /** Cancels {@link #reclaim} and {@link #compactValues}, including all later calls. */
     public void stopReclaiming() {
         if (!database.isClosed()) {
             reclaiming.setCanceled(true);

@@ -6,21 +6,22 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranges of a family's keys that hold deleted rows only. RocksDB steps over each deleted row until it has compacted them, so looking at an
- * empty queue would cost as much as was ever in it. A {@link Cursor} that has passed many of them adds their range here, and the
- * cursors after it skip that range. RocksDB's own options for this (compacting such files early, flushing after long scans) do not help
- * while rows come and go, because the deleted rows that cost are those in memory, up to 32 MiB of them.
+ * Ranges of a family's keys that hold deleted rows only. RocksDB steps over each deleted row until it has compacted
+ * them, so listing an empty queue would cost as much as everything that was ever in it. A {@link Cursor} that has
+ * stepped over many of them adds their range here, and the cursors after it skip that range. RocksDB's own options for
+ * this (compacting such files early, flushing after long scans) do not help while rows come and go, because the costly
+ * deleted rows are those in memory, up to 32 MiB of them.
  *
- * <p>A range holds for the snapshots from its sequence number on: before a row is written into it, it is cut there. Lookups may come from
- * any thread; everything else happens under the lock of the database's writes.
+ * <p>A range is valid for the snapshots from its sequence number on, so it is split at a key before a row is written
+ * there. Lookups may come from any thread; everything else happens under the database's write lock.
  */
 final class DeletedRanges {
-    /** More ranges than this cost more than they save, so all are dropped then. */
+    /** The maximum number of ranges. More would cost more than they save, so all are dropped at this limit. */
     private static final int MAX_RANGES = 1_000;
 
     /**
-     * How often the parts of a range are cut before the part behind the new row is dropped. New names mostly rise, as in a queue, and then
-     * that part holds nothing; but they may be random.
+     * How often a range may be split before the part after the new row is dropped. New keys mostly ascend, as in a
+     * queue, and then that part is worthless; but they may be random.
      */
     private static final int MAX_CUTS = 6;
 
@@ -31,12 +32,12 @@ final class DeletedRanges {
      * A range without rows.
      *
      * @param start the first key
-     * @param end the key behind the last, null for no end
-     * @param sequence the first snapshot for which it holds
-     * @param cuts how often it was cut
+     * @param end the exclusive end, null for no end
+     * @param sequence the first snapshot for which it is valid
+     * @param cuts how often it was split
      */
     record DeletedRange(byte[] start, byte @Nullable [] end, long sequence, int cuts) {
-        /** Whether it goes up to a key, null for the end of the family. */
+        /** Whether the range extends to a key; a null key means the end of the family. */
         private boolean reaches(byte @Nullable [] key) {
             return end == null || (key != null && Arrays.compareUnsigned(end, key) >= 0);
         }
@@ -50,19 +51,19 @@ final class DeletedRanges {
         }
     }
 
-    /** The range that a key lies in, for a snapshot; null when there is none. */
+    /** The range that contains a key and is valid for a snapshot; null when there is none. */
     @Nullable DeletedRange at(byte[] key, long snapshot) {
         DeletedRange range = value(ranges.floorEntry(key));
         return range != null && range.sequence <= snapshot && isBefore(key, range.end) ? range : null;
     }
 
-    /** The range in which the keys right before this one lie, null for the end of the family. */
+    /** The range that covers the keys right before this one, or null. A null key means the end of the family. */
     @Nullable DeletedRange before(byte @Nullable [] key, long snapshot) {
         DeletedRange range = value(key == null ? ranges.lastEntry() : ranges.lowerEntry(key));
         return range != null && range.reaches(key) && range.sequence <= snapshot ? range : null;
     }
 
-    /** Where the next range behind a key begins; null when there is none. */
+    /** The start of the next range after a key; null when there is none. */
     byte @Nullable [] nextStart(byte[] key, long snapshot) {
         DeletedRange range = value(ranges.higherEntry(key));
         while (range != null && range.sequence > snapshot) {
@@ -71,7 +72,7 @@ final class DeletedRanges {
         return range == null ? null : range.start;
     }
 
-    /** Where the last range before a key ends, which does not reach the key; null when there is none. */
+    /** The end of the last range that ends before a key; null when there is none. */
     byte @Nullable [] previousEnd(byte @Nullable [] key, long snapshot) {
         DeletedRange range = value(key == null ? ranges.lastEntry() : ranges.lowerEntry(key));
         while (range != null && (range.sequence > snapshot || range.reaches(key))) {
@@ -89,7 +90,7 @@ final class DeletedRanges {
     }
 
     /**
-     * Adds a range that has no rows, neither in a snapshot nor since.
+     * Adds a range that has had no rows since a snapshot.
      *
      * @param end null for no end
      */
@@ -113,7 +114,7 @@ final class DeletedRanges {
         return other != null && other.reaches(range.start) ? other : null;
     }
 
-    /** Cuts a range where a row is about to be written. */
+    /** Splits the range, if any, that contains the key of a row about to be written. */
     void cut(byte[] key) {
         DeletedRange range = at(key, Long.MAX_VALUE);
         if (range == null) {

@@ -22,47 +22,50 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives back the disk space of deleted {@link LongValues}. RocksDB stores them in blob files, and deletes a file once all its values are
- * deleted or written again. So this class goes in steps:
+ * Reclaims the disk space of deleted {@link LongValues}. RocksDB stores them in blob files, and deletes a file once all
+ * its values are deleted or rewritten. So this class works in steps:
  *
  * <ol>
- *   <li>When enough was deleted, it has the references compacted. Only then does RocksDB know the garbage of each file.
+ *   <li>When enough was deleted, it compacts the references to the values. Only then does RocksDB know the garbage of
+ *       each file.
  *   <li>It chooses the file with the largest share of garbage, if that is large enough; or a small file, if there are many.
- *   <li>It writes the live values of that file again, under the same keys. The next step 1 deletes the file.
+ *   <li>It rewrites the live values of that file under the same keys. The next step 1 deletes the file.
  * </ol>
  *
  * <p>No step changes the content of the store, so replicas need not agree on them, and a crash loses only work. RocksDB's own collector
  * rewrites the oldest files whatever their garbage: it would write old values again and again, the more the larger the store is.
  *
- * <p>One thread at a time, beside the apply thread.
+ * <p>One thread at a time, concurrently with the apply thread.
  */
 public final class GarbageCollector {
-    /** The references are compacted once this part of the blob files may have become garbage, */
+    /** Step 1 runs only once this fraction (1/n) of the blob files may have become garbage. */
     private static final int PART_UNCOUNTED = 16;
 
-    /** and so many times as much as that compaction writes. */
+    /** Step 1 also requires the possible garbage to be this many times what its compaction writes. */
     private static final int GARBAGE_A_REFERENCE = 4;
 
-    /** Each flush makes a file. One whose values are shorter than this part of the write buffer is small. */
+    /** Each flush creates a file. It is small if its values take less than this fraction (1/n) of the write buffer. */
     private static final int SMALL_PART = 8;
 
     private static final int MAX_SMALL_FILES = 32;
 
-    /** A step writes this part of the write buffer, so that writes never wait for a flush because of it. */
+    /** A step writes this fraction (1/n) of the write buffer, so that it never makes writes wait for a flush. */
     private static final int STEP_PART = 8;
 
-    /** The apply thread may wait while so much is written. */
+    /** The size of one batch of rewritten values. The apply thread may block while it is written. */
     private static final int BATCH_BYTES = 256 << 10;
 
-    /** How much the space is needed. */
+    /** How urgently disk space is needed. */
     public enum Urgency {
-        /** Files take less than twice their values, and each deleted byte has 1.2 bytes written again at most. */
+        /**
+         * Files stay below twice the size of their live values, and at most 1.2 bytes are rewritten per deleted byte.
+         */
         NORMAL(0.45),
 
-        /** There will be no space soon. */
+        /** The disk is nearly full. */
         HIGH(0.1),
 
-        /** There is no space. Less garbage than this would not end that. */
+        /** The disk is full. Collecting a smaller share of garbage would not change that. */
         HIGHEST(0.02);
 
         private final double garbageShare;
@@ -79,22 +82,22 @@ public final class GarbageCollector {
     /** The files that were chosen, which stay until the next step 1. */
     private final Set<Long> chosen = new HashSet<>();
 
-    /** The keys of the chosen files that are still to be written. */
+    /** The keys of the chosen files that are still to be rewritten. */
     private final Deque<byte[]> keys = new ArrayDeque<>();
 
-    /** The length of the values in each short file, before compression. */
+    /** The uncompressed length of the values in each short file, by file number. */
     private final Map<Long, Long> lengths = new HashMap<>();
 
-    /** Of the files that were chosen since step 1. */
+    /** The size of the files that were chosen since step 1. */
     private long chosenBytes;
 
     /** {@link Database#deletedValueBytes} at step 1; negative before the first, as an earlier process may have deleted values. */
     private long countedBytes = -1;
 
-    /** What step 2 saw when it last found nothing. */
+    /** The state in which step 2 last found nothing. */
     private @Nullable Look inVain;
 
-    /** What step 1 has to count, while it waits for views that still see it. */
+    /** The deletions that step 1 has to count, while it waits for the views that predate them. */
     private @Nullable Due due;
 
     private record Due(long deletedBytes, long sequence) {}
@@ -108,9 +111,9 @@ public final class GarbageCollector {
     }
 
     /**
-     * Does the next step, which may take seconds. Returns whether there may be another one.
+     * Runs the next step, which may take seconds. Returns whether there may be another one.
      *
-     * @throws DamagedException when a blob file is damaged
+     * @throws DamagedException when a blob file is corrupt
      */
     public boolean step(Urgency urgency) {
         if (files.blobBytes() == 0 || files.spareBytes() <= 0) {
@@ -150,7 +153,7 @@ public final class GarbageCollector {
         return true;
     }
 
-    /** Returns whether it has found a file, or has to look again. */
+    /** Runs step 2. Returns whether it has found a file, or has to look again. */
     private boolean choose(Urgency urgency) {
         Look look = new Look(files.version(Family.VALUES), urgency);
         if (look.equals(inVain)) {
@@ -172,7 +175,7 @@ public final class GarbageCollector {
             return false;
         }
         best.forEach(this::begin);
-        // Small files may be so small that their bytes alone would never have them deleted.
+        // The size of small files alone might never trigger the step 1 that deletes them.
         chosenBytes += best.size() > 1 ? worthCounting() : best.get(0).bytes();
         return true;
     }
@@ -187,7 +190,10 @@ public final class GarbageCollector {
                 .orElse(small.size() == MAX_SMALL_FILES ? small : List.of());
     }
 
-    /** A full file may be short by compression, and merging such files would give as many again. So their values are measured. */
+    /**
+     * Measures the uncompressed length of some short files. A full file may be short through compression, and merging
+     * such files would produce as many again.
+     */
     private boolean measureSome(List<Blobs> candidates) {
         List<Blobs> shortFiles = candidates.stream()
                 .filter(file -> file.liveBytes() < writeBufferBytes / SMALL_PART)
@@ -232,7 +238,7 @@ public final class GarbageCollector {
         }
     }
 
-    /** Returns how many bytes it has read. */
+    /** Rewrites one batch of live values, and returns how many bytes it has read. */
     private long rewriteBatch(long bytes) {
         long deletedBefore = database.deletedValueBytes();
         List<byte[]> live = new ArrayList<>();

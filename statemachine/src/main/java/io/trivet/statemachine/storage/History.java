@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the record that a key had at an earlier revision: from the key's first change after it that is noted, or else from the
- * current record, back along the chain of versions.
+ * Finds the record that a key had at an earlier revision. It walks back along the chain of versions, from the key's
+ * first noted change after that revision, or else from the current record.
  */
 public final class History {
     private final RowSource rows;
@@ -16,7 +16,7 @@ public final class History {
 
     /**
      * @param rows the database, or a view of it
-     * @param compactedRevision up to which changes may be missing; asked after one was found missing
+     * @param compactedRevision the revision up to which changes may be missing; called after one was found missing
      */
     public History(RowSource rows, LongSupplier compactedRevision) {
         this.rows = rows;
@@ -24,7 +24,8 @@ public final class History {
     }
 
     /**
-     * The record's row, null when the key had none. It may also be null, or wrong, when the revision is compacted.
+     * The key's row at a revision, null when it had none. It may also be null, or wrong, when the revision is
+     * compacted.
      *
      * @param current the key's current row, null when it has none
      */
@@ -37,7 +38,10 @@ public final class History {
         return walkBack(row, revision);
     }
 
-    /** As {@link #rowAt}, for a key that has no noted change after the revision. That saves the search for one. */
+    /**
+     * Finds a row like {@link #rowAt}, for a key that has no noted change after the revision. That saves the search for
+     * one.
+     */
     public byte @Nullable [] walkBack(byte @Nullable [] current, long revision) {
         byte[] row = current;
         while (row != null && isAfter(row, revision)) {

@@ -14,7 +14,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 
-/** RocksDB's table files and blob files, of which it changes none once it is written. Stateless. */
+/** RocksDB's table files and blob files, which never change once written. Stateless. */
 public final class ImmutableFiles {
     private static final String TABLE_SUFFIX = ".sst";
 
@@ -25,22 +25,22 @@ public final class ImmutableFiles {
     }
 
     /**
-     * Reads a file, and compares the checksum that RocksDB wrote with each block or value. A digest that was computed later would cover
-     * any damage before it.
+     * Reads a file, and verifies the checksum that RocksDB wrote with each block or value. A digest computed later
+     * would not detect corruption that happened before it.
      *
-     * @throws DamagedException when one differs, or the disk has a bad sector there
+     * @throws DamagedException when a checksum differs, or the disk has a bad sector there
      * @throws StoreException when the file cannot be read
      */
     public static void verify(Path file) {
         verify(file, file.getFileName().toString());
     }
 
-    /** The same for a file that does not have its own name yet. */
+    /** Verifies a file that does not have its final name yet. */
     public static void verify(Path file, String name) {
         verify(file, name, false);
     }
 
-    /** The same, but past the page cache; see {@link UncachedStream}. */
+    /** Verifies a file, bypassing the page cache; see {@link UncachedStream}. */
     public static void scrub(Path file) {
         verify(file, file.getFileName().toString(), true);
     }
@@ -83,10 +83,7 @@ public final class ImmutableFiles {
         return Disk.isUnreadable(e) ? new DamagedException(message, e) : new StoreException(message, e);
     }
 
-    /**
-     * Makes a folder with the files of a database that is not open: second names of the immutable files, where the file system
-     * allows, and copies of the others.
-     */
+    /** Copies a closed database to a new directory. Immutable files are hard-linked if the file system allows it. */
     public static void copyDatabase(Path from, Path to) throws IOException {
         Files.createDirectory(to);
         for (Path file : Disk.list(from)) {

@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
  * @param modRevision the revision that wrote this record, at least 1
  * @param createRevision the revision that created the key, at most {@code modRevision}
  * @param version how many times the key was written since it was created, 1 for the first
- * @param ordinal the place of the change that wrote it among those of its revision, from 0
- * @param modifiedMillis when it was written by the store's clock; 0 for a record from before there was one
- * @param expiry until when it stays; null for a record without an expiry, and in the store also for one with a lease, whose expiry it is
- * @param lease the lease with which it ends, 0 without one
- * @param holder who holds the lock that the record is; null when it is none
+ * @param ordinal the position, within its revision, of the change that wrote it, from 0
+ * @param modifiedMillis when it was written, by the store's clock; 0 for a record from before timestamps existed
+ * @param expiry when it expires; null if it never does. A stored record with a lease has null too, as the lease holds
+ *     the expiry
+ * @param lease the lease that it is attached to, 0 without one
+ * @param holder the lock's holder; null when the record is not a lock
  * @param contentType the media type as the client wrote it, possibly empty
  * @param value the bytes, possibly none
  */
@@ -33,14 +34,14 @@ public record KeyRecord(
     private static final byte[] NONE = {};
 
     /**
-     * Who holds a lock.
+     * The holder of a lock.
      *
-     * @param ticket that of the request for it
-     * @param ttl how long it lasts from a renewal on, as the client wrote it; empty when it has a lease
+     * @param ticket the ticket of the request that got the lock
+     * @param ttl the lock's TTL as the client wrote it; empty when it has a lease
      */
     public record Holder(byte[] ticket, String ttl) {}
 
-    /** A record that stays until it is deleted. */
+    /** Creates a record that never expires. */
     public KeyRecord(
             long modRevision,
             long createRevision,
@@ -52,13 +53,12 @@ public record KeyRecord(
         this(modRevision, createRevision, version, ordinal, modifiedMillis, null, 0, null, contentType, value);
     }
 
-    /** The same record, written by another change of its revision. */
     public KeyRecord withOrdinal(int other) {
         return new KeyRecord(
                 modRevision, createRevision, version, other, modifiedMillis, expiry, lease, holder, contentType, value);
     }
 
-    /** The same record with an empty value. */
+    /** Returns a copy with an empty value. */
     public KeyRecord withoutValue() {
         return new KeyRecord(
                 modRevision,
@@ -73,17 +73,17 @@ public record KeyRecord(
                 NONE);
     }
 
-    /** The expiry that the record has of its own, as it is now: a leader that begins renews locks, and nothing else. */
+    /** The record's own effective expiry. A new leader renews locks, but no other records. */
     public @Nullable ExpiryTime expiryAt(ClusterTime time) {
         return holder == null || expiry == null ? expiry : time.renewed(expiry);
     }
 
-    /** The same record with another expiry, or with none. */
+    /** Returns a copy with another expiry, or with none. */
     public KeyRecord withExpiry(@Nullable ExpiryTime other) {
         return withExpiry(other, lease, holder);
     }
 
-    /** The same record with all that says how long it stays. */
+    /** Returns a copy with another expiry, lease and holder. */
     public KeyRecord withExpiry(@Nullable ExpiryTime other, long ofLease, @Nullable Holder heldBy) {
         return new KeyRecord(
                 modRevision,

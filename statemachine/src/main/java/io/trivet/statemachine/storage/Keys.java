@@ -6,9 +6,9 @@ import java.util.Arrays;
 /**
  * The row keys of {@code history} and {@code changes}; byte order is the order of the rows.
  *
- * <p>In {@code history} the key comes first, but for the {@linkplain #note notes} by revision, which stand before all keys. As a key may hold any bytes and be the beginning of another, a zero in it
- * is written as {@code 00 FF} and its end as {@code 00 00}: no key's rows lie between another's. The revision follows
- * inverted, so that the newest comes first.
+ * <p>In {@code history} the key comes first, except in the {@linkplain #note notes} by revision, which sort before all
+ * keys. As a key may hold any bytes and be a prefix of another, a zero in it is written as {@code 00 FF} and its end as
+ * {@code 00 00}: no key's rows lie between another's. The revision follows inverted, so that the newest comes first.
  */
 public final class Keys {
     private static final byte ESCAPED_ZERO = (byte) 0xFF;
@@ -21,12 +21,14 @@ public final class Keys {
         return prefix;
     }
 
-    /** Not behind any row key that a key can have in {@code history}. */
+    /** The lowest row key that a key can have in {@code history}. */
     public static byte[] newestHistory(byte[] key) {
         return history(key, Long.MAX_VALUE);
     }
 
-    /** Before all rows that a key can have in {@code history}, and behind the notes by revision also for an empty key. */
+    /**
+     * A lower bound for a key's rows in {@code history}. It sorts after the notes by revision, even for an empty key.
+     */
     public static byte[] firstHistory(byte[] key) {
         if (key.length == 0) {
             return new byte[] {0, 1};
@@ -34,7 +36,7 @@ public final class Keys {
         return newestHistory(key);
     }
 
-    /** @param ordinal the place of the change among those of its revision, from 0 */
+    /** @param ordinal the position of the change within its revision, from 0 */
     public static byte[] change(long revision, int ordinal) {
         return ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
                 .putLong(revision)
@@ -42,17 +44,20 @@ public final class Keys {
                 .array();
     }
 
-    /** A number as a row's key or value. */
+    /** Encodes a number as a row's key or value. */
     public static byte[] number(long number) {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
-    /** Where {@code history} notes, in the order of revisions, which key a noted change is about. No key's rows begin like it. */
+    /**
+     * The row key of a note by revision: a row of {@code history} whose value is the key of a noted change. No key's
+     * rows have this prefix.
+     */
     public static byte[] note(long revision) {
         return note(revision, 0);
     }
 
-    /** @param ordinal the place of the change among those of its revision; 0 is left out */
+    /** @param ordinal the position of the change within its revision; 0 is omitted */
     public static byte[] note(long revision, int ordinal) {
         ByteBuffer row = ByteBuffer.allocate(Short.BYTES + Long.BYTES + (ordinal > 0 ? Integer.BYTES : 0))
                 .putShort((short) 0)
@@ -61,8 +66,8 @@ public final class Keys {
     }
 
     /**
-     * Where {@code history} notes that a change superseded a {@linkplain LongValues long value}. These rows stand between the notes by
-     * revision and the keys, because no revision is negative.
+     * The row key under which {@code history} notes that a change superseded a {@linkplain LongValues long value}.
+     * These rows sort between the notes by revision and the keys, because no revision is negative.
      */
     public static byte[] supersededValue(long revision, int ordinal) {
         return ByteBuffer.allocate(Short.BYTES + Long.BYTES + Integer.BYTES)
@@ -72,23 +77,23 @@ public final class Keys {
                 .array();
     }
 
-    /** @param rowKey of a {@link #note} or a {@link #supersededValue} */
+    /** @param rowKey the key of a {@link #note} or a {@link #supersededValue} */
     public static long notedRevision(byte[] rowKey) {
         return ByteBuffer.wrap(rowKey).getLong(Short.BYTES) & Long.MAX_VALUE;
     }
 
-    /** @param rowKey of a {@link #note} */
+    /** @param rowKey the key of a {@link #note} */
     public static int notedOrdinal(byte[] rowKey) {
         int at = Short.BYTES + Long.BYTES;
         return rowKey.length == at ? 0 : ByteBuffer.wrap(rowKey).getInt(at);
     }
 
-    /** @param rowKey a row of {@code history}, at least 8 bytes long */
+    /** @param rowKey a row key of {@code history}, at least 8 bytes long */
     public static long historyRevision(byte[] rowKey) {
         return ~ByteBuffer.wrap(rowKey).getLong(rowKey.length - Long.BYTES);
     }
 
-    /** The key that a row of {@code history} is about, which is no note by revision. */
+    /** Extracts the record's key from a row key of {@code history}, which must not be a note by revision. */
     public static byte[] historyKey(byte[] rowKey) {
         int length = rowKey.length - 2 - Long.BYTES;
         byte[] key = new byte[length];

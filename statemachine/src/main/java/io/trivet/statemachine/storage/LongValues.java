@@ -12,9 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the values that are stored apart from their rows, in {@code values}. Each is stored once, under the change that wrote
- * it, which its row names by modRevision and ordinal. The row moves from {@code latest} to {@code changes} without it, and whatever needs
- * only keys and revisions never reads it. {@link SupersededValues} deletes it. See decision 0030.
+ * Reads and writes the values that are stored apart from their rows, in {@code values}. Each is stored once, keyed by
+ * the change that wrote it: the modRevision and ordinal in its row. The row moves from {@code latest} to
+ * {@code changes} without it, and whatever needs only keys and revisions never reads it. {@link SupersededValues}
+ * deletes it. See decision 0030.
  *
  * <p>Short values stay in their rows, and so do those that were written before {@link Level#SIXTH_RELEASE}. All methods take both kinds of
  * rows. An instance that writes belongs to the apply thread.
@@ -25,21 +26,24 @@ public final class LongValues {
 
     private final RowSource rows;
 
-    /** Values that are in a batch, and not in the database yet. */
+    /** Values that are in a pending batch, and not in the database yet. */
     private final Map<ValueRef, byte[]> unwritten = new LinkedHashMap<>();
 
-    /** @param rows a view, or the database for the apply thread: no compaction may delete the value of a row that was read */
+    /**
+     * @param rows a view, or the database itself on the apply thread, so that no compaction can delete the value of a
+     *     row that was read
+     */
     public LongValues(RowSource rows) {
         this.rows = rows;
     }
 
-    /** Where the value of a row is, if it is stored apart. */
+    /** The key in {@code values} of a row's value, if that is stored apart. */
     public static byte[] key(byte[] row) {
         Version version = Version.of(row);
         return Keys.change(version.modRevision(), version.ordinal());
     }
 
-    /** Names the value of a row that has it apart. */
+    /** The reference to the value of a row, which must be stored apart. */
     public static ValueRef ref(byte[] row) {
         Version version = Version.of(row);
         return new ValueRef(version.modRevision(), version.ordinal(), RecordCodec.bytesApart(row));
@@ -64,7 +68,7 @@ public final class LongValues {
         return RecordCodec.decode(ByteBuffer.wrap(row), checked(ref(row), value));
     }
 
-    /** As {@link #record(byte[])}, but only what a range needs. */
+    /** Decodes a row like {@link #record(byte[])}, but only the fields that a range read needs. */
     public RecordFields fields(byte[] row) {
         spendFor(row);
         RecordFields fields = RecordCodec.fields(row);
@@ -76,12 +80,15 @@ public final class LongValues {
         ReadBudget.spend((long) row.length + (RecordCodec.isValueApart(row) ? RecordCodec.bytesApart(row) : 0));
     }
 
-    /** A row with its value in it; null for none. It is for watches, which read a value once, so the cache does not take it in. */
+    /**
+     * The row with its value inlined; null for null. Watches use it and read a value only once, so the value is not
+     * cached.
+     */
     public byte @Nullable [] whole(byte @Nullable [] row) {
         return row == null || !RecordCodec.isValueApart(row) ? row : RecordCodec.whole(row, value(ref(row), false));
     }
 
-    /** A change with the whole row that it superseded. */
+    /** The change with the value of its superseded row inlined. */
     public Change whole(Change change) {
         byte[] previous = change.previous();
         return previous == null || !RecordCodec.isValueApart(previous)
@@ -90,7 +97,7 @@ public final class LongValues {
     }
 
     /**
-     * Copies a value to a place in an array.
+     * Copies a value into an array at an offset.
      *
      * @throws StoreException when it is missing
      */
@@ -136,14 +143,14 @@ public final class LongValues {
         return row;
     }
 
-    /** The row to store for a whole row that takes the place of a stored one with the same change and value. */
+    /** The row to store for a whole row that replaces a stored row of the same change and value. */
     public static byte[] inPlaceOf(byte[] stored, byte[] whole) {
         return RecordCodec.isValueApart(stored)
                 ? RecordCodec.withValueApart(whole, whole.length - RecordCodec.bytesApart(stored))
                 : whole;
     }
 
-    /** Everything that was put into a batch is in the database now. */
+    /** Called once the batch is written to the database. */
     public void written() {
         unwritten.forEach(rows.cachedValues()::put);
         unwritten.clear();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * LockWaiters}, 8 to 10 tokens and roles, 11 and 12 {@code LockIndex}.
  */
 public final class Meta {
-    /** The newest that this build reads. */
+    /** The newest format that this build reads. */
     public static final int NEWEST_FORMAT = format(Level.NEWEST);
 
     public static final byte[] STATE = name("state");
@@ -39,7 +39,7 @@ public final class Meta {
         return name.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The key of one of the rows of a kind. */
+    /** Builds a row key from a kind and a name. */
     public static byte[] rowKey(byte kind, byte[] name) {
         return ByteBuffer.allocate(1 + name.length).put(kind).put(name).array();
     }
@@ -57,7 +57,7 @@ public final class Meta {
         batch.put(Family.META, rowKey, Keys.number(number));
     }
 
-    /** @param absent the result where there is no such row */
+    /** @param absent the default, if there is no such row */
     public static long number(RowSource rows, byte[] rowKey, long absent) {
         byte[] row = rows.get(Family.META, rowKey);
         return row == null ? absent : ByteBuffer.wrap(row).getLong();
@@ -81,12 +81,12 @@ public final class Meta {
                 ByteBuffer.allocate(Integer.BYTES).putInt(format(level)).array());
     }
 
-    /** The cluster's level, of a store that {@link #open} has found to be readable. */
+    /** The cluster's level. {@link #open} must have found the store readable. */
     public static int level(RowSource rows) {
         return format(rows) - format(0);
     }
 
-    /** Makes the store another cluster's, whose members are not known yet. */
+    /** Assigns the store to another cluster, whose members are not known yet. */
     public static void transfer(Batch batch, String clusterId) {
         putCluster(batch, clusterId);
         batch.delete(Family.META, MEMBERS);
@@ -105,12 +105,15 @@ public final class Meta {
         return row == null ? Membership.NONE : Membership.decode(row);
     }
 
-    /** Notes that {@code changes} has all changes of the compacted revision, if without the records before them. There may be none. */
+    /**
+     * Marks the compacted revision as <i>recalled</i>: {@code changes} has all its changes, though without their
+     * previous records. There may be none.
+     */
     public static void putRecalled(Batch batch, long compactedRevision) {
         putNumber(batch, RECALLED, compactedRevision);
     }
 
-    /** Has a batch forget the whole history. */
+    /** Adds the deletion of the whole history to a batch. */
     public static void forgetHistory(Database database, Batch batch, StoreState state) {
         SupersededValues.delete(database, batch, state.compactedRevision() + 1, state.revision() + 1);
         batch.clear(Family.HISTORY);
@@ -119,7 +122,7 @@ public final class Meta {
         CompactedDeletions.clear(batch);
     }
 
-    /** Notes the revision up to which a client has compacted. */
+    /** Stores the revision up to which a client has compacted. */
     public static void putClientCompacted(Batch batch, long revision) {
         putNumber(batch, CLIENT_COMPACTED, revision);
     }
@@ -129,7 +132,7 @@ public final class Meta {
         return number(rows, CLIENT_COMPACTED, 0);
     }
 
-    /** The revision that {@link #putRecalled} has noted, which may be compacted since; -1 for none. */
+    /** The revision that {@link #putRecalled} has stored, which may have been compacted since; -1 for none. */
     public static long recalled(RowSource rows) {
         return number(rows, RECALLED, -1);
     }
@@ -139,9 +142,9 @@ public final class Meta {
     }
 
     /**
-     * Reads the state, once it is sure that this build and this cluster may use the store.
+     * Checks that this build and this cluster may use the store, and reads its state.
      *
-     * @throws StoreException when the format is another, or the store is another cluster's
+     * @throws StoreException when the format is unsupported, or the store belongs to another cluster
      */
     public static StoreState open(Database database, String clusterId) {
         StoreState state = open(database);
@@ -154,9 +157,9 @@ public final class Meta {
     }
 
     /**
-     * Reads the state, whichever the cluster.
+     * Reads the state without checking the cluster id.
      *
-     * @throws StoreException when the format is another
+     * @throws StoreException when the format is unsupported
      */
     public static StoreState open(Database database) {
         String store = "the store in " + database.folder();

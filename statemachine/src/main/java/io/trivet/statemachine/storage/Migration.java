@@ -8,11 +8,13 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A migration from etcd that is not finished: a row of {@code meta}. While it is there, clients do not write and no lease expires.
+ * A migration from etcd that is in progress: a row of {@code meta}. While it exists, clients cannot write and no lease
+ * expires.
  *
  * @param source the id of etcd's cluster; {@link #ABORTED} once the records are being deleted
- * @param nextKey the first key that is not copied yet, empty for the first of all; null once all are
- * @param longValues how many were copied. etcd does not tell a record's place in its revision, so this number tells them apart
+ * @param nextKey the first key that is not copied yet: empty at the start, null once all are copied
+ * @param longValues the number of long values copied. etcd does not report a record's position in its revision, so this
+ *     counter gives them distinct ordinals
  */
 public record Migration(long source, byte @Nullable [] nextKey, long longValues) {
     public static final long ABORTED = 0;
@@ -21,7 +23,7 @@ public record Migration(long source, byte @Nullable [] nextKey, long longValues)
     private static final byte[] FINISHED = "migrated".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION = 1;
 
-    /** Null when there is none. */
+    /** Reads the migration in progress; null when there is none. */
     public static @Nullable Migration of(RowSource rows) {
         byte[] row = rows.get(Family.META, ROW);
         if (row == null) {

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.rocksdb.RocksObject;
 
-/** Native objects of RocksDB that are freed together, the youngest first. One thread at a time. */
+/** Native objects of RocksDB that are freed together, in reverse order of creation. One thread at a time. */
 final class NativeObjects implements AutoCloseable {
     private final Deque<RocksObject> objects = new ArrayDeque<>();
 

@@ -8,12 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of the rows that were written last. A {@link Cursor} finds a deleted range in its snapshot, and a row may have been written
- * there since. The database asks here before it adds the range to {@link DeletedRanges}, and ends it at the first such row, because later
- * cursors would skip that row otherwise. Not safe for several threads.
+ * The keys of the rows that were written most recently. A {@link Cursor} finds a deleted range in its snapshot, and a
+ * row may have been written there since. The database checks here before it adds the range to {@link DeletedRanges},
+ * and truncates it at the first such row, because later cursors would skip that row otherwise. Not thread-safe.
  */
 final class RecentPuts {
-    /** What was written within some tenths of a second, or far longer when little is. */
+    /** The size limit. It covers some tenths of a second of writes, or far longer under light load. */
     private static final int MAX_BYTES = 256 << 10;
 
     private static final int BYTES_A_KEY = 32;
@@ -21,7 +21,7 @@ final class RecentPuts {
     private final Deque<Write> writes = new ArrayDeque<>();
     private int bytes;
 
-    /** The sequence number of the last write that is not here any more. */
+    /** The sequence number of the last write that was evicted. */
     private long forgotten;
 
     /** The key of a row that was written. */
@@ -29,7 +29,7 @@ final class RecentPuts {
 
     private record Write(long sequence, List<Put> puts, int bytes) {}
 
-    /** @param sequence the first snapshot that shows them */
+    /** @param sequence the first snapshot that sees these puts */
     void add(List<Put> puts, long sequence) {
         int size = BYTES_A_KEY * puts.size();
         for (Put put : puts) {
@@ -44,12 +44,12 @@ final class RecentPuts {
         }
     }
 
-    /** Whether all writes behind a snapshot are known. */
+    /** Whether all writes after a snapshot are known. */
     boolean goBackTo(long snapshot) {
         return snapshot >= forgotten;
     }
 
-    /** The first key of a range that was written behind a snapshot, or else the range's end. */
+    /** The first key of a range that was written after a snapshot, or else the range's end. */
     byte @Nullable [] first(Family family, byte[] start, byte @Nullable [] end, long snapshot) {
         byte[] first = end;
         for (Write write : writes) {

@@ -10,15 +10,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a record's row: a format version, the kind, the flags and the fields. A flag says that a field follows which not every
- * record has; a build refuses flags that it does not know. The value comes last, behind its length. A row whose value is stored apart
- * (see {@link LongValues}) ends with that length; a <i>whole</i> row has its value. Stateless.
+ * Encodes and decodes a record's row: a format version, the kind, the flags and the fields. A flag marks an optional
+ * field as present; a build refuses flags that it does not know. The value comes last, after its length. A row whose
+ * value is stored apart (see {@link LongValues}) ends with that length; a <i>whole</i> row includes its value.
+ * Stateless.
  */
 public final class RecordCodec {
     static final int VERSION = 1;
     static final String WHAT = "record";
 
-    /** The {@link Version} is within so many bytes from the start of a row. */
+    /** The {@link Version} lies within this many bytes at the start of a row. */
     static final int VERSION_BYTES = 3 + 3 * Long.BYTES + Integer.BYTES;
 
     private static final int RECORD = 1;
@@ -39,13 +40,13 @@ public final class RecordCodec {
     public static byte[] encode(KeyRecord record) {
         ByteWriter out = new ByteWriter(FIXED_BYTES + record.contentType().length());
         writeHead(record, out);
-        byte[] head = out.toBytes(); // apart, so that a long value is copied once
+        byte[] head = out.toBytes(); // separately, so that a long value is copied only once
         byte[] row = Arrays.copyOf(head, head.length + record.value().length);
         System.arraycopy(record.value(), 0, row, head.length, record.value().length);
         return row;
     }
 
-    /** The row of the same record with another ordinal, which is above 0. */
+    /** Returns a copy of a row with another ordinal, which must be above 0. */
     public static byte[] withOrdinal(byte[] row, int ordinal) {
         int rest = (row[FLAGS_AT] & HAS_ORDINAL) == 0 ? ORDINAL_AT : VERSION_BYTES;
         return ByteBuffer.allocate(VERSION_BYTES + row.length - rest)
@@ -62,7 +63,7 @@ public final class RecordCodec {
         out.raw(record.value());
     }
 
-    /** All but the bytes of the value. */
+    /** Writes everything except the bytes of the value. */
     private static void writeHead(KeyRecord record, ByteWriter out) {
         ExpiryTime expiry = record.expiry();
         Holder holder = record.holder();
@@ -104,7 +105,7 @@ public final class RecordCodec {
         return decode(ByteBuffer.wrap(row));
     }
 
-    /** As {@link #decode(byte[])}, of the bytes that a buffer has left. */
+    /** Decodes the remaining bytes of a buffer like {@link #decode(byte[])}. */
     public static KeyRecord decode(ByteBuffer row) {
         return decode(row, null);
     }
@@ -114,7 +115,7 @@ public final class RecordCodec {
         return decode(ByteBuffer.wrap(row), NONE);
     }
 
-    /** @param value what the record gets in place of the row's; null for the value of a whole row */
+    /** @param value replaces the row's value; null to use the value of a whole row */
     static KeyRecord decode(ByteBuffer row, byte @Nullable [] value) {
         ByteReader in = new ByteReader(row, WHAT);
         int flags = flags(in);
@@ -139,7 +140,10 @@ public final class RecordCodec {
         return record;
     }
 
-    /** As {@link #decode(byte[])}, but only what a range needs, and the value stays in the row. One that is stored apart is empty. */
+    /**
+     * Decodes only the fields that a range read needs, without copying the value. A value that is stored apart is
+     * empty.
+     */
     public static RecordFields fields(byte[] row) {
         ByteReader in = new ByteReader(row, WHAT);
         int flags = flags(in);
@@ -192,7 +196,7 @@ public final class RecordCodec {
         return row == null ? 0 : row.length + bytesApart(row);
     }
 
-    /** Cuts a whole row where its value begins. */
+    /** Cuts the value off a whole row, and flags it as stored apart. */
     static byte[] withValueApart(byte[] whole, int valueStart) {
         byte[] row = Arrays.copyOf(whole, valueStart);
         row[FLAGS_AT] |= (byte) VALUE_APART;
@@ -207,17 +211,17 @@ public final class RecordCodec {
         return whole;
     }
 
-    /** Whether a row, or none, is of a record that can end by itself. */
+    /** Whether a row's record has a TTL or a lease; false for null. */
     public static boolean expires(byte @Nullable [] row) {
         return row != null && (row[FLAGS_AT] & (HAS_EXPIRY | HAS_LEASE)) != 0;
     }
 
-    /** Whether a row is of a lock. */
+    /** Whether a row's record is a lock. */
     public static boolean isLock(byte[] row) {
         return (row[FLAGS_AT] & HAS_HOLDER) != 0;
     }
 
-    /** Reads what comes first. */
+    /** Reads the version fields at the start of a row. */
     static Version version(ByteReader in) {
         return version(in, flags(in));
     }

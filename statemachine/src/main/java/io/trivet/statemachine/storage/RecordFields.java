@@ -3,12 +3,12 @@ package io.trivet.statemachine.storage;
 import java.util.Arrays;
 
 /**
- * The fields of a record that a range filters by, sorts by and answers with. {@link RecordCodec#fields} reads them from a row without a copy of
- * the value.
+ * The fields of a record that a range read filters by, sorts by and returns. {@link RecordCodec#fields} reads them from
+ * a row without copying the value.
  *
  * @param lease 0 without one
- * @param bytes end with the value; they must not be changed
- * @param valueStart where in them the value begins
+ * @param bytes an array that ends with the value; it must not be modified
+ * @param valueStart the offset of the value in that array
  */
 public record RecordFields(
         long modRevision,
@@ -41,7 +41,7 @@ public record RecordFields(
                 bytes, valueStart, bytes.length, other.bytes, other.valueStart, other.bytes.length);
     }
 
-    /** The same with an empty value, so that the row takes no memory any more. */
+    /** Returns a copy with an empty value, so that the row can be garbage collected. */
     public RecordFields withoutValue() {
         return withValue(NONE);
     }

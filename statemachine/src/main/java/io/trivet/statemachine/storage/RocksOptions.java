@@ -24,12 +24,15 @@ import org.rocksdb.SstFileManager;
 final class RocksOptions {
     private static final int BLOOM_BITS_A_KEY = 10;
 
-    /** Data goes first: what is read again is in the row cache, and a look-up needs two blocks of indexes for one of data. */
+    /**
+     * Data blocks are evicted first: rows that are read again are in the row cache, and a lookup needs two index blocks
+     * per data block.
+     */
     private static final double SHARE_OF_CACHE_FOR_INDEXES = 0.8;
 
     private static final int INDEX_PIECE_BYTES = 4 << 10;
 
-    /** RocksDB keeps open files in 64 shards, unless it is told otherwise, and at least one in each whatever the limit. */
+    /** By default RocksDB caches open files in 64 shards, with at least one file in each whatever the limit. */
     private static final int FILES_A_SHARD = 8;
 
     private static final int BACKGROUND_JOBS = 2;
@@ -42,16 +45,19 @@ final class RocksOptions {
     /** How far a longer manifest may grow before it is rewritten. With RocksDB's 500, it would list merged tables for years. */
     private static final String MANIFEST_GROWTH_PERCENT = "1";
 
-    /** Normal levels have ten times as much as the one above; so a compaction of a file or two is below this. */
+    /** A level normally holds ten times as much as the one above, so a compaction of a file or two stays below this. */
     private static final long MAX_COMPACTION_BYTES = 512L << 20;
 
     /** A flush writes one blob file, unless the write buffer is larger than this. */
     private static final long BLOB_FILE_BYTES = 64L << 20;
 
-    /** New tables of the long values are short and hardly overlap, so writes need not slow down at RocksDB's 20. */
+    /**
+     * Level-0 tables of the long values are small and hardly overlap, so writes need not slow down at RocksDB's default
+     * of 20.
+     */
     private static final int MANY_NEW_VALUE_TABLES = 64;
 
-    /** RocksDB's defaults: at so many new tables of a family writes slow down, and stop. */
+    /** RocksDB's defaults for the number of level-0 tables of a family at which writes slow down, and stop. */
     private static final int SLOW_NEW_TABLES = 20;
 
     private static final int MAX_NEW_TABLES = 36;
@@ -62,7 +68,7 @@ final class RocksOptions {
     private final BloomFilter bloom;
     private final SstFileManager fileManager;
 
-    /** @param natives takes what has to be freed after the database */
+    /** @param natives collects the objects that must be freed after the database */
     RocksOptions(StoreOptions options, NativeObjects natives) throws RocksDBException {
         this.options = options;
         this.natives = natives;
@@ -92,7 +98,7 @@ final class RocksOptions {
         };
     }
 
-    /** Those that the families are opened with. */
+    /** The write stall triggers that the families are opened with. */
     static List<Triggers> stallTriggers(Function<Family, ColumnFamilyHandle> handles) {
         return Arrays.stream(Family.values())
                 .map(family -> new Triggers(handles.apply(family), slowNewTables(family), maxNewTables(family)))
@@ -115,7 +121,7 @@ final class RocksOptions {
                 .setErrorIfExists(create)
                 .setCreateMissingColumnFamilies(create)
                 .setSstFileManager(fileManager)
-                // It would take up to 70 MiB more for a compaction than the CompactionLimit counts.
+                // Preallocation would take up to 70 MiB more for a compaction than the CompactionLimit counts.
                 .setAllowFAllocate(false)
                 .setMaxManifestFileSize(MANIFEST_BYTES)
                 .setAtomicFlush(true)
@@ -142,7 +148,7 @@ final class RocksOptions {
                 .setWriteBufferSize(options.writeBufferBytes())
                 .setMaxWriteBufferNumber(2)
                 .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
-                // The same on all levels, so that RocksDB can move a new file down without rewriting it.
+                // All levels use the same compression, so that RocksDB can move a new file down without rewriting it.
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(tables);
     }
@@ -156,9 +162,9 @@ final class RocksOptions {
     }
 
     /**
-     * For look-ups of single keys, however many there are: the index and the filter of a table file are in pieces of the
-     * size of a block, of which a look-up needs one each. In one piece they are the better part of a megabyte, and with ten
-     * million keys the cache holds few of them.
+     * Table options for point lookups among any number of keys. The index and the filter of a table file are
+     * partitioned into block-sized pieces, and a lookup needs one of each. Unpartitioned, they take most of a megabyte,
+     * and with ten million keys the cache holds few of them.
      */
     private BlockBasedTableConfig lookedUpTables() {
         return tables().setFilterPolicy(bloom)

@@ -10,21 +10,22 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Short rows by their keys, outside the heap: what a collection does not look at, whatever is put in. A key's row may be in any
- * cell of the key's set. Once a row's successor can be seen in the database, no look-up that begins finds the row:
+ * A set-associative cache of short rows, off the heap, so that its content costs the garbage collector nothing. A key's
+ * row may be in any cell of the key's set. Once a row's successor is visible in the database, no lookup that starts
+ * later finds the old row:
  *
  * <ul>
- *   <li>The writer, one thread, {@linkplain #beginWrite takes the row out} before it writes another to the database, and
- *       {@linkplain #endWrite puts that in} after.
- *   <li>A reader who found nothing takes the set's {@linkplain #generation generation}, a number that every write of one of its
- *       keys raises, reads the database, and {@linkplain #put puts in} what was there. It locks a cell first and then looks
- *       whether the generation is still the same; the writer raises the generation first and then looks for locked cells. So one
- *       of the two sees the other: the reader gives up, or the writer <em>spoils</em> the cell, which the reader then leaves
- *       empty.
+ *   <li>The single writer {@linkplain #beginWrite invalidates the row} before it writes the new one to the database,
+ *       and {@linkplain #endWrite caches the new one} afterwards.
+ *   <li>After a miss, a reader notes the set's {@linkplain #generation generation}, which every write of one of its
+ *       keys raises. It then reads the database, and {@linkplain #put caches} the row. The reader first locks a cell
+ *       and then checks that the generation is unchanged; the writer first raises the generation and then looks for
+ *       locked cells. So one of the two sees the other: the reader gives up, or the writer <em>spoils</em> the cell,
+ *       which the reader then leaves empty.
  * </ul>
  *
- * <p>No thread waits: a cell that another one has locked is passed over. A thread that copies a row out looks after it whether the
- * cell is in the same state still (a sequence lock). Any thread.
+ * <p>No thread blocks: a cell that another thread has locked is skipped. After copying a row out, a thread checks that
+ * the cell's state is unchanged (a seqlock). Any thread.
  */
 public final class RowCache {
     private static final VarHandle INTS = MethodHandles.byteBufferViewVarHandle(int[].class, ByteOrder.nativeOrder());
@@ -32,7 +33,10 @@ public final class RowCache {
     private static final VarHandle HASHES = MethodHandles.arrayElementVarHandle(int[].class);
     private static final VarHandle GENERATIONS = MethodHandles.arrayElementVarHandle(long[].class);
 
-    /** Cells of a set. Their hashes lie side by side; with fewer, more keys find their set full. */
+    /**
+     * The number of cells in a set. Their hashes are adjacent in memory; with fewer cells, more keys would find their
+     * set full.
+     */
     private static final int WAYS = 32;
 
     private static final int LINE_BYTES = 64;
@@ -44,19 +48,19 @@ public final class RowCache {
     private static final int ROW_LENGTH = KEY_LENGTH + Integer.BYTES;
     private static final int HEAD_BYTES = ROW_LENGTH + Integer.BYTES;
 
-    /** How long a key and its row may be, together. */
+    /** The maximum combined length of a key and its row. */
     static final int MOST_BYTES = CELL_BYTES - HEAD_BYTES;
 
-    /** What a cell takes on the heap. */
+    /** The heap memory per cell. */
     private static final int INDEX_BYTES = 2 * Integer.BYTES + 1;
 
-    /** The hash of no key. */
+    /** The hash of an empty cell, which no key has. */
     private static final int EMPTY = 0;
 
-    /** Of a cell's state: a thread is changing it. */
+    /** State bit: a thread is changing the cell. */
     private static final int LOCKED = 1;
 
-    /** Of a locked cell's state: what is being put in must not be found. */
+    /** State bit of a locked cell: the row that is being inserted must not become visible. */
     private static final int SPOILED = 2;
 
     /** What is added to a cell's state with each change. */
@@ -70,14 +74,14 @@ public final class RowCache {
     private final LongAdder hits = new LongAdder();
     private final LongAdder misses = new LongAdder();
 
-    /** Which cell of a full set goes next. Threads may overwrite each other's count. */
+    /** Selects the cell to evict from a full set. Threads may overwrite each other's count. */
     private int victim;
 
     /**
-     * Takes the memory for good.
+     * Allocates all memory up front, and keeps it.
      *
-     * @param bytes how much; at least that of one set of cells is taken, and at most 2 GiB
-     * @throws StoreException when the JVM does not give so much
+     * @param bytes the size; at least one set of cells is allocated, and at most 2 GiB
+     * @throws StoreException when the JVM refuses that much direct memory
      */
     public RowCache(long bytes) {
         long most = (Integer.MAX_VALUE - LINE_BYTES) / (WAYS * CELL_BYTES);
@@ -100,16 +104,16 @@ public final class RowCache {
         }
     }
 
-    /** What the other methods take beside the key. */
+    /** The hash that the other methods take with the key. */
     static int hash(byte[] key) {
         int hash = Arrays.hashCode(key);
-        hash = (hash ^ (hash >>> 16)) * 0x85EBCA6B; // the end of MurmurHash3, which is in the public domain
+        hash = (hash ^ (hash >>> 16)) * 0x85EBCA6B; // MurmurHash3's finalizer, which is in the public domain
         hash = (hash ^ (hash >>> 13)) * 0xC2B2AE35;
         hash ^= hash >>> 16;
         return hash == EMPTY ? 1 : hash;
     }
 
-    /** The key's row at some moment since the call began; null when it is not here. */
+    /** The key's row at some moment since the call began; null on a miss. */
     byte @Nullable [] get(byte[] key, int hash) {
         byte[] row = find(key, hash);
         (row != null ? hits : misses).increment();
@@ -143,7 +147,9 @@ public final class RowCache {
         return null;
     }
 
-    /** Null where the cell holds another key, or makes no sense because it is being changed. */
+    /**
+     * Copies a cell's row. Returns null if the cell holds another key, or is inconsistent because it is being changed.
+     */
     private byte @Nullable [] copy(int cell, byte[] key) {
         int at = cell * CELL_BYTES;
         int length = (int) INTS.get(cells, at + ROW_LENGTH);
@@ -160,14 +166,14 @@ public final class RowCache {
         return row;
     }
 
-    /** What {@link #put} takes; to be taken before the database is read. */
+    /** The generation to pass to {@link #put}. It must be read before the database is. */
     long generation(int hash) {
         return (long) GENERATIONS.getVolatile(generations, set(hash));
     }
 
     /**
-     * Takes a row in that was read in the database after the generation was taken. Does nothing where it is too long, where
-     * a write of the set has begun since, or where another thread is changing the cell.
+     * Caches a row that was read from the database after the generation. Does nothing if the row is too long, a write
+     * to the set has begun since, or another thread is changing the cell.
      */
     void put(byte[] key, int hash, long generation, byte[] row) {
         if (isOdd(generation) || key.length + row.length > MOST_BYTES) {
@@ -193,7 +199,7 @@ public final class RowCache {
         }
     }
 
-    /** One that has the same hash, or an empty one, or else any. */
+    /** Picks a cell with the same hash, else an empty one, else a victim. */
     private int cellFor(int hash) {
         int first = set(hash) * WAYS;
         int empty = -1;
@@ -208,7 +214,7 @@ public final class RowCache {
         return empty >= 0 ? empty : first + (victim++ & (WAYS - 1));
     }
 
-    /** Says that the key's row is about to be written; no look-up that begins finds it any more. The writer's thread. */
+    /** Invalidates a key's row before it is written: no lookup that starts later finds it. Writer thread only. */
     void beginWrite(byte[] key) {
         int hash = hash(key);
         int set = set(hash);
@@ -222,7 +228,7 @@ public final class RowCache {
         }
     }
 
-    /** Empties a cell if it has this hash, or if that cannot be told; false when it changed meanwhile. */
+    /** Empties a cell that has this hash, or spoils it if it is locked. Returns false if the cell changed meanwhile. */
     private boolean isTakenOut(int cell, int hash) {
         int state = (int) STATES.getVolatile(states, cell);
         if (isLocked(state)) {
@@ -238,9 +244,10 @@ public final class RowCache {
     }
 
     /**
-     * Says that the database has the row, and those of all keys whose write has begun. The writer's thread.
+     * Caches a key's new row. The database must have it, and the rows of all keys whose write has begun. Writer thread
+     * only.
      *
-     * @param row null when the key has none any more
+     * @param row null when the key was deleted
      */
     void endWrite(byte[] key, byte @Nullable [] row) {
         int hash = hash(key);
@@ -253,7 +260,7 @@ public final class RowCache {
         }
     }
 
-    /** Forgets all rows, because the database becomes another one. Only {@link #has} may be called meanwhile. */
+    /** Drops all rows, when the database is replaced. Only {@link #has} may be called meanwhile. */
     public void clear() {
         Arrays.fill(hashes, EMPTY);
         for (int set = 0; set < sets; set++) {
@@ -261,12 +268,10 @@ public final class RowCache {
         }
     }
 
-    /** How many rows were found since it was made. */
     public long hits() {
         return hits.sum();
     }
 
-    /** How many rows were looked for in vain since it was made. */
     public long misses() {
         return misses.sum();
     }

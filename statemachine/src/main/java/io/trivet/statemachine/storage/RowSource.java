@@ -4,14 +4,14 @@ import io.trivet.statemachine.cache.ValueCache;
 import io.trivet.statemachine.storage.Database.Family;
 import org.jspecify.annotations.Nullable;
 
-/** Rows to look up: the database's as they are now, or those of a view. */
+/** A source of rows: the live database, or a view of it. */
 public interface RowSource {
     byte @Nullable [] get(Family family, byte[] key);
 
-    /** The last row from a key on and up to another, null when there is none. */
+    /** The last row from {@code from} to {@code upTo} (inclusive), null when there is none. */
     @Nullable Row lastRow(Family family, byte[] from, byte[] upTo);
 
-    /** The rows from a key on and before another, null for no end. */
+    /** Opens a cursor from {@code from} to {@code before} (exclusive); null means no upper bound. */
     Cursor rows(Family family, byte[] from, byte @Nullable [] before);
 
     /** The cache of these rows' long values. Only {@link LongValues} uses it: the methods above always ask RocksDB. */

@@ -11,15 +11,15 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 
-/** An iterator of RocksDB over the rows from a key on and before another, null for no end. */
+/** A RocksDB iterator over a key range with an exclusive end; a null end means no upper bound. */
 final class Scan implements AutoCloseable {
     /** Opens scans of the rows of a family, as they are at one moment. */
     interface Source {
-        /** @param maxPassed how many deleted rows it passes before it gives up, 0 for any number */
+        /** @param maxPassed how many deleted rows it skips before it gives up, 0 for no limit */
         Scan open(byte[] from, byte @Nullable [] before, int maxPassed);
     }
 
-    /** A pass over the whole store would otherwise need a system call for each block. */
+    /** Without readahead, a scan of the whole store would need a system call for each block. */
     private static final int READAHEAD_BYTES = 128 << 10;
 
     private final Path folder;
@@ -29,8 +29,8 @@ final class Scan implements AutoCloseable {
     private final RocksIterator rows;
 
     /**
-     * @param folder that of the database, for messages
-     * @param maxPassed how many deleted rows it passes before it gives up, 0 for any number
+     * @param folder the database's directory, for error messages
+     * @param maxPassed how many deleted rows it skips before it gives up, 0 for no limit
      * @param fillsCache whether the blocks that it reads stay in the block cache
      */
     Scan(
@@ -66,12 +66,12 @@ final class Scan implements AutoCloseable {
         rows.seekToLast();
     }
 
-    /** Goes to the first row from a key on. */
+    /** Goes to the first row at or after a key. */
     void seek(byte[] target) {
         rows.seek(target);
     }
 
-    /** Goes to the last row up to a key, this one included. */
+    /** Goes to the last row at or before a key. */
     void seekBackTo(byte[] target) {
         rows.seekForPrev(target);
     }
@@ -101,7 +101,7 @@ final class Scan implements AutoCloseable {
         rows.value(start);
     }
 
-    /** Where there is no row: whether that is the end; false when it gave up. */
+    /** Explains why there is no row: true at the end of the range, false if the scan gave up. */
     boolean isAtEnd() {
         try {
             rows.status();

@@ -3,7 +3,7 @@ package io.trivet.statemachine.storage;
 import io.trivet.statemachine.Store;
 
 /**
- * What the files and buffers of a {@link Store} take, over all its families.
+ * The sizes of the files and buffers of a {@link Store}, over all its families.
  *
  * @param memoryTableBytes bytes of changes in memory, those that are being flushed included
  * @param blockCacheBytes bytes of table blocks, indexes and filters in the cache
@@ -11,7 +11,7 @@ import io.trivet.statemachine.Store;
  * @param compactionBytes bytes that RocksDB estimates it has to rewrite
  * @param runningFlushes flushes under way
  * @param runningCompactions compactions under way
- * @param writesStopped whether writes wait until a flush or a compaction has ended
+ * @param writesStopped whether writes wait until a flush or a compaction has completed
  */
 public record StoreFigures(
         long memoryTableBytes,
@@ -21,10 +21,10 @@ public record StoreFigures(
         long runningFlushes,
         long runningCompactions,
         boolean writesStopped) {
-    /** The files of a flush take some space also where they have hardly any rows. */
+    /** The files of a flush take some space even if they have hardly any rows. */
     private static final long FLUSH_OVERHEAD = 2 << 20;
 
-    /** How much space a flush needs at most. After one that does not fit, the store refuses all writes. */
+    /** The maximum space that a flush needs. After a flush that does not fit, the store refuses all writes. */
     public long flushBytes() {
         return memoryTableBytes + FLUSH_OVERHEAD;
     }

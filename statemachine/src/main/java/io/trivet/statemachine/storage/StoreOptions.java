@@ -14,7 +14,6 @@ public record StoreOptions(
         long blockCacheBytes, long rowCacheBytes, long valueCacheBytes, long writeBufferBytes, int openFiles) {
     private static final int OPEN_FILES = 512;
 
-    /** A node's defaults. */
     public static final StoreOptions DEFAULTS =
             new StoreOptions(48L << 20, 48L << 20, 64L << 20, 32L << 20, OPEN_FILES);
 
@@ -28,7 +27,7 @@ public record StoreOptions(
         }
     }
 
-    /** With 512 open files, and as much for long values as for rows. */
+    /** Creates options with 512 open files, and a value cache as large as the row cache. */
     public StoreOptions(long blockCacheBytes, long rowCacheBytes, long writeBufferBytes) {
         this(blockCacheBytes, rowCacheBytes, rowCacheBytes, writeBufferBytes, OPEN_FILES);
     }

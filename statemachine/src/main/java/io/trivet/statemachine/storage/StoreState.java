@@ -6,13 +6,14 @@ import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
 
 /**
- * Where the store stands: the one row of {@code meta} that is written with every batch.
+ * The store's position in the log, and its counters: the one row of {@code meta} that is written with every batch.
  *
  * @param appliedIndex the log index of the last entry applied, 0 before the first
  * @param appliedTerm that entry's term
  * @param revision the store's revision, at least 1 from {@link Level#THIRD_RELEASE} on
  * @param compactedRevision the oldest readable revision
- * @param wallMillis that of the leader which proposed the last entry; before {@link Level#THIRD_RELEASE} the highest ever
+ * @param wallMillis the wall clock of the leader that proposed the last entry; before {@link Level#THIRD_RELEASE} the
+ *     maximum over all entries
  * @param keys how many keys have a record
  */
 public record StoreState(
@@ -21,7 +22,9 @@ public record StoreState(
 
     private static final int VERSION = 1;
 
-    /** JRaft itself appends an entry when a log begins with a snapshot, which that has to cover. */
+    /**
+     * JRaft appends an entry of its own when a log begins with a snapshot, and the snapshot has to cover that entry.
+     */
     private static final long FIRST_REBASED_INDEX = 2;
 
     public StoreState withCompactedRevision(long compacted) {
@@ -35,7 +38,7 @@ public record StoreState(
     /**
      * The first revision whose changes are known.
      *
-     * @param recalled as {@link Meta#recalled}
+     * @param recalled the result of {@link Meta#recalled}
      */
     public long firstChange(long recalled) {
         return recalled == compactedRevision ? compactedRevision : compactedRevision + 1;

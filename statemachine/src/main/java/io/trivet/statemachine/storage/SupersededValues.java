@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The {@link LongValues} that only earlier revisions have. {@code history} notes each under the change that superseded it, so a compaction
- * finds them without reading the other changes. A note has the value's key and its length. Stateless.
+ * The {@link LongValues} that only earlier revisions refer to. {@code history} notes each under the change that
+ * superseded it, so a compaction finds them without reading the other changes. A note has the value's key and its
+ * length. Stateless.
  */
 public final class SupersededValues {
     private static final int KEY_BYTES = Long.BYTES + Integer.BYTES;
@@ -27,7 +28,10 @@ public final class SupersededValues {
         return ByteBuffer.wrap(note).getInt(KEY_BYTES);
     }
 
-    /** Has a batch delete the values that the revisions from one on and before another have superseded, and their notes. */
+    /**
+     * Adds to a batch the deletion of the values that revisions {@code first} to {@code end} (exclusive) have
+     * superseded, and of their notes.
+     */
     public static void delete(Database database, Batch batch, long first, long end) {
         byte[] from = Keys.supersededValue(first, 0);
         byte[] before = Keys.supersededValue(end, 0);
@@ -42,7 +46,7 @@ public final class SupersededValues {
         }
     }
 
-    /** How many bytes they have together. It stops counting above a number. */
+    /** The total size of the superseded values. Stops counting once it exceeds {@code enough}. */
     public static long bytes(View view, long enough) {
         long first = Meta.state(view).compactedRevision() + 1;
         long bytes = 0;

@@ -15,7 +15,7 @@ import org.rocksdb.SstFileMetaData;
  * never merges it. This class merges neighbours within each level, until any {@value #MIN_TABLES} of them exceed {@link #MAX_BYTES}.
  * That changes no content, so replicas need not agree on it, and a crash loses only work.
  *
- * <p>One thread at a time, beside the apply thread.
+ * <p>One thread at a time, concurrently with the apply thread.
  */
 public final class TableMerger {
     private static final int MIN_TABLES = 8;
@@ -28,7 +28,7 @@ public final class TableMerger {
 
     private final DatabaseFiles files;
 
-    /** The version at which each family had nothing to merge. An idle store so lists no files. */
+    /** The version at which each family had nothing to merge. So an idle store lists no files. */
     private final Map<Family, Long> finished = new EnumMap<>(Family.class);
 
     public TableMerger(Database database) {
@@ -67,7 +67,7 @@ public final class TableMerger {
         return 0;
     }
 
-    /** Finds the first neighbours that fit into one table; none if too few do. */
+    /** Finds the first run of adjacent tables that fit into one; empty if no run is long enough. */
     private static List<SstFileMetaData> smallRun(List<SstFileMetaData> tables) {
         for (int first = 0; first < tables.size(); first++) {
             int limit = Math.min(tables.size(), first + MAX_TABLES);

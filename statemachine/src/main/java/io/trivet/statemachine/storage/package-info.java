@@ -1,4 +1,4 @@
-/** Rows in RocksDB: which there are, what they hold, and how they get on disk. */
+/** The RocksDB layer: which rows exist, how they are encoded, and how they reach the disk. */
 @NullMarked
 package io.trivet.statemachine.storage;
 
