@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which clients may use the cluster, after some log entry. Immutable.
+ * The tokens, users and roles after some log entry. Immutable.
  *
- * @param tokens by their ids, users among them
- * @param byName the same by their names, which several tokens may share
- * @param roles by their names
- * @param isOn whether authentication was turned on in the cluster, and not only in the configuration of a node: users count,
- *     and no node serves a client without a token
- * @param revision the number of changes of users, roles and {@code isOn}, from 1 on
+ * @param tokens by id, including users
+ * @param byName the tokens by name, which several may share
+ * @param roles by name
+ * @param isOn whether authentication was turned on in the cluster, and not only in a node's configuration: users are in
+ *     effect, and no node serves a client without a token
+ * @param revision starts at 1, and rises with each change of users, roles or {@code isOn}
  */
 public record Accounts(
         SortedMap<String, Token> tokens,
@@ -32,7 +32,7 @@ public record Accounts(
         NavigableMap<String, Role> roles,
         boolean isOn,
         long revision) {
-    /** Of a store without any. */
+    /** The accounts of a new store. */
     public static final Accounts NONE = new Accounts(new TreeMap<>(), new TreeMap<>(), false, 1);
 
     Accounts(SortedMap<String, Token> tokens, NavigableMap<String, Role> roles, boolean isOn, long revision) {
@@ -48,7 +48,10 @@ public record Accounts(
         return withName(name).filter(token -> token.login() != null).findFirst().orElse(null);
     }
 
-    /** The user with a name, if users count, or else the only token with it; null if there is none, or several tokens. */
+    /**
+     * The user with this name if authentication is on, or else the only token with it; null if no token or several have
+     * it.
+     */
     public @Nullable Token named(String name) {
         Token user = isOn ? user(name) : null;
         if (user != null) {
@@ -90,17 +93,17 @@ public record Accounts(
         return new Permissions(ofRoles, true);
     }
 
-    /** Which state of a token this is. That of a user changes with its roles. */
+    /** The current version of a token. A user's version also changes with its roles. */
     public TokenVersion version(Token token) {
         return new TokenVersion(token.id(), version(token, roles));
     }
 
     /**
-     * The version of a token in whose name a call goes on that was allowed by an earlier one; null when it must end. Watches and leases of
-     * users outlast a change of their roles that takes nothing from them.
+     * The token version under which a running call continues, after an earlier version has authorized it; null if the
+     * call must be aborted. A user's watches and leases survive a change of its roles that removes no permission.
      *
-     * @param decided the token as it was
-     * @param allowed what it allowed then
+     * @param decided the token when the call was authorized
+     * @param allowed its permissions at that time
      */
     public @Nullable TokenVersion successor(Token decided, TokenVersion version, Permissions allowed) {
         Token now = tokens.get(decided.id());
@@ -116,7 +119,7 @@ public record Accounts(
     }
 
     /**
-     * Whether a decision about a client still holds: its token is as it was, or it needs none.
+     * Whether a client's authorization still holds: its token is unchanged, or it needs none.
      *
      * @param decided null for a client without a token
      */
@@ -135,7 +138,7 @@ public record Accounts(
                 : decided.equals(TokenVersion.ROOT) || isCurrent(tokens.get(decided.id()), roles, decided, time);
     }
 
-    /** As {@link Tokens#isCurrent}. */
+    /** See {@link Tokens#isCurrent}. */
     public boolean isCurrent(TokenVersion decided, ClusterTime time) {
         return isCurrent(tokens.get(decided.id()), roles, decided, time);
     }
@@ -152,7 +155,7 @@ public record Accounts(
         Login login = token.login();
         if (login != null) {
             for (String name : login.roles()) {
-                Role role = roles.get(name); // root needs none
+                Role role = roles.get(name); // the role root need not be stored
                 version = role == null ? version : Math.max(version, role.version());
             }
         }

@@ -8,16 +8,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a token allows. Immutable.
+ * All permissions of a token. Immutable.
  *
- * @param addUp whether several permissions can allow together what none allows alone, as those of a user do in etcd: one may
- *     allow to read and another to write, or each a part of a range
+ * @param addUp whether several permissions combine to allow what none allows alone, as a user's do in etcd: one may
+ *     allow reading and another writing, or each may cover a part of a range
  */
 public record Permissions(List<Permission> list, boolean addUp) {
     public static final Permissions NONE = new Permissions(List.of(), false);
     public static final Permissions ALL = new Permissions(List.of(new Permission(Access.ADMIN, null)), false);
 
-    /** As {@link Permission#allows}. */
+    /** Whether these permissions grant an access; see {@link Permission#allows}. */
     public boolean allow(Access wanted, @Nullable KeyRange range) {
         if (list.stream().anyMatch(permission -> permission.allows(wanted, range))) {
             return true;
@@ -33,12 +33,12 @@ public record Permissions(List<Permission> list, boolean addUp) {
         return KeyRange.union(keys(wanted)).stream().anyMatch(keys -> keys.contains(range));
     }
 
-    /** Whether they allow all that others do. */
+    /** Whether these permissions allow everything that the others do. */
     public boolean include(Permissions others) {
         return others.list.stream().allMatch(other -> allow(other.access(), other.keys()));
     }
 
-    /** The ranges for which one of them gives an access. One that allows everything names no range. */
+    /** The ranges on which a permission grants an access. A permission that allows everything contributes no range. */
     public List<KeyRange> keys(Access access) {
         return list.stream()
                 .filter(permission -> permission.access() == Access.WRITE || permission.access() == access)

@@ -11,15 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What lets its bearer use the cluster. Arrays are not copied.
+ * A credential that lets its bearer use the cluster. Arrays are not copied.
  *
- * @param name what its maker has called it
+ * @param name the name that its creator gave it
  * @param hash SHA-256 of its secret, which is not stored
  * @param allow its own permissions; see {@link Accounts#permissions} for a user
- * @param version the index of the log entry that has made or changed it last
- * @param ttl how long it lasts, as its maker wrote it; empty for ever
- * @param expiry until when it does; null for ever
- * @param login of a user; null for any other token
+ * @param version the index of the log entry that created or last changed it
+ * @param ttl its TTL as its creator wrote it; empty if it never expires
+ * @param expiry when it expires; null for never
+ * @param login the password and roles of a user; null for any other token
  */
 public record Token(
         String id,
@@ -32,12 +32,12 @@ public record Token(
         @Nullable Login login) {
     private static final int VERSION = 1;
 
-    /** The version of those that are users. */
+    /** The format version of tokens that are users. */
     private static final int USER = 2;
 
     static final int FIXED_BYTES = 128;
 
-    /** A token that is no user. */
+    /** Creates a token that is not a user. */
     public Token(
             String id,
             String name,
@@ -49,12 +49,12 @@ public record Token(
         this(id, name, hash, allow, version, ttl, expiry, null);
     }
 
-    /** A token that is a user. */
+    /** Creates a token that is a user. */
     public Token(String id, String name, byte[] hash, Login login, long version) {
         this(id, name, hash, List.of(), version, "", null, login);
     }
 
-    /** The same with other permissions. */
+    /** Returns a copy with other permissions and a new version. */
     public Token with(List<Permission> others, long changed) {
         return new Token(id, name, hash, others, changed, ttl, expiry);
     }

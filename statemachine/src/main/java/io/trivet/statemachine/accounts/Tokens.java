@@ -20,14 +20,14 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All tokens, users among them, and the roles: in memory, and in rows of {@code meta}. The apply thread owns it. */
+/** All tokens, including users, and the roles: in memory, and in rows of {@code meta}. The apply thread owns it. */
 public final class Tokens {
     static final int MAX_TOKENS = 10_000;
     private static final long MAX_BYTES = 32 << 20;
     private static final byte TOKEN = 8;
     private static final byte ROLE = 9;
 
-    /** Has {@link Accounts#isOn} and {@link Accounts#revision}; missing before the first change. */
+    /** The row with {@link Accounts#isOn} and {@link Accounts#revision}; absent before the first change. */
     private static final byte[] STATE = {10};
 
     private static final int STATE_VERSION = 1;
@@ -38,7 +38,7 @@ public final class Tokens {
     private long revision = Accounts.NONE.revision();
     private long bytes;
 
-    /** What others may see; null once it is not what there is. */
+    /** The immutable copy for other threads; null when it is out of date. */
     private @Nullable Accounts copy;
 
     public Tokens(Database database) {
@@ -84,20 +84,20 @@ public final class Tokens {
         return Token.FIXED_BYTES + role.name().length() + Token.bytes(role.allow());
     }
 
-    /** A token, null when there is none with this id. */
+    /** The token with this id, or null. */
     public @Nullable Token find(String id) {
         return tokens.get(id);
     }
 
-    /** Whether a write may still be done: its token is as it was when it was checked, or it needs none. */
+    /** Whether a write may still be applied: its token is unchanged since it was checked, or it needs none. */
     public boolean allow(Write write, ClusterTime time) {
         return Accounts.allow(isOn, tokens, roles, write.token(), time)
                 || (write.token() == null && isOfCluster(write.command()));
     }
 
     /**
-     * Whether members write it by themselves. Clients that change members were checked before. A compaction that changes something may be
-     * a client's: see {@link Write#ownCompaction}.
+     * Whether members propose this command on their own. A client that changes the members was checked earlier. A
+     * compaction that changes something may be a client's: see {@link Write#ownCompaction}.
      */
     private static boolean isOfCluster(Command command) {
         return command instanceof Command.Expire
@@ -107,7 +107,7 @@ public final class Tokens {
                 || command instanceof Command.RaiseLevel;
     }
 
-    /** Whether a token is still as it was when a permission was checked. */
+    /** Whether a token is unchanged since a permission was checked, and has not expired. */
     public boolean isCurrent(TokenVersion decided, ClusterTime time) {
         return Accounts.isCurrent(tokens.get(decided.id()), roles, decided, time);
     }
@@ -127,7 +127,9 @@ public final class Tokens {
         return count <= MAX_TOKENS && total <= MAX_BYTES;
     }
 
-    /** Adds a token, or puts it in the place of the one with its id; returns whether there is room for it. */
+    /**
+     * Adds a token, or replaces the one with its id. Returns false, and changes nothing, if that would exceed a limit.
+     */
     public boolean put(Batch batch, Token token) {
         Token before = tokens.get(token.id());
         int more = token.bytes() - (before == null ? 0 : before.bytes());
@@ -144,7 +146,7 @@ public final class Tokens {
         batch.delete(Family.META, row(TOKEN, id));
     }
 
-    /** Removes those whose time is over. */
+    /** Removes the expired tokens. */
     public void removeOver(Batch batch, ClusterTime time) {
         List<String> over = tokens.values().stream()
                 .filter(token -> token.expiry() != null && time.isOver(token.expiry()))
@@ -153,7 +155,7 @@ public final class Tokens {
         over.forEach(id -> remove(batch, id));
     }
 
-    /** Removes all tokens from a database that no store has open. Authentication stays on where it is. */
+    /** Removes all tokens from a database that no store has open. If authentication is on, it stays on. */
     public static void clear(Batch batch) {
         batch.delete(Family.META, new byte[] {TOKEN}, new byte[] {TOKEN + 1});
     }
@@ -162,7 +164,10 @@ public final class Tokens {
         return revision;
     }
 
-    /** Makes a role, or puts it in the place of the one with its name; returns whether there is room for it. */
+    /**
+     * Adds a role, or replaces the one with its name. Returns false, and changes nothing, if that would exceed the size
+     * limit.
+     */
     public boolean putRole(Batch batch, Role role) {
         Role before = roles.get(role.name());
         int more = bytes(role) - (before == null ? 0 : bytes(before));
@@ -179,7 +184,7 @@ public final class Tokens {
     /**
      * Removes a role, also from the users that have it.
      *
-     * @param index of the log entry that does
+     * @param index the index of the log entry that removes it
      */
     public void removeRole(Batch batch, String name, long index) {
         for (Token token : List.copyOf(tokens.values())) {
@@ -195,7 +200,7 @@ public final class Tokens {
         batch.delete(Family.META, row(ROLE, name));
     }
 
-    /** Notes that users or roles were changed. */
+    /** Raises the revision of the accounts after a change, and stores whether authentication is on. */
     public void changed(Batch batch, boolean isOnNow) {
         isOn = isOnNow;
         revision++;
@@ -214,7 +219,7 @@ public final class Tokens {
         return isOn;
     }
 
-    /** As they are now, for any thread. */
+    /** An immutable copy of the current accounts, which any thread may read. */
     public Accounts all() {
         if (copy == null) {
             copy = new Accounts(

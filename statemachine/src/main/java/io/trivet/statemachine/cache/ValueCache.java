@@ -9,31 +9,36 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The long values that were written or read last, in a ring outside the heap. It takes its memory as it fills. See decision 0030.
+ * Caches the most recently written or read long values in a ring buffer off the heap. It allocates its memory as it
+ * fills. See decision 0030.
  *
- * <p>The value of a change never changes, so a write takes nothing out. Where a {@link ValueRef} may come to name another value, a new
- * {@link Generation} begins, which sees nothing of the earlier ones.
+ * <p>The value of a change is immutable, so a write invalidates nothing. Whenever a {@link ValueRef} may come to name
+ * another value, as after a snapshot is installed, a new {@link Generation} must begin. It sees nothing of the earlier
+ * ones.
  *
- * <p>A <i>position</i> counts the bytes that have passed through the ring, so it is never used again. A writer raises {@link #end} before it
- * overwrites anything. A reader copies a value out, and then checks that the end has not come round to it. So readers take no lock. A writer
- * that finds another one at work leaves its value out. Any thread.
+ * <p>A <i>position</i> counts all bytes that have passed through the ring, so it is never reused. A writer raises
+ * {@link #end} before it overwrites anything. A reader copies a value out, and then checks that the end has not wrapped
+ * around to it. So readers take no lock. A writer that finds another one at work does not cache its value. Any thread.
  */
 public final class ValueCache {
     private static final int MAX_CHUNK_BYTES = 256 << 10;
 
-    /** A value's {@link ValueRef} stands before it. Entries begin at multiples of this, so a header lies within one chunk. */
+    /**
+     * The size of the {@link ValueRef} that precedes each value. Entries are aligned to this size, so a header lies
+     * within one chunk.
+     */
     private static final int HEADER_BYTES = 16;
 
     private static final int ORDINAL_AT = Long.BYTES;
     private static final int LENGTH_AT = ORDINAL_AT + Integer.BYTES;
 
-    /** A value that would take more than this part of the ring is left out. */
+    /** A value that would take more than this fraction (1/n) of the ring is not cached. */
     private static final int LARGEST_PART = 8;
 
-    /** The slots of the index in which a value may be. */
+    /** The number of index slots in which a value may be. */
     private static final int WAYS = 4;
 
-    /** Half of the shortest value. */
+    /** The ring's bytes per index slot: half the size of the shortest value. */
     private static final int BYTES_A_SLOT = 512;
 
     private final int chunkBytes;
@@ -52,10 +57,13 @@ public final class ValueCache {
 
     private volatile Generation current;
 
-    /** How much of the ring is used: less than all once the JVM has refused memory. Guarded by {@link #writing}. */
+    /**
+     * How much of the ring is usable: less than its capacity once the JVM has refused memory. Guarded by
+     * {@link #writing}.
+     */
     private long usable;
 
-    /** @param bytes how much direct memory it may take, and a 64th of that in the heap; with 0 it holds nothing */
+    /** @param bytes the maximum direct memory; the index takes a 64th of that on the heap. With 0, nothing is cached */
     public ValueCache(long bytes) {
         chunkBytes = (int) Math.max(HEADER_BYTES, Math.min(MAX_CHUNK_BYTES, bytes - bytes % HEADER_BYTES));
         chunks = new ByteBuffer[Math.toIntExact(bytes / chunkBytes)];
@@ -66,7 +74,7 @@ public final class ValueCache {
         current = new Generation(capacity);
     }
 
-    /** Forgets all values, and keeps the memory. Earlier generations find and add nothing from now on. */
+    /** Starts a new, empty generation, and keeps the memory. Earlier generations find and add nothing from now on. */
     public Generation renew() {
         writing.lock();
         try {
@@ -77,17 +85,15 @@ public final class ValueCache {
         }
     }
 
-    /** How many values were found since it was made. */
     public long hits() {
         return hits.sum();
     }
 
-    /** How many values were looked for in vain since it was made. */
     public long misses() {
         return misses.sum();
     }
 
-    /** The cache for a time in which each {@link ValueRef} names one value. */
+    /** The cache during a period in which each {@link ValueRef} names exactly one value. */
     public final class Generation {
         private final long start;
 
@@ -100,7 +106,10 @@ public final class ValueCache {
             return renew();
         }
 
-        /** Copies a value to a place in an array. Returns false if it is not here; the place may then hold anything. */
+        /**
+         * Copies a value into an array at an offset. Returns false on a miss; that part of the array may then hold
+         * anything.
+         */
         public boolean read(ValueRef ref, byte[] into, int at) {
             long position = find(ref);
             if (position != 0) {
@@ -112,7 +121,7 @@ public final class ValueCache {
             return isFound;
         }
 
-        /** A value; null if it is not here. */
+        /** Returns a value, or null on a miss. */
         public byte @Nullable [] get(ValueRef ref) {
             if (find(ref) == 0) {
                 misses.increment();
@@ -122,7 +131,7 @@ public final class ValueCache {
             return read(ref, value, 0) ? value : null;
         }
 
-        /** Adds a value that is in the database, or does nothing. */
+        /** Caches a value, which must be in the database. Best effort: it may do nothing. */
         public void put(ValueRef ref, byte[] value) {
             if (value.length == ref.length() && value.length < capacity / LARGEST_PART && writing.tryLock()) {
                 try {
@@ -135,7 +144,7 @@ public final class ValueCache {
             }
         }
 
-        /** The position of a value's entry, or 0. It counts only if the entry is still intact afterwards. */
+        /** The position of a value's entry, or 0. It is valid only if the entry is still intact afterwards. */
         private long find(ValueRef ref) {
             AtomicLongArray slots = index;
             if (slots == null) {
@@ -170,7 +179,7 @@ public final class ValueCache {
             ByteBuffer chunk = chunks[chunk(position + done)];
             int offset = offset(position + done);
             int bytes = Math.min(length - done, chunkBytes - offset);
-            if (chunk != null) { // else the header was being overwritten, which the caller finds out
+            if (chunk != null) { // else the header was being overwritten, which the caller detects
                 chunk.get(offset, into, at + done, bytes);
             }
             done += bytes;
@@ -199,7 +208,7 @@ public final class ValueCache {
         addToIndex(ref, position);
     }
 
-    /** Returns whether all chunks of an entry are there. */
+    /** Allocates the chunks that an entry needs. Returns whether it succeeded. */
     private boolean allocate(long position, int size) {
         for (int chunk = chunk(position); chunk <= chunk(position + size - 1); chunk++) {
             try {
@@ -212,7 +221,7 @@ public final class ValueCache {
         return true;
     }
 
-    /** In place of the oldest entry of its slots. */
+    /** Indexes an entry, replacing the oldest one in its slots. */
     private void addToIndex(ValueRef ref, long position) {
         AtomicLongArray slots = index;
         if (slots == null) {

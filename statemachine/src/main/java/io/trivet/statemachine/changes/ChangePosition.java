@@ -1,10 +1,10 @@
 package io.trivet.statemachine.changes;
 
 /**
- * Where a change stands among all others.
+ * The position of a change in the history.
  *
- * @param revision that made it
- * @param ordinal among those of the revision, from 0
+ * @param revision the revision that made it
+ * @param ordinal its position within that revision, from 0
  */
 public record ChangePosition(long revision, int ordinal) {
     public boolean isBefore(ChangePosition other) {

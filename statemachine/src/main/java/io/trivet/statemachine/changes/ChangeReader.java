@@ -19,13 +19,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a page of changes from one view of the store. One thread, once.
+ * Reads a page of changes from one view of the store. Single use, one thread.
  *
- * <p>A change holds the record before it, not the one that it wrote. That one is what the key's next change holds, or, behind the
- * last change that was read, the key's record at that moment.
+ * <p>A change holds the previous record, not the one that it wrote. The written record is in the key's next change or,
+ * after the last change that was read, is the key's record at that moment.
  */
 public final class ChangeReader {
-    /** A page ends after so many changes, or so many bytes of them, wanted or not, so that the view is not held for long. */
+    /**
+     * A page stops after examining this many changes, or {@link #MAX_READ_BYTES}, so that the view is not held for
+     * long. Changes that do not match count too.
+     */
     private static final int MAX_STEPS = 20_000;
 
     private static final long MAX_READ_BYTES = 16 << 20;
@@ -37,7 +40,7 @@ public final class ChangeReader {
     private final ChangesRequest request;
     private final List<Found> found = new ArrayList<>();
 
-    /** The place where the next page begins. */
+    /** With {@link #ordinal}, the position at which the next page begins. */
     private long revision;
 
     private int ordinal;
@@ -83,7 +86,10 @@ public final class ChangeReader {
         return upTo(revision, ordinal, changes);
     }
 
-    /** Only the first revision of a page can be in parts: another one is left to the next page, whole. */
+    /**
+     * Builds the page up to a position. Only its first revision may be split; any other moves to the next page as a
+     * whole.
+     */
     private ChangesResult.Page upTo(long next, int nextOrdinal, List<KeyChange> changes) {
         if (next == request.revision()) {
             return new ChangesResult.Page(changes, next, nextOrdinal);
@@ -127,7 +133,7 @@ public final class ChangeReader {
         }
     }
 
-    /** For each change the record that the key's next one superseded; null where none was found. */
+    /** The row that each change wrote, taken from the key's next change; null if that was not read. */
     private List<byte @Nullable []> nextRows() {
         List<byte @Nullable []> rows = new ArrayList<>(Collections.nCopies(found.size(), null));
         Map<ByteBuffer, Change> later = new HashMap<>();

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
  * @param revision the first revision
  * @param ordinal the first change of that revision
  * @param keys the keys whose changes are wanted
- * @param maxRevisions a page ends before it has changes of more revisions
- * @param maxBytes a page ends with the change that makes its keys and records so long
+ * @param maxRevisions the maximum number of revisions with changes in a page
+ * @param maxBytes a page ends with the change that brings its keys and records to this size
  */
 public record ChangesRequest(long revision, int ordinal, Predicate<byte[]> keys, int maxRevisions, long maxBytes) {}

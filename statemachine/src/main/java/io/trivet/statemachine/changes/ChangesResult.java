@@ -2,15 +2,15 @@ package io.trivet.statemachine.changes;
 
 import java.util.List;
 
-/** What a look for changes found, or why it cannot look. */
+/** A page of changes, or the reason why it cannot be read. */
 public sealed interface ChangesResult {
 
     /**
-     * The wanted ones among the changes up to some place. A revision is whole, unless it is too long for a page.
+     * The matching changes up to some position. A revision is complete, unless it is too large for a page.
      *
-     * @param changes in their order; may be empty, also when more follow
-     * @param revision where to go on; behind the newest revision when nothing is left
-     * @param ordinal the change of that revision to go on with
+     * @param changes in order; may be empty even when more follow
+     * @param revision where to continue; after the newest revision when nothing is left
+     * @param ordinal the change of that revision at which to continue
      */
     record Page(List<KeyChange> changes, long revision, int ordinal) implements ChangesResult {}
 

@@ -11,20 +11,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a revision did to one key, with the record from before and the one from after it. The apply thread makes it of arrays that it has,
- * and only those that ask for a record decode it.
+ * What a revision did to one key, with the records before and after. The apply thread builds it from arrays that it
+ * already has, and a record is decoded only on demand.
  *
- * @param ordinal the place of the change among those of its revision, from 0
- * @param row the row of the record that it wrote, null when the key has none any more
+ * @param ordinal the position of the change within its revision, from 0
+ * @param row the row of the record that it wrote, null when the key was deleted
  */
 public record KeyChange(long revision, int ordinal, Change change, byte @Nullable [] row) {
 
-    /** A record that a watch begins with, as if it were new. */
+    /** Presents an existing record as newly created, for the initial state of a watch. */
     public static KeyChange created(long revision, int ordinal, byte[] key, KeyRecord record) {
         return new KeyChange(revision, ordinal, new Change(Kind.PUT, key, null), RecordCodec.encode(record));
     }
 
-    /** The same with the values that are stored apart.  */
+    /** Returns a copy whose rows have their long values inlined. */
     public KeyChange whole(LongValues values) {
         return new KeyChange(revision, ordinal, values.whole(change), values.whole(row));
     }
@@ -42,12 +42,12 @@ public record KeyChange(long revision, int ordinal, Change change, byte @Nullabl
         return row == null ? null : RecordCodec.decode(row);
     }
 
-    /** As {@link #record}, without a copy of the value. */
+    /** The fields of {@link #record}, without copying the value. */
     public @Nullable RecordFields fields() {
         return row == null ? null : RecordCodec.fields(row);
     }
 
-    /** As {@link #previous}, without a copy of the value. */
+    /** The fields of {@link #previous}, without copying the value. */
     public @Nullable RecordFields previousFields() {
         byte[] previous = change.previous();
         return previous == null ? null : RecordCodec.fields(previous);
@@ -64,19 +64,18 @@ public record KeyChange(long revision, int ordinal, Change change, byte @Nullabl
         return previous == null ? null : RecordCodec.decode(previous);
     }
 
-    /** The holder of the lock that the key has become; null when it is none. */
+    /** The lock holder of the written record; null when it is not a lock. */
     public @Nullable Holder holder() {
         return row == null || !RecordCodec.isLock(row)
                 ? null
                 : RecordCodec.decodeWithoutValue(row).holder();
     }
 
-    /** How many bytes its key and its records have. */
+    /** The total size of its key and both records. */
     public int bytes() {
         return change.key().length + RecordCodec.wholeBytes(change.previous()) + RecordCodec.wholeBytes(row);
     }
 
-    /** The sum of their {@link #bytes()}. */
     public static long totalBytes(List<KeyChange> changes) {
         long bytes = 0;
         for (KeyChange change : changes) {

@@ -1,4 +1,4 @@
-/** What each revision has changed, read from one revision on. */
+/** Reads the changes of each revision, from a given revision on. */
 @NullMarked
 package io.trivet.statemachine.changes;
 

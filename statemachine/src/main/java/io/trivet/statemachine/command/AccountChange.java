@@ -2,15 +2,13 @@ package io.trivet.statemachine.command;
 
 import java.util.List;
 
-/** One change of users and roles, or of whether they count. Arrays are not copied. */
+/** One change to users or roles, or to whether authentication is on. Arrays are not copied. */
 public sealed interface AccountChange {
 
     /** Writes what {@link #read} reads. */
     void write(ByteWriter out);
 
-    /**
-     * Turns authentication on or off. While it is on, users count, and a write of a client needs a token.
-     */
+    /** Turns authentication on or off. While it is on, users are in effect, and a client's write needs a token. */
     record Enable(boolean isOn) implements AccountChange {
         private static final int KIND = 1;
 
@@ -21,9 +19,9 @@ public sealed interface AccountChange {
     }
 
     /**
-     * Makes a user, or changes the one with this id.
+     * Creates a user, or replaces the one with this id.
      *
-     * @param id of the token that the user is
+     * @param id the id of the token that represents the user
      * @param hash SHA-256 of its secret
      */
     record PutUser(String id, String name, byte[] hash, Login login) implements AccountChange {
@@ -44,7 +42,7 @@ public sealed interface AccountChange {
         }
     }
 
-    /** Makes a role, or gives it other permissions. */
+    /** Creates a role, or replaces its permissions. */
     record PutRole(Role role) implements AccountChange {
         private static final int KIND = 4;
 
@@ -54,7 +52,7 @@ public sealed interface AccountChange {
         }
     }
 
-    /** Deletes a role, and takes it from all users. */
+    /** Deletes a role, and removes it from all users. */
     record DeleteRole(String name) implements AccountChange {
         private static final int KIND = 5;
 
@@ -65,12 +63,14 @@ public sealed interface AccountChange {
     }
 
     /**
-     * What a token has that is a user: a password, from which its secret follows, and roles, which say what it allows.
+     * The part of a token that makes it a user: a password, from which its secret is derived, and the roles that give
+     * it permissions.
      *
-     * @param salt makes equal passwords have different secrets; empty for a user without a password. From the sixth release on it is the
-     *     password's bcrypt hash, as etcd keeps it
-     * @param rounds how often the password is hashed; 0 for one from etcd that was not used yet, so that its secret is not known
-     * @param roles their names, sorted
+     * @param salt gives equal passwords different secrets; empty for a user without a password. From the sixth release
+     *     on it is the password's bcrypt hash, as etcd keeps it
+     * @param rounds how often the password is hashed; 0 for a password from etcd that has not been used yet, so that
+     *     its secret is unknown
+     * @param roles the names of its roles, sorted
      */
     record Login(byte[] salt, int rounds, List<String> roles) {
 
@@ -83,12 +83,12 @@ public sealed interface AccountChange {
             return salt.length > 0;
         }
 
-        /** Whether only its bcrypt hash is known. */
+        /** Whether only the password's bcrypt hash is known. */
         public boolean awaitsFirstUse() {
             return hasPassword() && rounds == 0;
         }
 
-        /** The same user with other roles. */
+        /** Returns a copy with other roles. */
         public Login with(List<String> others) {
             return new Login(salt, rounds, others);
         }
@@ -104,9 +104,9 @@ public sealed interface AccountChange {
     }
 
     /**
-     * Permissions with a name, for users.
+     * A named set of permissions for users.
      *
-     * @param version the index of the log entry that has changed it last; 0 in the command that does
+     * @param version the index of the log entry that last changed it; 0 in the command that changes it
      */
     record Role(String name, List<Permission> allow, long version) {
         /** The role that allows everything, whatever its permissions are. */

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reads big-endian fields and checks every one against the bytes that are left before anything is allocated. Leaves the
- * position of the buffer it is made of alone. One thread.
+ * Reads big-endian fields, and checks each against the remaining bytes before it allocates anything. Does not move the
+ * position of the source buffer. One thread.
  */
 public final class ByteReader {
     private final ByteBuffer data;
@@ -54,7 +54,7 @@ public final class ByteReader {
         return value == 1;
     }
 
-    /** A whole number from 0. */
+    /** Reads an int that must not be negative. */
     public int size() {
         need(Integer.BYTES);
         int value = data.getInt();
@@ -62,7 +62,7 @@ public final class ByteReader {
         return value;
     }
 
-    /** A whole number from 1. */
+    /** Reads an int that must be positive. */
     public int positive() {
         need(Integer.BYTES);
         int value = data.getInt();
@@ -82,7 +82,7 @@ public final class ByteReader {
         return data.getLong();
     }
 
-    /** A number that is never negative. */
+    /** Reads a long that must not be negative. */
     public long counter() {
         long value = number();
         check(value >= 0, "a counter of ", value);
@@ -95,14 +95,14 @@ public final class ByteReader {
         return bytes;
     }
 
-    /** Passes what {@link #bytes} or {@link #text} would read, and returns its length. */
+    /** Skips what {@link #bytes} or {@link #text} would read, and returns its length. */
     public int skipBytes() {
         int length = count(1);
         data.position(data.position() + length);
         return length;
     }
 
-    /** As {@link #bytes}, but not copied: they have a format of their own. */
+    /** Reads like {@link #bytes}, but returns a slice without copying, for bytes that have a format of their own. */
     public ByteBuffer part() {
         int length = count(1);
         ByteBuffer part = data.slice(data.position(), length);
@@ -110,7 +110,7 @@ public final class ByteReader {
         return part;
     }
 
-    /** One of an enum's constants, by its order. */
+    /** Reads an enum constant by its ordinal. */
     <T> T constant(T[] constants) {
         int ordinal = unsignedByte();
         check(ordinal < constants.length, "a constant of number ", ordinal);
@@ -123,7 +123,7 @@ public final class ByteReader {
         return key;
     }
 
-    /** @param bytesEach how many an item takes at least */
+    /** @param bytesEach the minimum size of an item */
     public <T> List<T> list(int bytesEach, Function<ByteReader, T> read) {
         int count = count(bytesEach);
         List<T> items = new ArrayList<>(count);
@@ -156,7 +156,10 @@ public final class ByteReader {
         }
     }
 
-    /** For a problem that ends with a number. Makes the text only on failure, because that takes longer than reading a field. */
+    /**
+     * Checks a condition whose message ends with a number. Builds the message only on failure, because that takes
+     * longer than reading a field.
+     */
     public void check(boolean holds, String problem, long number) {
         if (!holds) {
             throw malformed(problem + number);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class ByteWriter {
     private ByteBuffer data;
 
-    /** @param expectedBytes the size to start with; no limit */
+    /** @param expectedBytes the initial capacity, not a limit */
     public ByteWriter(int expectedBytes) {
         data = ByteBuffer.allocate(expectedBytes);
     }
@@ -44,12 +44,12 @@ public final class ByteWriter {
         return number(value);
     }
 
-    /** The length, then the bytes. */
+    /** Writes the length, then the bytes. */
     public ByteWriter bytes(byte[] value) {
         return count(value.length).raw(value);
     }
 
-    /** Whether there are any, then the same as {@link #bytes}. */
+    /** Writes a presence flag, followed by {@link #bytes} if the value is not null. */
     public ByteWriter optionalBytes(byte @Nullable [] value) {
         return value == null ? bool(false) : bool(true).bytes(value);
     }
@@ -66,7 +66,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** The length of what a function writes, then that. */
+    /** Writes a function's output, prefixed with its length. */
     public ByteWriter part(Consumer<ByteWriter> write) {
         count(0);
         int start = data.position();

@@ -3,9 +3,7 @@ package io.trivet.statemachine.command;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * One change asked of the store. Arrays are not copied: a command owns those that it is made of.
- */
+/** One requested change to the store. Arrays are not copied: a command owns those that it is given. */
 public sealed interface Command {
 
     /** Writes what {@link ProposalCodec} reads: the kind, then the fields. */
@@ -16,12 +14,12 @@ public sealed interface Command {
         return Write.FIXED_BYTES;
     }
 
-    /** The {@link Level} that a cluster must have for this to get into its log. */
+    /** The minimum cluster {@link Level} at which this command may enter the log. */
     default int level() {
         return Level.OLDEST;
     }
 
-    /** Whether a log entry may hold others beside it. */
+    /** Whether this command may share a log entry with others. */
     default boolean sharesEntry() {
         return true;
     }
@@ -31,9 +29,9 @@ public sealed interface Command {
      *
      * @param key 1 or more bytes
      * @param value the bytes, possibly none
-     * @param contentType the media type that a read gives back with the value, as the client wrote it
+     * @param contentType the media type that a read returns with the value, as the client wrote it
      * @param condition what must hold of the current record, or the put is refused
-     * @param lifetime how long the record stays
+     * @param lifetime when the record expires
      */
     record Put(byte[] key, byte[] value, String contentType, Condition condition, Lifetime lifetime)
             implements Command {
@@ -43,7 +41,7 @@ public sealed interface Command {
 
         static final int KIND = 1;
 
-        /** The lifetime follows, then the same as without one. */
+        /** A prefix: the lifetime follows, then a plain put. */
         static final int KIND_WITH_LIFETIME = 8;
 
         @Override
@@ -78,7 +76,7 @@ public sealed interface Command {
             return Write.FIXED_BYTES + key.length + value.length + contentType.length();
         }
 
-        /** Writes a record that stays until it is deleted. */
+        /** Writes a record that never expires. */
         public Put(byte[] key, byte[] value, String contentType, Condition condition) {
             this(key, value, contentType, condition, Lifetime.FOREVER);
         }
@@ -120,26 +118,26 @@ public sealed interface Command {
     }
 
     /**
-     * Does one of two lists of operations, all at one revision. Where nothing can change, none is taken.
+     * Runs one of two lists of operations, all at one revision. Takes no revision if nothing changes.
      *
-     * @param compare what must all hold for {@code then} to be done
-     * @param otherwise what is done if it does not
-     * @param answer how the client gets the results, whose size is limited; within another transaction it does not count
+     * @param compare the conditions that must all hold for {@code then} to run
+     * @param otherwise runs if any does not
+     * @param answer the format in which the client receives the results, whose size is limited; ignored in a nested
+     *     transaction
      */
     record Transaction(List<Comparison> compare, List<Operation> then, List<Operation> otherwise, Answer answer)
             implements Command {
         static final int KIND = 6;
 
-        /** The same fields, of one that is answered in protobuf. */
+        /** A transaction with the same fields, whose response is in protobuf. */
         static final int KIND_FOR_PROTOBUF = 30;
 
-        /** The format of an answer. */
         public enum Answer {
             JSON,
             PROTOBUF
         }
 
-        /** One that is answered in JSON. */
+        /** Creates a transaction whose response is in JSON. */
         public Transaction(List<Comparison> compare, List<Operation> then, List<Operation> otherwise) {
             this(compare, then, otherwise, Answer.JSON);
         }
@@ -160,12 +158,12 @@ public sealed interface Command {
                     in.list(Operation.LEAST_BYTES, Operation::read));
         }
 
-        /** The same transaction, answered in protobuf. */
+        /** Returns a copy whose response is in protobuf. */
         public Transaction inProtobuf() {
             return new Transaction(compare, then, otherwise, Answer.PROTOBUF);
         }
 
-        /** The same transaction, which does nothing if the comparisons do not hold. */
+        /** Returns a copy that does nothing if the comparisons do not hold. */
         public Transaction withoutElse() {
             return new Transaction(compare, then, List.of(), answer);
         }
@@ -188,17 +186,17 @@ public sealed interface Command {
             return Stream.concat(then.stream(), otherwise.stream());
         }
 
-        /** Those of both lists, and of the transactions among them. */
+        /** The operations of both branches, with nested transactions flattened. */
         public Stream<Operation> operations() {
             return own().flatMap(Operation::steps);
         }
 
-        /** All comparisons, also of the transactions within it. */
+        /** All comparisons, including those of nested transactions. */
         public Stream<Comparison> comparisons() {
             return Stream.concat(compare.stream(), own().flatMap(Operation::comparisons));
         }
 
-        /** How many comparisons and operations it has, over all levels. */
+        /** The number of comparisons and operations, including nested ones. */
         public long parts() {
             return compare.size() + parts(then) + parts(otherwise);
         }
@@ -213,17 +211,17 @@ public sealed interface Command {
             return parts;
         }
 
-        /** Whether it can change something; one that cannot need not be in the log. */
+        /** Whether it may change anything. A read-only transaction need not go through the log. */
         public boolean isWrite() {
             return own().anyMatch(Operation::isWrite);
         }
 
-        /** Whether a part of it is about a range of keys: it sees only what is in the database. */
+        /** Whether any part covers a range of keys. Such a part sees only rows that are written to the database. */
         public boolean hasRange() {
             return own().anyMatch(Operation::hasRange) || compare.stream().anyMatch(Comparison::hasRange);
         }
 
-        /** One that reads has long results, of which an entry must not have many. */
+        /** A transaction that reads may have large results, and one entry must not produce many of those. */
         @Override
         public boolean sharesEntry() {
             return !hasRange() && own().allMatch(operation -> operation.isWrite() && !operation.returnsRecords());
@@ -231,9 +229,11 @@ public sealed interface Command {
     }
 
     /**
-     * Asks for a lock, which is the record of its key. A request that has waited asks again once the lock was handed over, and then has it for good.
+     * Requests a lock, which is the record of its key. A queued request is repeated after the lock was handed over to
+     * it, which confirms the grant.
      *
-     * @param waits whether to wait if another client has it; if not, a place in the queue is given up
+     * @param waits whether to queue if another client holds the lock; if false, the request gives up any place in the
+     *     queue
      */
     record Lock(byte[] key, LockRequest request, boolean waits) implements Command {
         public Lock {
@@ -264,7 +264,7 @@ public sealed interface Command {
         }
     }
 
-    /** Names the requests that still wait for locks; others are passed over after a while. */
+    /** Refreshes the requests that still wait for locks. Others are skipped after a while. */
     record KeepWaiting(List<LockTicket> tickets) implements Command {
         static final int KIND = 16;
 
@@ -285,7 +285,7 @@ public sealed interface Command {
                             .sum();
         }
 
-        /** What a request for a lock has in its queue; see {@link LockRequest#ticket}. */
+        /** Identifies a request in a lock's queue; see {@link LockRequest#ticket}. */
         public record LockTicket(byte[] key, byte[] ticket) {
             public LockTicket {
                 Valid.key(key);
@@ -300,11 +300,11 @@ public sealed interface Command {
     }
 
     /**
-     * Has the time of a lock begin anew. Takes no revision.
+     * Restarts a lock's TTL. Takes no revision.
      *
      * @param fencingToken the create revision that the lock's record must have
-     * @param ttlMillis how long it lasts from now on, 0 for as long as before
-     * @param ttl the same as the client wrote it, to be repeated
+     * @param ttlMillis the new TTL, or 0 to keep the current one
+     * @param ttl the TTL as the client wrote it, to be echoed
      */
     record RenewLock(byte[] key, long fencingToken, long ttlMillis, String ttl) implements Command {
         public RenewLock {
@@ -330,11 +330,11 @@ public sealed interface Command {
     }
 
     /**
-     * Makes a lease: records that are written with it end when it does, unless it is renewed in time. Takes no revision.
+     * Grants a lease. Unless it is renewed in time, it expires and its records are deleted. Takes no revision.
      *
-     * @param lease the id that the client has chosen, which no other lease may have; 0 to have the store choose one
-     * @param ttlMillis how long it lasts from now on and from each renewal, at least 1
-     * @param ttl the same as the client wrote it, to be repeated
+     * @param lease the id that the client has chosen, which must be unused; 0 to let the store choose one
+     * @param ttlMillis the TTL, counted from now and from each renewal; at least 1
+     * @param ttl the TTL as the client wrote it, to be echoed
      */
     record GrantLease(long lease, long ttlMillis, String ttl) implements Command {
         public GrantLease {
@@ -343,10 +343,10 @@ public sealed interface Command {
 
         static final int KIND = 9;
 
-        /** The id comes first, then the same as without one. */
+        /** A grant whose id precedes the usual fields. */
         static final int KIND_WITH_ID = 21;
 
-        /** Makes a lease whose id the store chooses. */
+        /** Grants a lease whose id the store chooses. */
         public GrantLease(long ttlMillis, String ttl) {
             this(0, ttlMillis, ttl);
         }
@@ -373,7 +373,7 @@ public sealed interface Command {
         }
     }
 
-    /** Has the time of a lease begin anew. Takes no revision. */
+    /** Restarts a lease's TTL. Takes no revision. */
     record RenewLease(long lease) implements Command {
         public RenewLease {
             Valid.counters(lease);
@@ -392,7 +392,7 @@ public sealed interface Command {
         }
     }
 
-    /** Ends a lease, and deletes its records at one revision. */
+    /** Revokes a lease, and deletes its records at one revision. */
     record EndLease(long lease) implements Command {
         public EndLease {
             Valid.counters(lease);
@@ -417,10 +417,11 @@ public sealed interface Command {
     }
 
     /**
-     * Ends leases and records whose time is over; the leader has looked for them. Those that were renewed meanwhile stay. An empty
-     * one only has the time of its entry. The records of each lease are deleted at one revision, and the others at one too.
+     * Deletes the leases and records that the leader has found expired. Those renewed since then stay. An empty command
+     * only advances the cluster's time. Each lease's records are deleted at one revision, and all other records at one
+     * revision too.
      *
-     * @param keys of records that have a time of their own
+     * @param keys the keys of records with a TTL of their own
      */
     record Expire(List<byte[]> keys, List<Long> leases) implements Command {
         static final int KIND = 12;
@@ -448,16 +449,16 @@ public sealed interface Command {
 
         @Override
         public boolean sharesEntry() {
-            return false; // it may be about many records
+            return false; // it may delete many records
         }
     }
 
     /**
-     * Makes a token. Takes no revision.
+     * Creates a token. Takes no revision.
      *
      * @param hash SHA-256 of its secret
-     * @param ttlMillis how long it lasts, 0 for ever
-     * @param ttl the same as the client wrote it, to be repeated
+     * @param ttlMillis its TTL, 0 for none
+     * @param ttl the TTL as the client wrote it, to be echoed
      */
     record CreateToken(String id, String name, byte[] hash, List<Permission> allow, long ttlMillis, String ttl)
             implements Command {
@@ -494,7 +495,7 @@ public sealed interface Command {
         }
     }
 
-    /** Gives a token other permissions in place of those that it has. Takes no revision. */
+    /** Replaces a token's permissions. Takes no revision. */
     record ChangeToken(String id, List<Permission> allow) implements Command {
         static final int KIND = 18;
 
@@ -510,11 +511,11 @@ public sealed interface Command {
 
         @Override
         public boolean sharesEntry() {
-            return false; // as above
+            return false; // the index of the entry becomes the token's version
         }
     }
 
-    /** Ends a token. Takes no revision. */
+    /** Revokes a token. Takes no revision. */
     record DeleteToken(String id) implements Command {
         static final int KIND = 19;
 
@@ -532,7 +533,7 @@ public sealed interface Command {
     /**
      * Changes users and roles, unless another change came first. Takes no revision of the store.
      *
-     * @param revision that of the accounts for which the change was decided
+     * @param revision the revision of the accounts against which the change was validated
      */
     record ChangeAccounts(long revision, AccountChange change) implements Command {
         static final int KIND = 24;
@@ -554,11 +555,12 @@ public sealed interface Command {
     }
 
     /**
-     * Forgets everything that no read at {@code revision} or later can see. Changes no record and takes no revision.
+     * Deletes the history that no read at {@code revision} or later can see. Changes no record and takes no revision.
      *
      * @param revision the oldest revision that stays readable; values above the store's revision mean the store's
      *     revision, values at or below the compacted revision compact nothing
-     * @param isAutomatic whether the cluster has decided it, and no client. The store then keeps a summary, by which quiet watches go on
+     * @param isAutomatic whether the cluster started it, rather than a client. The store then keeps a summary of
+     *     deletions, which lets watches of unchanged ranges resume
      */
     record Compact(long revision, boolean isAutomatic) implements Command {
         public Compact {
@@ -590,15 +592,14 @@ public sealed interface Command {
     }
 
     /**
-     * Sets the members, if they were not changed in the meantime. Changes no record and takes no revision.
+     * Sets the members, unless another change came first. Changes no record and takes no revision.
      *
-     * @param membership what is to be; its index is that of the membership which it follows, and if another stands, then
-     *     nothing changes
+     * @param membership the new membership. Its index must be that of the current membership, or nothing changes
      */
     record ChangeMembers(Membership membership) implements Command {
         static final int KIND = 4;
 
-        /** Where there are observers. */
+        /** The kind for a membership that has observers. */
         static final int KIND_WITH_OBSERVERS = 22;
 
         @Override
@@ -618,11 +619,11 @@ public sealed interface Command {
     }
 
     /**
-     * Raises the cluster's level, and never lowers it. Changes no record, and takes no revision but the first: from {@link
-     * Level#THIRD_RELEASE} on no store is at revision 0. The one command that a cluster gets before it has its level: the leader
-     * proposes it when all members understand it.
+     * Raises the cluster's level, and never lowers it. Changes no record, and takes no revision except revision 1: from
+     * {@link Level#THIRD_RELEASE} on no store is at revision 0. This is the only command that enters the log before the
+     * cluster has the level that it needs: the leader proposes it when all members understand it.
      *
-     * @param level the new one, above {@link Level#OLDEST}
+     * @param level the new level, above {@link Level#OLDEST}
      */
     record RaiseLevel(int level) implements Command {
         static final int KIND = 5;
@@ -651,12 +652,13 @@ public sealed interface Command {
     }
 
     /**
-     * Makes the store that of a new cluster, which the members that are left of the old one form. Raises the level to {@link
-     * Level#FIFTH_RELEASE} as {@link RaiseLevel} does, then raises the revision, compacts up to it, and sets the members. Changes
-     * no record. No leader proposes it: a stopped node appends it to its own log, whatever level its store has.
+     * Hands the store to a new cluster, formed by the surviving members of the old one. Raises the level to
+     * {@link Level#FIFTH_RELEASE} as {@link RaiseLevel} does, then raises the revision, compacts up to it, and sets the
+     * members. Changes no record. No leader proposes it: a stopped node appends it to its own log, whatever level its
+     * store has.
      *
-     * @param bump by how much the revision rises, so that the new cluster gives no revision that the old one has given
-     * @param membership what is to be, whichever stands; its index does not matter
+     * @param bump how far the revision rises, so that the new cluster reuses no revision of the old one
+     * @param membership the new membership, set unconditionally; its index is ignored
      */
     record TakeOver(long bump, Membership membership) implements Command {
         public TakeOver {
@@ -677,15 +679,15 @@ public sealed interface Command {
 
         @Override
         public boolean sharesEntry() {
-            return false; // it is written by itself, and the index of the entry becomes that of the membership
+            return false; // it is a batch of its own, and the index of the entry becomes that of the membership
         }
     }
 
     /**
-     * Has each replica compute the digest of its content right after this entry, and compare it with the others. Changes no record and
-     * takes no revision.
+     * Starts a consistency check: each replica computes the digest of its content right after this entry, and the
+     * digests are compared. Changes no record and takes no revision.
      *
-     * @param scrubs whether each one also reads all its files at once, as an operator has asked
+     * @param scrubs whether each replica also verifies all its files immediately, at an operator's request
      */
     record Check(boolean scrubs) implements Command {
         static final int KIND = 32;
@@ -731,7 +733,7 @@ public sealed interface Command {
 
         @Override
         public boolean sharesEntry() {
-            return false; // it is written by itself
+            return false; // it is a batch of its own
         }
     }
 }

@@ -2,23 +2,23 @@ package io.trivet.statemachine.command;
 
 import java.util.Arrays;
 
-/** What must hold of the records in a range, mostly of one key's, at the beginning of a transaction. */
-@SuppressWarnings("EnumOrdinal") // fields and relations are written by their order
+/** A condition on the records of a range, usually of one key, at the start of a transaction. */
+@SuppressWarnings("EnumOrdinal") // fields and relations are encoded by ordinal
 public sealed interface Comparison {
     int LEAST_BYTES = 2;
 
-    /** The end of the range follows, if it has one, then the same as for its first key alone. */
+    /** A prefix: the range's end follows, if it has one, then the comparison as encoded for its first key. */
     int WITH_RANGE = 4;
 
-    /** The keys that it is about. */
+    /** The keys that it compares. */
     KeyRange range();
 
-    /** Whether it is about a range of keys, and not about one. */
+    /** Whether it covers a range rather than a single key. */
     default boolean hasRange() {
         return !range().isKey();
     }
 
-    /** The {@link Level} that a cluster must have for a transaction with it. */
+    /** The minimum cluster {@link Level} for a transaction with this comparison. */
     int level();
 
     /** Writes what {@link #read} reads: the kind, then the fields. */
@@ -54,9 +54,10 @@ public sealed interface Comparison {
     }
 
     /**
-     * The values of all records in a range stand to another in a relation, by the order of their bytes. There must be one.
+     * Compares the value of every record in a range with a given value, in byte order. Fails if the range has no
+     * record.
      *
-     * @param range has a first key, which is not empty
+     * @param range its start must not be empty
      */
     record ValueIs(KeyRange range, Relation relation, byte[] value) implements Comparison {
         public ValueIs {
@@ -96,9 +97,10 @@ public sealed interface Comparison {
     }
 
     /**
-     * A number of all records in a range stands to another in a relation. Where there is no record, the number is 0.
+     * Compares a numeric field of every record in a range with a given number. If the range has no record, the field
+     * counts as 0.
      *
-     * @param range has a first key, which is not empty
+     * @param range its start must not be empty
      */
     record NumberIs(KeyRange range, Field field, Relation relation, long number) implements Comparison {
         public NumberIs {
@@ -152,7 +154,7 @@ public sealed interface Comparison {
         };
     }
 
-    /** Which number. On the wire by their order. */
+    /** The numeric field to compare. Encoded by ordinal. */
     enum Field {
         MOD_REVISION,
         CREATE_REVISION,
@@ -161,7 +163,7 @@ public sealed interface Comparison {
         LEASE
     }
 
-    /** How two numbers stand to each other. On the wire by their order. */
+    /** A comparison operator. Encoded by ordinal. */
     enum Relation {
         EQUAL,
         NOT_EQUAL,

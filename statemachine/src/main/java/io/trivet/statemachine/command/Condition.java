@@ -117,7 +117,7 @@ public sealed interface Condition {
         };
     }
 
-    /** Equal conditions have equal bytes. */
+    /** Sorts the revisions, so that equal conditions have equal bytes. */
     private static List<Long> sorted(Set<Long> revisions) {
         return revisions.stream().sorted().toList();
     }

@@ -12,7 +12,7 @@ public record CopiedRecord(byte[] key, long createRevision, long modRevision, lo
 
     private static final byte[] NONE = {};
 
-    /** @throws IllegalArgumentException when no writes could have made it */
+    /** @throws IllegalArgumentException when no sequence of writes could have produced it */
     public CopiedRecord {
         Valid.key(key);
         Valid.counters(createRevision, modRevision, version, lease);
@@ -21,7 +21,7 @@ public record CopiedRecord(byte[] key, long createRevision, long modRevision, lo
         }
     }
 
-    /** Whether a record can have these numbers: a revision writes a key once at most. */
+    /** Whether these numbers are consistent, given that a revision writes a key at most once. */
     public static boolean isSound(long createRevision, long modRevision, long version) {
         long writesSinceCreation = version - 1;
         long revisionsSinceCreation = modRevision - createRevision;
@@ -39,7 +39,7 @@ public record CopiedRecord(byte[] key, long createRevision, long modRevision, lo
         return version == 0;
     }
 
-    /** How much of a log entry it takes. */
+    /** Its size in a log entry. */
     public int bytes() {
         return LEAST_BYTES + key.length + value.length;
     }

@@ -2,7 +2,10 @@ package io.trivet.statemachine.command;
 
 import org.jspecify.annotations.Nullable;
 
-/** A file was read, and is not what was written: a checksum or a digest differs. Reading it again does not help. */
+/**
+ * Stored data is corrupt: what was read is not what was written, as when a checksum or a digest differs. A retry does
+ * not help.
+ */
 public final class DamagedException extends StoreException {
 
     public DamagedException(String message, @Nullable Throwable cause) {

@@ -1,19 +1,19 @@
 package io.trivet.statemachine.command;
 
 /**
- * Until when a record or a lease stays, by the cluster's time.
+ * When a record or a lease expires, by the cluster's time.
  *
- * @param ttlMillis how long it stays from a renewal on, at least 1
- * @param deadline when that is over
+ * @param ttlMillis the TTL that a renewal restarts, at least 1
+ * @param deadline when the TTL runs out
  */
 public record ExpiryTime(long ttlMillis, long deadline) {
 
-    /** One that begins now. */
+    /** An expiry whose TTL starts now. */
     public static ExpiryTime from(long now, long ttlMillis) {
         return new ExpiryTime(ttlMillis, now + ttlMillis);
     }
 
-    /** How many milliseconds are left: 0 once it is over, however long it is until it is deleted. */
+    /** The remaining milliseconds: 0 once it has expired, even if the deletion is still pending. */
     public long left(long now) {
         return Math.max(0, Math.min(ttlMillis, deadline - now)); // a node's estimate of the time may be a little behind
     }

@@ -5,7 +5,7 @@ package io.trivet.statemachine.command;
  * copied.
  *
  * @param value the client's name for the request, 1 or more bytes
- * @param digest of the request, to refuse another one with the same name
+ * @param digest a digest of the request, to refuse a different one with the same name
  */
 public record IdempotencyKey(byte[] value, byte[] digest) {
     public IdempotencyKey {

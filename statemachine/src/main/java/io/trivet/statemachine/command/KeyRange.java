@@ -7,26 +7,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys from one on and before another, in the order of their bytes. Arrays are not copied.
+ * A half-open range of keys, in unsigned byte order. Arrays are not copied.
  *
- * @param start the first key that may be in it; empty for the first of all
- * @param end the first key behind it; null when there is none
+ * @param start the inclusive start; empty for no lower bound
+ * @param end the exclusive end; null for no upper bound
  */
 public record KeyRange(byte[] start, byte @Nullable [] end) {
-    /** Every key. */
     public static final KeyRange ALL = new KeyRange(new byte[0], null);
 
-    /** The keys that begin with these bytes; with none, every key. */
+    /** The keys with this prefix; all keys if it is empty. */
     public static KeyRange ofPrefix(byte[] prefix) {
         return new KeyRange(prefix, behindPrefix(prefix));
     }
 
-    /** One key alone. */
+    /** The range of a single key. */
     public static KeyRange ofKey(byte[] key) {
         return new KeyRange(key, Arrays.copyOf(key, key.length + 1));
     }
 
-    /** The first key behind all that begin with these bytes; null when there can be none. */
+    /** The first key after all keys with this prefix; null when there is none. */
     public static byte @Nullable [] behindPrefix(byte[] prefix) {
         int length = prefix.length;
         while (length > 0 && prefix[length - 1] == (byte) 0xFF) {
@@ -40,7 +39,7 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
         return behind;
     }
 
-    /** The keys of several ranges as the fewest ranges, in order. */
+    /** Merges ranges into the fewest that cover the same keys, in order. */
     public static List<KeyRange> union(List<KeyRange> ranges) {
         List<KeyRange> sorted = new ArrayList<>(ranges);
         sorted.sort(Comparator.comparing(KeyRange::start, Arrays::compareUnsigned));
@@ -60,13 +59,13 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
         return end != null && Arrays.compareUnsigned(end, key) < 0;
     }
 
-    /** Whether it is one key alone. */
+    /** Whether it is the range of a single key. */
     public boolean isKey() {
         int length = start.length;
         return end != null && end.length == length + 1 && end[length] == 0 && Arrays.mismatch(start, end) == length;
     }
 
-    /** Whether it has all keys that begin with its start. */
+    /** Whether it is exactly the keys that have its start as their prefix. */
     public boolean isPrefix() {
         return Arrays.equals(end, behindPrefix(start));
     }
@@ -80,12 +79,12 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
         return new KeyRange(in.bytes(), in.bool() ? in.bytes() : null);
     }
 
-    /** What is left of the range from a key on. */
+    /** The part of the range from a key on. */
     public KeyRange from(byte[] key) {
         return new KeyRange(key, end);
     }
 
-    /** What is left of the range up to a key, this one included. */
+    /** The part of the range up to a key, inclusive. */
     public KeyRange upTo(byte[] key) {
         return new KeyRange(start, Arrays.copyOf(key, key.length + 1));
     }

@@ -1,22 +1,22 @@
 package io.trivet.statemachine.command;
 
-/** How long a record stays that a write makes. */
+/** When a written record expires. */
 public sealed interface Lifetime {
 
-    /** Until it is deleted. */
+    /** The record never expires. */
     record Forever() implements Lifetime {}
 
-    /** As long as the record that it replaces would have stayed. */
+    /** The record inherits the expiry of the one that it replaces. */
     record Kept() implements Lifetime {}
 
-    /** @param ttlMillis how long, at least 1 */
+    /** @param ttlMillis the record's TTL, at least 1 */
     record Ttl(long ttlMillis) implements Lifetime {
         public Ttl {
             Valid.counters(ttlMillis);
         }
     }
 
-    /** As long as a lease. */
+    /** The record is attached to a lease. */
     record OfLease(long lease) implements Lifetime {
         public OfLease {
             Valid.counters(lease);
@@ -26,12 +26,12 @@ public sealed interface Lifetime {
     Lifetime FOREVER = new Forever();
     Lifetime KEPT = new Kept();
 
-    /** The {@link Level} that a cluster must have for a write with it. */
+    /** The minimum cluster {@link Level} for a write with this lifetime. */
     static int level(Lifetime lifetime) {
         return lifetime instanceof Forever ? Level.OLDEST : Level.EXPIRY;
     }
 
-    /** What can be read again by {@link #read}. */
+    /** Writes what {@link #read} reads. */
     static void write(Lifetime lifetime, ByteWriter out) {
         if (lifetime instanceof Kept) {
             out.unsignedByte(1);
@@ -40,11 +40,11 @@ public sealed interface Lifetime {
         } else if (lifetime instanceof OfLease of) {
             out.unsignedByte(3).number(of.lease());
         } else {
-            throw new AssertionError(lifetime); // one that is unlimited is not written at all
+            throw new AssertionError(lifetime); // FOREVER is never encoded
         }
     }
 
-    /** Reads one that ends. */
+    /** Reads a lifetime other than {@link #FOREVER}. */
     static Lifetime read(ByteReader in) {
         int kind = in.unsignedByte();
         return switch (kind) {

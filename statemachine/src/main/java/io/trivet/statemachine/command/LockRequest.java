@@ -1,13 +1,14 @@
 package io.trivet.statemachine.command;
 
 /**
- * Who wants a lock, and for how long. Arrays are not copied.
+ * A request for a lock. Arrays are not copied.
  *
- * @param ticket names the request among all others, 1 or more bytes: a client that asks again with the same one keeps its place in the queue, and
- *     gets the same lock
- * @param value the value of the record that the lock is
- * @param lifetime how long it is held from the grant on, or from a renewal: {@link Lifetime.Ttl} or {@link Lifetime.OfLease}
- * @param ttl the same as the client wrote it, to be repeated; empty with a lease
+ * @param ticket identifies the request, 1 or more bytes: a client that retries with the same ticket keeps its place in
+ *     the queue, and gets the same lock
+ * @param value the value of the lock's record
+ * @param lifetime how long the lock is held after the grant or a renewal: {@link Lifetime.Ttl} or
+ *     {@link Lifetime.OfLease}
+ * @param ttl the TTL as the client wrote it, to be echoed; empty with a lease
  */
 public record LockRequest(byte[] ticket, byte[] value, String contentType, Lifetime lifetime, String ttl) {
     public LockRequest {

@@ -4,14 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is a member of the cluster and who was.
+ * The current and the removed members of the cluster.
  *
- * @param index the log index of the entry that said so; 0 when no entry has yet
+ * @param index the log index of the entry that set it; 0 when no entry has yet
  * @param members in the order in which they were added
  * @param removed the instances that have been removed and must never take part again
  */
 public record Membership(long index, List<Member> members, List<String> removed) {
-    /** What an empty store holds. */
+    /** The membership of an empty store. */
     public static final Membership NONE = new Membership(0, List.of(), List.of());
 
     private static final int VERSION = 2;
@@ -34,7 +34,7 @@ public record Membership(long index, List<Member> members, List<String> removed)
                 .orElse(null);
     }
 
-    /** Whether a member is listed with an instance, and that is not this one. */
+    /** Whether the member is listed with an instance other than this one. */
     public boolean hasOtherInstance(String id, String instance) {
         Member listed = member(id);
         return listed != null
@@ -66,7 +66,7 @@ public record Membership(long index, List<Member> members, List<String> removed)
         return membership;
     }
 
-    /** Only where there are observers it says who is one, as older builds do not read that. */
+    /** Writes the observer flags only if there are observers, because older builds cannot read them. */
     void write(ByteWriter out) {
         boolean hasObservers = hasObservers();
         out.number(index).count(members.size());

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a migration from etcd; see decision 0032. Each says what it expects of the store, and changes nothing otherwise. So a
- * step may be sent twice, or by two processes. Arrays are not copied.
+ * One step of a migration from etcd; see decision 0032. Each step states the store's expected state, and changes
+ * nothing if that differs. So a step may be sent twice, or by two processes. Arrays are not copied.
  */
 public sealed interface MigrationStep {
 
@@ -19,10 +19,10 @@ public sealed interface MigrationStep {
     }
 
     /**
-     * How far a migration is.
+     * The progress of a migration.
      *
-     * @param revision that of etcd which the copied records have
-     * @param nextKey the first key that is not copied yet, empty for the first of all; null once all are
+     * @param revision the revision of etcd that the copied records reflect
+     * @param nextKey the first key that is not copied yet: empty at the start, null once all are copied
      */
     record Position(long revision, byte @Nullable [] nextKey) {
         public Position(long revision, byte @Nullable [] nextKey) {
@@ -45,10 +45,10 @@ public sealed interface MigrationStep {
     }
 
     /**
-     * Closes a store without records for clients' writes, and begins a copy. In a migration it begins the copy anew, and keeps the
-     * records. Forgets the history.
+     * Starts a copy into a store without records, and blocks clients' writes. During a migration it restarts the copy,
+     * and keeps the records. Deletes the history.
      *
-     * @param revision not below the store's
+     * @param revision at least the store's revision
      */
     record Begin(long revision) implements MigrationStep {
         public Begin {
@@ -64,10 +64,10 @@ public sealed interface MigrationStep {
     }
 
     /**
-     * Writes and deletes records without a history, while not all keys are copied.
+     * Writes and deletes records without history, during the initial copy.
      *
-     * @param from where the migration must be
-     * @param to where it is afterwards
+     * @param from the position at which the migration must be
+     * @param to its position afterwards
      */
     record Copy(Position from, Position to, List<CopiedRecord> records) implements MigrationStep {
         private static final int KIND = 2;
@@ -86,9 +86,9 @@ public sealed interface MigrationStep {
     }
 
     /**
-     * Makes the next revisions as etcd has made them, once all keys are copied.
+     * Replays etcd's next revisions, once all keys are copied.
      *
-     * @param changes of whole revisions, in their order
+     * @param changes the changes of complete revisions, in order
      */
     record Follow(List<CopiedRecord> changes) implements MigrationStep {
         private static final int KIND = 3;
@@ -105,9 +105,10 @@ public sealed interface MigrationStep {
     }
 
     /**
-     * Lets watches begin at the revision with which a copy has ended, as they can where etcd is compacted to that.
+     * Lets watches start at the revision at which the copy completed, as they can in an etcd that is compacted to that
+     * revision.
      *
-     * @param keys all that this revision has changed; each has a record of it
+     * @param keys all keys that this revision has changed; each must have a record with this mod revision
      */
     record Recall(long revision, List<byte[]> keys) implements MigrationStep {
         public Recall {
@@ -128,7 +129,7 @@ public sealed interface MigrationStep {
         }
     }
 
-    /** Makes leases, or sets their time. */
+    /** Creates leases, or sets their remaining time. */
     record SetLeases(List<CopiedLease> leases) implements MigrationStep {
         private static final int KIND = 5;
 
@@ -150,11 +151,11 @@ public sealed interface MigrationStep {
     /**
      * A lease as etcd has it.
      *
-     * @param ttl in seconds; 0 for one that has ended
-     * @param left how many seconds of that
+     * @param ttl in seconds; 0 for a lease that has expired or was revoked
+     * @param left the remaining seconds
      */
     record CopiedLease(long id, long ttl, long left) {
-        /** As in etcd. */
+        /** etcd's maximum TTL, in seconds. */
         public static final long MAX_TTL = 9_000_000_000L;
 
         private static final int BYTES = 3 * Long.BYTES;
@@ -165,9 +166,9 @@ public sealed interface MigrationStep {
     }
 
     /**
-     * Opens the store for clients' writes.
+     * Completes the migration, and unblocks clients' writes.
      *
-     * @param revision at which the store must be, with all keys copied
+     * @param revision the revision at which the store must be, with all keys copied
      * @param accounts roles and users, then whether authentication is on. If there are any, the store must have no users and roles
      */
     record Finish(long revision, List<AccountChange> accounts) implements MigrationStep {
@@ -191,8 +192,9 @@ public sealed interface MigrationStep {
     }
 
     /**
-     * Deletes some of what was copied, from whichever source. When nothing is left, it opens the store for clients' writes. From
-     * {@link Level#EIGHTH_RELEASE} on, deleting records takes a revision. That is compacted at once, so no watch resumes across it.
+     * Deletes some of what was copied, from whichever source. When nothing is left, it unblocks clients' writes. From
+     * {@link Level#EIGHTH_RELEASE} on, deleting records takes a revision. That is compacted at once, so no watch
+     * resumes across it.
      */
     record Abort() implements MigrationStep {
         private static final int KIND = 7;

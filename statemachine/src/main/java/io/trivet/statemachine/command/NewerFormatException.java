@@ -1,6 +1,6 @@
 package io.trivet.statemachine.command;
 
-/** What a newer version of the software has written cannot be read. Only an upgrade of this node helps. */
+/** The data was written by a newer release, and cannot be read. Only an upgrade of this node helps. */
 public final class NewerFormatException extends StoreException {
     /** @param what what is newer, as the first half of a sentence */
     public NewerFormatException(String what) {
@@ -12,7 +12,7 @@ public final class NewerFormatException extends StoreException {
         this(what, version, newest, "upgrade this node");
     }
 
-    /** @param cure the second half of the sentence */
+    /** @param cure the remedy, as the second half of the sentence */
     public NewerFormatException(String what, long version, int newest, String cure) {
         super(what + " version " + version + ", this build reads up to " + newest + ": " + cure);
     }

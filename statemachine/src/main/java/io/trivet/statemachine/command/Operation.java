@@ -4,18 +4,18 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** One step of a transaction. It sees what the steps before it did. Arrays are not copied. */
-@SuppressWarnings("EnumOrdinal") // options are written by their order
+/** One operation of a transaction. It sees the effects of the operations before it. Arrays are not copied. */
+@SuppressWarnings("EnumOrdinal") // options are encoded by ordinal
 public sealed interface Operation {
     int LEAST_BYTES = 2;
 
-    /** The lifetime of what is written follows, then the operation. */
+    /** A prefix: the written record's lifetime follows, then the operation. */
     int WITH_LIFETIME = 8;
 
-    /** {@link Option Options} follow as bits, then the operation. */
+    /** A prefix: {@link Option Options} follow as bits, then the operation. */
     int WITH_OPTIONS = 9;
 
-    /** What a write may ask for beside its normal course. On the wire by their order. */
+    /** The options of a write. Encoded by ordinal. */
     enum Option {
         /** A put leaves the value and its content type as they are. The key must have a record, or the transaction is rejected. */
         KEEP_VALUE,
@@ -33,7 +33,7 @@ public sealed interface Operation {
         return true;
     }
 
-    /** Whether its result has records, which may be long. That of a read has; a write must ask for them. */
+    /** Whether its result contains records, which may be large. A read's always does; a write's only on request. */
     default boolean returnsRecords() {
         return !isWrite();
     }
@@ -41,17 +41,17 @@ public sealed interface Operation {
     /** Writes what {@link #read} reads: the lifetime and the options, if there are any, the kind, and the fields. */
     void write(ByteWriter out);
 
-    /** Whether it is about a range of keys, and not about one. */
+    /** Whether it covers a range rather than a single key. */
     default boolean hasRange() {
         return false;
     }
 
-    /** How long the record stays that it writes, if it writes one. */
+    /** The lifetime of the record that it writes, if it writes one. */
     default Lifetime lifetime() {
         return Lifetime.FOREVER;
     }
 
-    /** The {@link Level} that a cluster must have for a transaction with it. */
+    /** The minimum cluster {@link Level} for a transaction with this operation. */
     default int level() {
         return Math.max(Level.TRANSACTIONS, Lifetime.level(lifetime()));
     }
@@ -61,12 +61,12 @@ public sealed interface Operation {
         return 0;
     }
 
-    /** This one; of a transaction within a transaction those that it consists of. */
+    /** This operation, or for a nested transaction the operations that it consists of. */
     default Stream<Operation> steps() {
         return Stream.of(this);
     }
 
-    /** What is compared for it, by transactions within the transaction. */
+    /** The comparisons of a nested transaction; empty for other operations. */
     default Stream<Comparison> comparisons() {
         return Stream.empty();
     }
@@ -74,7 +74,7 @@ public sealed interface Operation {
     /**
      * Writes a key's record.
      *
-     * @param value of no interest with {@link Option#KEEP_VALUE}, and neither is the content type
+     * @param value ignored with {@link Option#KEEP_VALUE}, as is the content type
      */
     record Put(byte[] key, byte[] value, String contentType, Lifetime lifetime, Set<Option> options)
             implements Operation {
@@ -118,7 +118,10 @@ public sealed interface Operation {
         }
     }
 
-    /** Writes a record at a new key: the prefix, and the transaction's revision in 20 digits. Only one with each prefix. */
+    /**
+     * Writes a record at a new key: the prefix, followed by the transaction's revision in 20 digits. So a transaction
+     * can append only once per prefix.
+     */
     record Append(byte[] prefix, byte[] value, String contentType, Lifetime lifetime) implements Operation {
         public Append {
             Valid.key(prefix);
@@ -146,7 +149,7 @@ public sealed interface Operation {
         }
     }
 
-    /** Adds to the whole number that a key's value is, in decimal text; an absent one counts as 0. */
+    /** Adds to a key's value, which must be a decimal integer. An absent key counts as 0. */
     record Add(byte[] key, long by, Lifetime lifetime) implements Operation {
         public Add {
             Valid.key(key);
@@ -198,7 +201,7 @@ public sealed interface Operation {
     /**
      * Deletes all records of a range.
      *
-     * @param limit how many at most, the first of them; 0 for all
+     * @param limit the maximum number to delete, from the start of the range; 0 for no limit
      */
     record DeleteRange(KeyRange range, int limit, boolean returnsRecords) implements Operation {
         public DeleteRange {
@@ -256,7 +259,7 @@ public sealed interface Operation {
     /**
      * Reads the records of a range.
      *
-     * @param limit how many at most, from 1
+     * @param limit the maximum number of records, at least 1
      * @param values whether the values are wanted
      */
     record ListRange(KeyRange range, int limit, boolean reverse, boolean values) implements Operation {
@@ -286,7 +289,7 @@ public sealed interface Operation {
     /**
      * Reads records of a range as etcd's clients ask for them.
      *
-     * @param revision as of which, without what the transaction has changed; 0 for now
+     * @param revision the revision to read at, which excludes this transaction's changes; 0 for the current state
      */
     record Select(KeyRange range, long revision, RangeFilter filter) implements Operation {
         public Select {
@@ -317,13 +320,16 @@ public sealed interface Operation {
         }
     }
 
-    /** A transaction within a transaction. What it compares is as it was at the beginning of the outermost one. */
+    /** A nested transaction. Its comparisons see the state at the start of the outermost transaction. */
     record Nested(Command.Transaction transaction) implements Operation {
         static final int KIND = 11;
 
         private static final int MAX_DEPTH = 100;
 
-        /** @throws IllegalArgumentException when so many are within each other that their recursion might not end well */
+        /**
+         * @throws IllegalArgumentException when transactions are nested so deeply that recursion could overflow the
+         *     stack
+         */
         public Nested {
             if (depth(transaction) > MAX_DEPTH) {
                 throw new IllegalArgumentException("more than " + MAX_DEPTH + " transactions within each other");
@@ -338,7 +344,7 @@ public sealed interface Operation {
                             .orElse(0);
         }
 
-        /** Never less than it may read or write; {@link #steps} tell more. */
+        /** All keys, as an upper bound; {@link #steps} gives the exact ranges. */
         @Override
         public KeyRange range() {
             return KeyRange.ALL;

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Something that a token lets its bearer do. Arrays are not copied.
  *
- * @param keys that it is about: one, all with a prefix, or in a {@link AccountChange.Role} any range; null where it is not about keys
+ * @param keys the keys that it covers: one key, a prefix, or in a {@link AccountChange.Role} any range; null if the
+ *     access does not concern keys
  */
 public record Permission(Access access, @Nullable KeyRange keys) {
     public static final int LEAST_BYTES = 2 + Integer.BYTES;
@@ -18,10 +19,10 @@ public record Permission(Access access, @Nullable KeyRange keys) {
     private static final byte[] NO_NAME = {};
 
     /**
-     * A permission of a token.
+     * Creates a token's permission.
      *
-     * @param isPrefix whether it is about all keys that begin with the name, and not about the one that is it
-     * @param name of the key; empty where it is not about keys
+     * @param isPrefix whether the name is a prefix rather than a single key
+     * @param name the key or the prefix; empty if the access does not concern keys
      */
     public Permission(Access access, boolean isPrefix, byte[] name) {
         this(access, keys(access, isPrefix, name));
@@ -34,7 +35,7 @@ public record Permission(Access access, @Nullable KeyRange keys) {
         return isPrefix ? KeyRange.ofPrefix(name) : KeyRange.ofKey(name);
     }
 
-    /** What a token allows, in log entries by its number. */
+    /** A kind of access. Log entries encode it by its number. */
     public enum Access {
         /** Reads keys. */
         READ(1),
@@ -42,9 +43,9 @@ public record Permission(Access access, @Nullable KeyRange keys) {
         WRITE(2),
         /** Changes members and the leader, and does all that {@link #BACKUP} does. */
         OPERATE(3),
-        /** Everything, tokens included. */
+        /** Allows everything, including the management of tokens. */
         ADMIN(4),
-        /** Writes keys, and learns nothing of their records. Only a {@link AccountChange.Role} has it. */
+        /** Writes keys, without reading their records. Only a {@link AccountChange.Role} has it. */
         WRITE_ONLY(5),
         /** Takes backups, and archives the log. */
         BACKUP(6);
@@ -55,12 +56,12 @@ public record Permission(Access access, @Nullable KeyRange keys) {
             this.number = number;
         }
 
-        /** Whether it is about some keys. */
+        /** Whether this access applies to a range of keys. */
         public boolean isOfKeys() {
             return this == READ || this == WRITE || this == WRITE_ONLY;
         }
 
-        /** As people write it. */
+        /** The name that users write. */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -77,9 +78,9 @@ public record Permission(Access access, @Nullable KeyRange keys) {
     }
 
     /**
-     * Whether it allows something.
+     * Whether it grants an access.
      *
-     * @param range to which keys, all of them; null for what is not about keys
+     * @param range the keys, all of which it must cover; null for an access that does not concern keys
      */
     public boolean allows(Access wanted, @Nullable KeyRange range) {
         if (access == Access.ADMIN || (access == Access.OPERATE && wanted == Access.BACKUP)) {
@@ -90,7 +91,7 @@ public record Permission(Access access, @Nullable KeyRange keys) {
         return keys == null || (range != null && keys.contains(range));
     }
 
-    /** The {@link Level} from which a token can have all of them. */
+    /** The minimum cluster {@link Level} for a token with these permissions. */
     static int level(List<Permission> allow) {
         return allow.stream().anyMatch(permission -> permission.access == Access.BACKUP)
                 ? Level.EIGHTH_RELEASE

@@ -7,7 +7,7 @@ import java.util.List;
  * the store only this way.
  *
  * @param wallMillis the proposer's wall clock, milliseconds since the epoch, at least 0
- * @param clusterMillis the cluster's time, by which things end; 0 in entries that need none
+ * @param clusterMillis the cluster's time, by which records and leases expire; 0 in entries that need none
  * @param writes one, or several that all {@link Command#sharesEntry share} an entry
  */
 public record Proposal(long wallMillis, long clusterMillis, List<Write> writes) {
@@ -17,7 +17,7 @@ public record Proposal(long wallMillis, long clusterMillis, List<Write> writes) 
         this(wallMillis, 0, writes);
     }
 
-    /** A proposal of one command that is applied in any case. */
+    /** A proposal of one command without a token, an idempotency key or a lock. */
     public Proposal(long wallMillis, Command command) {
         this(wallMillis, List.of(new Write(command)));
     }

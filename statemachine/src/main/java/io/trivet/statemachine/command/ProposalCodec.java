@@ -4,11 +4,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The bytes of a log entry: a format version, the clock, the writes. Whatever one build writes, every later build
- * reads; golden-bytes tests pin it. Equal proposals have equal bytes. Stateless.
+ * Encodes and decodes log entries: a format version, the clock, the writes. Whatever one build writes, every later
+ * build reads; golden-bytes tests pin it. Equal proposals have equal bytes. Stateless.
  */
 public final class ProposalCodec {
-    /** The version of all entries in a cluster of level 5 or higher, and of entries with a command that needs one of these. */
+    /**
+     * The version of all entries in a cluster of level 5 or higher, and of entries with a command that needs such a
+     * level.
+     */
     private static final int THIRD_RELEASE = 6;
 
     /** The newest version: older builds ask to be upgraded. */
@@ -23,7 +26,7 @@ public final class ProposalCodec {
     /** The version of entries with a command that needs level 2. */
     private static final int TRANSACTIONS = 3;
 
-    /** The version without a number of commands: there is one. */
+    /** The version for a single command, which has no count. */
     private static final int SINGLE = 1;
 
     private static final int SEVERAL = 2;
@@ -31,7 +34,7 @@ public final class ProposalCodec {
     private static final String WHAT = "log entry";
     private static final int LEAST_BYTES = 2;
 
-    // What a write is bound to has kinds beside those of the commands.
+    // A write's preconditions have kinds in the same number space as the commands.
     private static final int IDEMPOTENCY_KEY = 7;
     private static final int HELD_LOCK = 13;
     private static final int TOKEN = 20;
@@ -39,8 +42,9 @@ public final class ProposalCodec {
     private ProposalCodec() {}
 
     /**
-     * Encodes a proposal in the oldest format that can hold it, which any member reads that may have to. These bytes never change,
-     * whatever formats come later: the digests of {@link IdempotencyKey} are over them, and outlast an upgrade.
+     * Encodes a proposal in the oldest format that can hold it, which every member that may receive it can read. These
+     * bytes never change, whatever formats come later: the digests of {@link IdempotencyKey} are computed over them,
+     * and must survive an upgrade.
      */
     public static byte[] encode(Proposal proposal) {
         return encode(proposal, Level.OLDEST);
@@ -49,10 +53,10 @@ public final class ProposalCodec {
     /**
      * Encodes a proposal as an entry of the log.
      *
-     * @param level the cluster's
+     * @param level the cluster's level
      * @return the bytes, which belong to the caller
-     * @throws IllegalArgumentException when a key is empty, a clock or a compaction's revision is negative, a level is none
-     *     to raise to, there is no command, or one that does not share an entry is not alone
+     * @throws IllegalArgumentException when a key is empty, a clock or a compaction's revision is negative, a level to
+     *     raise to is invalid, there is no command, or one that does not share an entry is not alone
      */
     public static byte[] encode(Proposal proposal, int level) {
         List<Write> writes = proposal.writes();
@@ -73,7 +77,7 @@ public final class ProposalCodec {
         return out.toBytes();
     }
 
-    /** The oldest that can hold the commands. */
+    /** The oldest format version that can hold the writes. */
     private static int version(List<Write> writes) {
         int level = Level.OLDEST;
         for (Write write : writes) {
@@ -93,7 +97,7 @@ public final class ProposalCodec {
         return writes.size() == 1 || (!writes.isEmpty() && writes.stream().allMatch(Write::sharesEntry));
     }
 
-    /** What a write is bound to comes before its command, each with a kind of its own, and always in this order. */
+    /** Writes the preconditions before the command, each with its own kind, and always in this order. */
     private static void encode(Write write, ByteWriter out) {
         TokenVersion token = write.token();
         if (token != null) {
@@ -111,10 +115,10 @@ public final class ProposalCodec {
     }
 
     /**
-     * Decodes the remaining bytes of a buffer, whose position and order stay as they are.
+     * Decodes the remaining bytes of a buffer, without changing its position or byte order.
      *
      * @return a proposal whose arrays are copies
-     * @throws StoreException when the bytes are of a newer format, malformed, or too many
+     * @throws StoreException when the bytes are of a newer format, malformed, or have trailing data
      */
     public static Proposal decode(ByteBuffer data) {
         ByteReader in = new ByteReader(data, WHAT);

@@ -1,16 +1,16 @@
 package io.trivet.statemachine.command;
 
 /**
- * Which records of a range are wanted, and in which order: what the RangeRequest of etcd's API can say.
+ * Selects and orders the records of a range, like the RangeRequest of etcd's API.
  *
- * @param limit how many at most; 0 for all
+ * @param limit the maximum number of records; 0 for no limit
  * @param order {@link Order#NONE} is ascending
- * @param target by what they are sorted; records that are equal in that are in the order of their keys
- * @param minModRevision the lowest modRevision, 0 for any; the other three are alike
- * @param keysOnly whether they come without their values
+ * @param target the field to sort by; ties are in key order
+ * @param minModRevision the lowest modRevision, 0 for any; the other three bounds work alike
+ * @param keysOnly whether values are omitted
  * @param countOnly whether only the number of keys in the range is wanted
  */
-@SuppressWarnings("EnumOrdinal") // order and target are written by their order
+@SuppressWarnings("EnumOrdinal") // order and target are encoded by ordinal
 public record RangeFilter(
         long limit,
         Order order,
@@ -28,7 +28,7 @@ public record RangeFilter(
     /** Every record, in the order of the keys. */
     public static final RangeFilter ALL = new RangeFilter(0, Order.NONE, Target.KEY, 0, 0, 0, 0, false, false);
 
-    /** The same records without their values. */
+    /** Returns a copy that omits the values. */
     public RangeFilter withKeysOnly() {
         return new RangeFilter(
                 limit,
@@ -42,14 +42,14 @@ public record RangeFilter(
                 countOnly);
     }
 
-    /** On the wire by their order, which is etcd's. */
+    /** The sort order. Encoded by ordinal, which matches etcd's number. */
     public enum Order {
         NONE,
         ASCENDING,
         DESCENDING
     }
 
-    /** On the wire by their order, which is etcd's. */
+    /** The field to sort by. Encoded by ordinal, which matches etcd's number. */
     public enum Target {
         KEY,
         VERSION,
@@ -58,7 +58,7 @@ public record RangeFilter(
         VALUE
     }
 
-    /** Whether it wants the first records, in the order of their keys. */
+    /** Whether it asks for a plain page: a limited number of records in ascending key order, without filters. */
     public boolean isPage() {
         return limit > 0
                 && !countOnly

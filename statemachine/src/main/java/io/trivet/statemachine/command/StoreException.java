@@ -3,8 +3,8 @@ package io.trivet.statemachine.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store cannot go on: storage failed, or holds or was given bytes that it cannot read. The replica must halt;
- * skipping or guessing would make replicas differ. The message is one sentence for an operator.
+ * The store cannot continue: storage failed, or holds or was given bytes that it cannot read. The replica must halt;
+ * skipping or guessing would make replicas diverge. The message is one sentence for an operator.
  */
 public sealed class StoreException extends RuntimeException permits DamagedException, NewerFormatException {
     public StoreException(String message) {

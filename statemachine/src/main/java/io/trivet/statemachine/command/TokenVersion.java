@@ -8,10 +8,16 @@ import org.jspecify.annotations.Nullable;
  * @param number the index of the log entry that created or last changed it
  */
 public record TokenVersion(String id, long number) {
-    /** That of a root token in the configuration, which the store does not have. The cluster's own writes have it too. */
+    /**
+     * The version of a root token from the configuration, which the store does not hold. The cluster's own writes carry
+     * it too.
+     */
     public static final TokenVersion ROOT = new TokenVersion("root", 0);
 
-    /** What binds a write that needs no token of the store, in a cluster of this {@link Level}; null where older builds read it. */
+    /**
+     * The version to put on a write that needs no stored token, at this cluster {@link Level}; null at levels that
+     * older builds read.
+     */
     public static @Nullable TokenVersion ofRoot(int level) {
         return level >= Level.FOURTH_RELEASE ? ROOT : null;
     }

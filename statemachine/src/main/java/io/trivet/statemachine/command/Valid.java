@@ -1,8 +1,9 @@
 package io.trivet.statemachine.command;
 
 /**
- * What holds for each part of a command from its creation on. The decoder refuses anything else, and an entry that no member can decode would end them
- * all. So what is not valid must fail before it is in the log, and there only the request that it is from.
+ * Validates the parts of a command when they are created. The decoder refuses invalid parts, and an entry that no
+ * member can decode would halt them all. So an invalid part must fail before it enters the log, where it fails only its
+ * own request.
  */
 final class Valid {
     private Valid() {}

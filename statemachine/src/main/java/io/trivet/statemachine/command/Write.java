@@ -3,11 +3,12 @@ package io.trivet.statemachine.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command, and what must hold for it to be applied. Every replica checks this when it applies the log entry: first the token, then the
+ * A command with its preconditions. Every replica checks them when it applies the log entry: first the token, then the
  * idempotency key, then the lock.
  *
- * @param token must not have changed since; null for a write of the cluster itself, or without authentication
- * @param idempotencyKey must be new; otherwise nothing happens, and the outcome is that of the first time
+ * @param token must be unchanged since it authorized the write; null for a write of the cluster itself, or without
+ *     authentication
+ * @param idempotencyKey must be new; otherwise nothing happens, and the outcome is that of the first attempt
  * @param lock must still be held
  */
 public record Write(
@@ -17,22 +18,23 @@ public record Write(
         @Nullable HeldLock lock) {
     static final int FIXED_BYTES = 64;
 
-    /** A command that is applied in any case. */
+    /** Creates a write without preconditions. */
     public Write(Command command) {
         this(command, null, null, null);
     }
 
     /**
-     * A compaction by the cluster itself. Its token tells it from that of a client, which was sent just before authentication was turned on.
+     * A compaction that the cluster itself starts. Its token distinguishes it from a client's compaction that was sent
+     * just before authentication was turned on.
      *
-     * @param level the cluster's
+     * @param level the cluster's level
      */
     public static Write ownCompaction(long revision, int level) {
         TokenVersion token = level >= Level.EIGHTH_RELEASE ? TokenVersion.ROOT : null;
         return new Write(new Command.Compact(revision, level >= Level.NINTH_RELEASE), token, null, null);
     }
 
-    /** The {@link Level} that a cluster must have for this to get into its log. */
+    /** The minimum cluster {@link Level} at which this write may enter the log. */
     public int level() {
         int level = command.level();
         level = idempotencyKey == null ? level : Math.max(level, Level.TRANSACTIONS);

@@ -1,4 +1,4 @@
-/** What travels in the log: commands and the members, and their bytes. */
+/** What travels in the log: commands, memberships, and their encodings. */
 @NullMarked
 package io.trivet.statemachine.command;
 

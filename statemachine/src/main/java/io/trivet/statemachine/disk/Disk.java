@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Files and folders that are safely on disk, and their owner's alone. Stateless. */
+/** Creates files and directories that are durable, and accessible only to their owner. Stateless. */
 public final class Disk {
     private static final boolean POSIX =
             FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
@@ -34,7 +34,7 @@ public final class Disk {
 
     private Disk() {}
 
-    /** Makes a file that only its owner may read and write, 0600. */
+    /** Creates a file that only its owner may read and write, 0600. */
     public static FileChannel createFile(Path file, OpenOption... options) throws IOException {
         return FileChannel.open(file, Set.of(options), only(OWNERS_FILE));
     }
@@ -46,8 +46,8 @@ public final class Disk {
     }
 
     /**
-     * Takes a file, or a folder and all in it, from all users but its owner. What belongs to another user, or lies on a
-     * file system without such permissions, stays as it is.
+     * Restricts a file, or a directory recursively, to its owner. Whatever belongs to another user, or is on a file
+     * system without POSIX permissions, stays unchanged.
      */
     public static void makePrivate(Path path) throws IOException {
         close(path);
@@ -58,21 +58,21 @@ public final class Disk {
         }
     }
 
-    /** The same for a file, or a folder without what is in it. */
+    /** Restricts one file or directory to its owner, not recursively. */
     public static void close(Path path) {
         try {
             Files.setPosixFilePermissions(path, Files.isDirectory(path) ? OWNERS_FOLDER : OWNERS_FILE);
         } catch (IOException | UnsupportedOperationException e) {
-            return; // as its owner, or the file system, will have it
+            return; // another owner, or a file system without permissions
         }
     }
 
-    /** Who may do what with a file or folder; empty on a file system that does not know. */
+    /** The permissions of a file or directory; empty on a file system without POSIX permissions. */
     public static Set<PosixFilePermission> permissions(Path path) throws IOException {
         return POSIX ? Files.getPosixFilePermissions(path) : Set.of();
     }
 
-    /** Waits until a file's content, or a folder's list of names, is on disk. */
+    /** Waits until a file's content, or a directory's list of entries, is on disk. */
     public static void sync(Path path) throws IOException {
         StandardOpenOption mode = Files.isDirectory(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
         try (FileChannel channel = FileChannel.open(path, mode)) {
@@ -80,7 +80,7 @@ public final class Disk {
         }
     }
 
-    /** Syncs the files of a folder, the folder, and its name in the folder above. */
+    /** Syncs the files of a directory, the directory itself, and its entry in its parent. */
     public static void syncFolder(Path folder) throws IOException {
         for (Path file : list(folder)) {
             sync(file);
@@ -89,13 +89,15 @@ public final class Disk {
         sync(parent(folder));
     }
 
-    /** Renames at once; when this returns, the new name is on disk. */
+    /** Renames atomically; when this returns, the new name is on disk. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         sync(parent(to));
     }
 
-    /** Puts a file in place of another, or of none; on disk when this returns, and until then the other is there. */
+    /**
+     * Atomically replaces or creates a file. The content is on disk when this returns; until then any old file stays.
+     */
     public static void replace(Path file, byte[] content) throws IOException {
         Path beside = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(beside);
@@ -110,7 +112,7 @@ public final class Disk {
     }
 
     /**
-     * Makes a folder that only its owner may enter, 0700, and those above it that are missing; their names are on disk when
+     * Creates a directory that only its owner may enter, 0700, and its missing parents. Their entries are on disk when
      * this returns.
      */
     public static void makeFolders(Path folder) throws IOException {
@@ -122,7 +124,7 @@ public final class Disk {
         sync(parent(folder));
     }
 
-    /** As {@link Files#exists}, which also says no when the disk fails. */
+    /** Like {@link Files#exists}, but throws when the disk fails, where that method returns false. */
     public static boolean exists(Path path) throws IOException {
         try {
             Files.readAttributes(path, BasicFileAttributes.class);
@@ -132,7 +134,7 @@ public final class Disk {
         }
     }
 
-    /** Whether the disk has failed or is full, which may pass. Otherwise a path or a permission is wrong. */
+    /** Whether the disk has failed or is full, which may be transient. Otherwise a path or a permission is wrong. */
     public static boolean hasFailed(IOException e) {
         return !(e instanceof AccessDeniedException
                 || e instanceof NoSuchFileException
@@ -146,7 +148,7 @@ public final class Disk {
         return parent == null ? path.toAbsolutePath() : parent;
     }
 
-    /** What a folder holds, in the order of the names. */
+    /** The entries of a directory, sorted by name. */
     public static List<Path> list(Path folder) throws IOException {
         try (Stream<Path> entries = Files.list(folder)) {
             return entries.sorted().toList();
@@ -169,7 +171,7 @@ public final class Disk {
         return e.getMessage() == null ? e.toString() : e.getMessage();
     }
 
-    /** Deletes a folder and all in it, if there is one. */
+    /** Deletes a directory recursively, if it exists. */
     public static void deleteTree(Path folder) throws IOException {
         if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
             return;
@@ -178,12 +180,15 @@ public final class Disk {
             for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(path);
             }
-        } catch (UncheckedIOException e) { // of the walk, such as when another process deletes there too
+        } catch (UncheckedIOException e) { // from the walk, as when another process deletes there too
             throw e.getCause();
         }
     }
 
-    /** Whether a call has failed for lack of space, or of quota. */
+    /**
+     * Whether a call has failed for lack of space or quota. This matches the C library's English text, so the launcher
+     * must turn translations off.
+     */
     public static boolean isFull(IOException e) {
         return OsError.FULL.caused(e);
     }

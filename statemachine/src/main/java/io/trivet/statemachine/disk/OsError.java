@@ -6,16 +6,19 @@ import java.util.regex.Pattern;
  * The errors of the operating system that Trivet tells apart. Neither Java nor RocksDB passes on an {@code errno}, only the C library's
  * text for it. {@code bin/trivet} turns the translation of these texts off, whatever the locale. The C libraries differ in some of them.
  *
- * <p>Most errors are of no kind here. Such an error proves nothing: the file is neither intact nor corrupt.
+ * <p>Most errors match none of these. Such an error proves neither that the file is intact nor that it is corrupt.
  */
 public enum OsError {
-    /** A bad sector (EIO, or ENODATA past the page cache), or a checksum or structure of the file system (EBADMSG, EUCLEAN). */
+    /**
+     * A bad sector (EIO, or ENODATA with direct I/O), or a bad checksum or structure in the file system (EBADMSG,
+     * EUCLEAN).
+     */
     CORRUPT("Input/output error|I/O error|No data available|Bad message|Structure needs cleaning"),
-    /** Memory or file descriptors are short, which passes: ENOMEM, ENOBUFS, EMFILE, ENFILE. */
+    /** A transient shortage of memory or file descriptors: ENOMEM, ENOBUFS, EMFILE, ENFILE. */
     SHORTAGE("Cannot allocate memory|Out of memory|No buffer space|Too many open files|No file descriptors"),
     /** ENOSPC, EDQUOT. */
     FULL("No space left on device|[Qq]uota exceeded"),
-    /** ENOENT, of RocksDB. Java has a type for it. */
+    /** ENOENT, as RocksDB reports it. Java has an exception type for it. */
     MISSING("No such file or directory"),
     /** A path or a permission is wrong, and Java has no type for it in most calls: ENOTDIR, EPERM. */
     REFUSED("Not a directory|Operation not permitted"),

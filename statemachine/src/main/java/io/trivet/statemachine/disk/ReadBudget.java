@@ -4,8 +4,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a read of the store before it loads more records than its thread should spend time on. The caller then repeats it elsewhere. The budget
- * belongs to the thread, as it holds for whatever the read calls. Outside of {@link #within} there is none.
+ * Aborts a read of the store before it loads more records than its thread should spend time on. The caller then retries
+ * it elsewhere. The budget is thread-local, as it applies to everything that the read calls. Outside {@link #within}
+ * there is no limit.
  */
 public final class ReadBudget {
     private static final long NONE = -1;
@@ -14,7 +15,7 @@ public final class ReadBudget {
     private long most = NONE;
     private long spent;
 
-    /** A read has more than its budget. It has changed nothing. */
+    /** A read has exceeded its budget. It has changed nothing. */
     public static final class ExceededException extends RuntimeException {
 
         private ExceededException() {
@@ -27,7 +28,7 @@ public final class ReadBudget {
     /**
      * Runs a read. Calls must not be nested.
      *
-     * @throws ExceededException when its records have more than so many bytes
+     * @throws ExceededException when its records exceed {@code bytes}
      */
     public static <T extends @Nullable Object> T within(long bytes, Supplier<T> read) {
         ReadBudget budget = OF_THREAD.get();
@@ -40,7 +41,7 @@ public final class ReadBudget {
         }
     }
 
-    /** The thread is about to load so many bytes of a record. */
+    /** Charges the thread's budget for the bytes of a record that it is about to load. */
     public static void spend(long bytes) {
         ReadBudget budget = OF_THREAD.get();
         if (budget.most != NONE) {

@@ -3,14 +3,17 @@ package io.trivet.statemachine.disk;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Repeats a read while memory or file descriptors are short ({@link OsError#SHORTAGE}). Stateless; blocks the calling thread. */
+/**
+ * Retries a read while memory or file descriptors are short ({@link OsError#SHORTAGE}). Stateless; blocks the calling
+ * thread.
+ */
 public final class Shortage {
-    /** After so long, a shortage is taken to stay. */
+    /** After this long, a shortage is considered permanent. */
     private static final Duration LONGEST = Duration.ofSeconds(30);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
 
-    /** Changes nothing, so it may be repeated. */
+    /** A read without side effects, which is safe to retry. */
     @FunctionalInterface
     public interface Reading<T> {
         T run() throws IOException;
@@ -18,7 +21,7 @@ public final class Shortage {
 
     private Shortage() {}
 
-    /** Throws what the read has thrown last: at once for any other error, and for a shortage after 30 s or an interrupt. */
+    /** Runs a read with retries. Rethrows a shortage after 30 s or an interrupt, and any other error immediately. */
     public static <T> T outlast(Reading<T> reading) throws IOException {
         return outlast(reading, PAUSE);
     }

@@ -2,7 +2,7 @@ package io.trivet.statemachine.disk;
 
 /** The space that is left for a store's files. Thread-safe. */
 public interface StoreDisk {
-    /** For tools, which should fail on a full disk rather than wait for space. */
+    /** No limit. Meant for tools, which should fail on a full disk rather than wait for space. */
     StoreDisk UNLIMITED = () -> Long.MAX_VALUE;
 
     long freeBytes();

@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Reads a file from the disk itself (O_DIRECT): the page cache may still have a sound copy of what the disk has damaged. Reads as usual
- * where the file system does not allow that. A thread has one such stream open at a time. An interrupt closes it.
+ * Reads a file from the disk itself (O_DIRECT): the page cache may still have an intact copy of what is corrupt on
+ * disk. Falls back to normal reads if the file system does not allow that. A thread may have only one such stream open
+ * at a time. An interrupt closes it.
  */
 public final class UncachedStream extends InputStream {
     /**
@@ -21,7 +22,10 @@ public final class UncachedStream extends InputStream {
 
     private static final OpenOption DIRECT = direct();
 
-    /** Only a garbage collection would free one for each file, and an idle node has hardly any. */
+    /**
+     * One buffer per thread. A buffer per file would be freed only by a garbage collection, and an idle node has hardly
+     * any.
+     */
     private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(() ->
             ByteBuffer.allocateDirect(2 * BLOCK_BYTES).alignedSlice(BLOCK_BYTES).slice(0, BLOCK_BYTES));
 
@@ -33,7 +37,7 @@ public final class UncachedStream extends InputStream {
         this.file = file;
     }
 
-    /** The compiler warns of each use of this class by its name, and that cannot be suppressed. */
+    /** Gets the option by reflection, because naming its class causes a compiler warning that cannot be suppressed. */
     private static OpenOption direct() {
         try {
             return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
@@ -47,7 +51,7 @@ public final class UncachedStream extends InputStream {
     public static UncachedStream open(Path file) throws IOException {
         try {
             return begin(FileChannel.open(file, StandardOpenOption.READ, DIRECT));
-        } catch (IOException | UnsupportedOperationException e) { // another failure comes again
+        } catch (IOException | UnsupportedOperationException e) { // any other failure recurs below
             if (Disk.isUnreadable(e) || OsError.SHORTAGE.caused(e)) {
                 throw e;
             }
@@ -55,7 +59,7 @@ public final class UncachedStream extends InputStream {
         }
     }
 
-    /** Some file systems refuse only the first read. */
+    /** Reads the first block at once, because some file systems refuse direct I/O only then. */
     private static UncachedStream begin(FileChannel file) throws IOException {
         UncachedStream stream = new UncachedStream(file);
         try {
@@ -67,14 +71,14 @@ public final class UncachedStream extends InputStream {
         }
     }
 
-    /** The whole of a short file. */
+    /** Reads a small file completely. */
     public static byte[] readAll(Path file) throws IOException {
         try (UncachedStream in = open(file)) {
             return in.readAllBytes();
         }
     }
 
-    /** A read may end anywhere, and the next one must begin at a block. */
+    /** Refills the buffer if it is empty. A read may stop anywhere, but the next must begin at a block boundary. */
     private boolean hasMore() throws IOException {
         if (!buffer.hasRemaining()) {
             int offset = (int) (position % BLOCK_BYTES);

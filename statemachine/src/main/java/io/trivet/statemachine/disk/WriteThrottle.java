@@ -9,17 +9,20 @@ import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Switches RocksDB's write stalls, by which writes wait for compactions that are behind. They are on by default. */
+/**
+ * Switches RocksDB's write stalls on and off. In a stall, writes wait for compactions that are behind. They are on by
+ * default.
+ */
 public final class WriteThrottle {
     private static final int UNREACHABLE_TABLES = 1 << 20;
 
-    /** A checkpoint's own flush, and one that is under way. */
+    /** The level-0 tables that may still be added: by a checkpoint's own flush, and by one in progress. */
     private static final int COMING_TABLES = 2;
 
     private final RocksDB rocks;
     private final List<Triggers> families;
 
-    /** Has a family once for each checkpoint that lifts its stalls. Guarded by this. */
+    /** Holds a family once for each checkpoint that lifts its stalls. Guarded by this. */
     private final List<Triggers> lifted = new ArrayList<>();
 
     /** The families whose options have no stalls now. Guarded by this. */
@@ -27,10 +30,9 @@ public final class WriteThrottle {
 
     private volatile boolean isOn = true;
 
-    /** At how many tables in level 0 of a family writes slow down, and stop. */
+    /** The numbers of level-0 tables of a family at which writes slow down, and stop. */
     public record Triggers(ColumnFamilyHandle family, int slowdown, int stop) {}
 
-    /** A call of RocksDB. */
     public interface Call {
         void run() throws RocksDBException;
     }
@@ -41,8 +43,8 @@ public final class WriteThrottle {
     }
 
     /**
-     * It must be off while the {@link CompactionLimit} may forbid compactions: the wait would not end. One thread at a time; a change syncs
-     * small files, but never waits for a checkpoint.
+     * Turns stalls on or off. They must be off while the {@link CompactionLimit} may forbid compactions, or writes
+     * would wait forever. One thread at a time; a change syncs small files, but never waits for a checkpoint.
      */
     public void set(boolean isOn) {
         if (this.isOn != isOn) {
@@ -51,8 +53,8 @@ public final class WriteThrottle {
     }
 
     /**
-     * Keeps it off during a checkpoint. RocksDB would delay that for as long as one more table could slow writes, even with nothing to
-     * flush, and has no option against it.
+     * Runs a checkpoint with stalls off. Otherwise RocksDB would delay it for as long as one more table could slow
+     * writes, even with nothing to flush, and has no option against it.
      */
     public void liftFor(Call checkpoint) throws RocksDBException {
         List<Triggers> behind = nearSlowdown();
@@ -98,7 +100,7 @@ public final class WriteThrottle {
         try {
             rocks.setOptions(triggers.family(), options);
         } catch (RocksDBException e) {
-            // The options hold also when the disk has no space for RocksDB's copy of them, which is never read.
+            // The options take effect even if the disk has no space for RocksDB's copy of them, which is never read.
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Files and directories: how they are synced, how they are read from the disk itself, and how much space they may take. */
+/** Files and directories: syncing them, reading them past the page cache, and limiting the space that they take. */
 @NullMarked
 package io.trivet.statemachine.disk;
 

@@ -11,7 +11,10 @@ import io.trivet.statemachine.storage.RecordCodec;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Checks that the rows of {@link ExpiryRows} are those that the current records and the leases need. One thread, once. */
+/**
+ * Checks that the rows of {@link ExpiryRows} are exactly those that the current records and the leases need. Single
+ * use, one thread.
+ */
 public final class ExpiryAudit {
 
     private final View view;
@@ -19,7 +22,10 @@ public final class ExpiryAudit {
     private long due;
     private long leased;
 
-    /** The sum of what the records add to their leases, less what the leases say. Memory does not grow with their number. */
+    /**
+     * A checksum that takes constant memory: what the records add to their leases, minus the totals that the leases
+     * store.
+     */
     private long unclaimed;
 
     public ExpiryAudit(View view) {
@@ -27,7 +33,7 @@ public final class ExpiryAudit {
         this.hasAllLocks = LockIndex.isComplete(view);
     }
 
-    /** Whether there is what says when a record ends. To be asked for each, once. */
+    /** Whether a record has the expiry rows that it needs. Must be called exactly once per record. */
     public boolean isNoted(byte[] key, byte[] row) {
         if (!RecordCodec.expires(row)) {
             return true;
@@ -48,7 +54,7 @@ public final class ExpiryAudit {
         return Arrays.equals(view.get(Family.META, place), ExpiryRows.ttl(expiry));
     }
 
-    /** @throws StoreException when there is a lease that does not agree with its records, or anything that none needs */
+    /** @throws StoreException when a lease is inconsistent with its records, or a row exists that nothing needs */
     public void requireNothingElse() {
         ExpiryRows.forEachLease(view, this::requireAgrees);
         require(unclaimed == 0, "a lease has ended before its records, or does not agree with them");
@@ -64,7 +70,7 @@ public final class ExpiryAudit {
         require(isDue(ExpiryRows.dueKey(lease.expiry(), lease.id()), lease.expiry()), "nothing says when a lease ends");
     }
 
-    /** Linear in keys and bytes, so those of a lease's records add up to its own. */
+    /** A hash that is linear in keys and bytes, so the fingerprints of a lease's records add up to the lease's own. */
     private static long fingerprint(long lease, int keys, long bytes) {
         SplittableRandom factors = new SplittableRandom(lease);
         return keys * factors.nextLong() + bytes * factors.nextLong();

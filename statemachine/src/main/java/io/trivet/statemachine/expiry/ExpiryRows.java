@@ -21,12 +21,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of {@code meta} about what ends by itself, for those who only read them:
+ * Reads the rows of {@code meta} that track expiry:
  *
  * <ul>
  *   <li>leases, by their id
  *   <li>the keys of each lease
- *   <li>when what is due: records with a time of their own, and leases, by their deadline
+ *   <li>the deadline index of leases, and of records with a TTL of their own
  * </ul>
  */
 public final class ExpiryRows {
@@ -41,18 +41,18 @@ public final class ExpiryRows {
     private static final byte WHOLE_LEASE = 1;
     private static final int SUBJECT_AT = 2 + Long.BYTES;
 
-    /** So that the log entry that names what is over stays short. */
+    /** The limit on the size of the keys found at once, so that the log entry that expires them stays small. */
     private static final int MAX_KEY_BYTES = 1 << 20;
 
     /**
-     * What is over by the time that the log has said.
+     * What has expired by the cluster's time in the log.
      *
-     * @param keys of records that have a time of their own
-     * @param time what the log has said
-     * @param next when something else may be over; {@link Long#MAX_VALUE} when nothing can
+     * @param keys the keys of records with a TTL of their own
+     * @param time the cluster's time in the log
+     * @param next when something else may expire; {@link Long#MAX_VALUE} when nothing can
      */
     public record Due(List<byte[]> keys, List<Long> leases, long time, long next) {
-        /** The same where something else may be over then. */
+        /** Returns a copy whose {@link #next} is no later than this time. */
         public Due orAt(long end) {
             return end < next ? new Due(keys, leases, time, end) : this;
         }
@@ -64,12 +64,12 @@ public final class ExpiryRows {
 
     private ExpiryRows() {}
 
-    /** The rows about what ends from one of them on; null for the first. */
+    /** A cursor over the expiry rows from a row key on; null starts at the first. */
     static Cursor all(RowSource rows, byte @Nullable [] from) {
         return rows.rows(Family.META, from == null ? new byte[] {DUE} : from, new byte[] {KEY_OF_LEASE + 1});
     }
 
-    /** The key of the record that one of these rows is about; null if it is about a lease. */
+    /** The key of the record that an expiry row refers to; null if it refers to a lease. */
     static byte @Nullable [] recordKey(byte[] rowKey) {
         if (rowKey[0] == KEY_OF_LEASE) {
             return leasedKey(rowKey);
@@ -116,13 +116,13 @@ public final class ExpiryRows {
         return Keys.number(expiry.ttlMillis());
     }
 
-    /** A lease, null when there is none with this id. */
+    /** The lease with this id, or null. */
     public static @Nullable Lease find(RowSource rows, long id) {
         byte[] row = rows.get(Family.META, lease(id));
         return row == null ? null : Lease.decode(id, row);
     }
 
-    /** The leases behind an id, as many as wanted. */
+    /** Lists up to {@code max} leases with ids above {@code after}. */
     public static List<Lease> leases(View view, long behind, int most) {
         List<Lease> leases = new ArrayList<>();
         try (Cursor rows = view.rows(Family.META, lease(behind + 1), new byte[] {LEASE + 1})) {
@@ -142,7 +142,7 @@ public final class ExpiryRows {
         }
     }
 
-    /** The keys of a lease from one on, in their order, as many as wanted. */
+    /** Lists up to {@code max} keys of a lease from {@code start} on, in order. */
     public static List<byte[]> keys(RowSource source, long lease, byte[] start, int most) {
         List<byte[]> keys = new ArrayList<>();
         try (Cursor rows = keyRows(source, lease, start)) {
@@ -158,14 +158,14 @@ public final class ExpiryRows {
                 Family.META, keyOfLease(lease, start), KeyRange.behindPrefix(Meta.rowKey(KEY_OF_LEASE, lease)));
     }
 
-    /** Takes the keys of leases. */
+    /** Receives the keys of leases. */
     @FunctionalInterface
     public interface KeyVisitor {
-        /** Returns whether it wants the next one. */
+        /** Returns false to stop. */
         boolean visit(byte[] key, long lease);
     }
 
-    /** Passes the keys of all leases to a visitor; returns false when that has stopped it. */
+    /** Passes the keys of all leases to a visitor; returns false if the visitor stopped early. */
     public static boolean visitKeysOfLeases(View view, KeyVisitor visitor) {
         try (Cursor rows = Meta.rows(view, KEY_OF_LEASE)) {
             for (; rows.hasRow(); rows.next()) {
@@ -179,9 +179,10 @@ public final class ExpiryRows {
     }
 
     /**
-     * The same for the keys of records with a time of their own, the earliest deadline first.
+     * Passes the keys of records with a TTL of their own to a visitor, earliest deadline first. Returns false if it
+     * stopped early.
      *
-     * @param maxLeases after so many rows of leases it stops too, as the visitor cannot count them
+     * @param maxLeases it also stops after this many rows of leases, which the visitor cannot count
      */
     public static boolean visitKeysWithTtl(View view, long maxLeases, Predicate<byte[]> visitor) {
         long leases = 0;
@@ -200,11 +201,12 @@ public final class ExpiryRows {
     }
 
     /**
-     * Whether a token may use a lease: if it may write all its keys, and while it has none, if it has made it. Otherwise any token could give it
-     * a record, and its maker could use it no more. One that no token has made is for all.
+     * Whether a token may use a lease. It must be allowed to write all keys of the lease or, while there are none, must
+     * have granted it. Otherwise any token could attach a record, and lock the owner out. An empty lease that was
+     * granted without a token is open to all.
      *
-     * @param token that of who asks
-     * @param writable what it may write
+     * @param token the id of the caller's token
+     * @param writable the ranges that the token may write
      */
     public static boolean mayUse(View view, long id, String token, List<KeyRange> writable) {
         Lease lease = find(view, id);
@@ -214,7 +216,10 @@ public final class ExpiryRows {
         return lease.token().isEmpty() || lease.token().equals(token);
     }
 
-    /** Whether each key of a lease lies in one of the ranges. Takes a step for each range at most, however many keys there are. */
+    /**
+     * Whether each key of a lease lies in one of the ranges. Takes at most one seek per range, however many keys there
+     * are.
+     */
     public static boolean areKeysWithin(View view, long lease, List<KeyRange> ranges) {
         try (Cursor rows = keyRows(view, lease, new byte[0])) {
             while (rows.hasRow()) {
@@ -234,12 +239,12 @@ public final class ExpiryRows {
         return true;
     }
 
-    /** Whether a look-up of a lease reads no file. */
+    /** Whether a lease can be looked up without reading a file. */
     public static boolean isInMemory(Database database, long id) {
         return database.tryGet(Family.META, lease(id)) != null;
     }
 
-    /** The record with its expiry as it is now: its own, or that of its lease while that lasts. */
+    /** The record with its effective expiry: its own, or that of its lease while the lease exists. */
     public static KeyRecord withExpiry(RowSource rows, ClusterTime time, KeyRecord record) {
         if (record.lease() == 0) {
             ExpiryTime expiry = record.expiryAt(time);
@@ -250,10 +255,10 @@ public final class ExpiryRows {
     }
 
     /**
-     * Finds what has to end by the deadlines that are stored. Among it are leases and locks that a leader has renewed since: ending what is
-     * over stores their deadlines anew, so that each is found once after a change of leader.
+     * Finds what is due by the stored deadlines. That includes leases and locks that a new leader has renewed since.
+     * Expiry then stores their new deadlines, so each is found only once per change of leader.
      *
-     * @param most how many, at most
+     * @param most the maximum number of records and leases
      */
     public static Due findDue(View view, int most) {
         ClusterTime time = ClusterTime.decode(view.get(Family.META, TIME));

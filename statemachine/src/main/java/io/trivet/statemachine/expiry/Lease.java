@@ -8,24 +8,24 @@ import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.ClusterTime;
 
 /**
- * What ends together with its records.
+ * A TTL that several records share; they are deleted with the lease.
  *
- * @param ttl how long it lasts from a renewal on, as its client wrote it
- * @param expiry until when it does
+ * @param ttl the TTL as its client wrote it
+ * @param expiry when it expires
  * @param keys how many records it has
- * @param bytes of their keys and rows
- * @param token the id of the token by which it was made; empty without one
+ * @param bytes the total size of their keys and rows
+ * @param token the id of the token that granted it; empty without one
  */
 public record Lease(long id, String ttl, ExpiryTime expiry, int keys, long bytes, String token) {
-    /** How many records one may have: all are deleted at one revision, and other writes wait for that. */
+    /** The maximum number of records of a lease. All are deleted at one revision, which blocks other writes. */
     public static final int MAX_KEYS = 100_000;
 
-    /** The same before {@link Level#FOURTH_RELEASE}. */
+    /** The maximum number of records before {@link Level#FOURTH_RELEASE}. */
     private static final int MAX_KEYS_BEFORE = 10_000;
 
     static final long MAX_BYTES = 64 << 20;
 
-    /** Of the rows of those that were made by a token. */
+    /** The format version of leases that a token has granted. */
     private static final int VERSION = 2;
 
     private static final int WITHOUT_TOKEN = 1;
@@ -38,12 +38,12 @@ public record Lease(long id, String ttl, ExpiryTime expiry, int keys, long bytes
         return new Lease(id, ttl, other, keys, bytes, token);
     }
 
-    /** The lease with its expiry as it is now; see {@link ClusterTime#renewed}. */
+    /** The lease with its effective expiry; see {@link ClusterTime#renewed}. */
     public Lease at(ClusterTime time) {
         return with(time.renewed(expiry));
     }
 
-    /** Whether it may have so many records. */
+    /** Whether it is within the limits on records and bytes. */
     boolean isInBounds(int level) {
         return keys <= (level < Level.FOURTH_RELEASE ? MAX_KEYS_BEFORE : MAX_KEYS) && bytes <= MAX_BYTES;
     }

@@ -20,14 +20,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases, and when they and records end: what the apply thread does to the rows of {@link ExpiryRows}. Leases that are changed and not in
- * the database yet are in memory here, and each is written once however often it was changed. The apply thread owns it.
+ * Maintains the rows of {@link ExpiryRows}: leases, and the deadlines of leases and records. Changed leases stay in
+ * memory until the batch is written, so each is written once however often it has changed. The apply thread owns it.
  */
 public final class Leases {
-    /** An id has the time of the store's clock before these bits, so that a cluster restored from a backup does not give it again. */
+    /**
+     * An id is at least the store's clock, shifted left by this many bits, so that a cluster restored from a backup
+     * does not reuse ids.
+     */
     private static final int ID_BITS = 10;
 
-    /** More leases than a cluster grants after the state from which it is restored or taken over. */
+    /** More ids than the old cluster can have granted after the state that is restored or taken over. */
     private static final long SKIPPED_LEASES = 1L << 30;
 
     private final Database database;
@@ -46,9 +49,9 @@ public final class Leases {
     }
 
     /**
-     * Says that an entry with the cluster's time begins.
+     * Advances the cluster's time at the start of an entry that carries it.
      *
-     * @param level the cluster's
+     * @param level the cluster's level
      */
     public void begin(Batch batch, long entryMillis, long entryTerm, int level) {
         time = time.at(entryMillis, entryTerm, level >= Level.FOURTH_RELEASE);
@@ -56,10 +59,10 @@ public final class Leases {
     }
 
     /**
-     * A record with the lifetime that its write has given it.
+     * Gives a record the lifetime that its write has specified.
      *
-     * @param replaced the one in whose place it comes, null when there is none. If that is a lock, a write that says nothing of a lifetime
-     *     leaves the lock as it is.
+     * @param replaced the record that it replaces, null when there is none. If that is a lock, a write without a
+     *     lifetime leaves the lock unchanged.
      */
     public KeyRecord withLifetime(KeyRecord record, Lifetime lifetime, @Nullable KeyRecord replaced) {
         Holder holder = replaced == null ? null : replaced.holder();
@@ -69,21 +72,21 @@ public final class Leases {
                 : timed(record, lifetime, holder == null ? null : new Holder(holder.ticket(), ""));
     }
 
-    /** A record with a lifetime that begins now. */
+    /** Gives a record a lifetime that starts now. */
     public KeyRecord timed(KeyRecord record, Lifetime lifetime, @Nullable Holder holder) {
         ExpiryTime expiry =
                 lifetime instanceof Lifetime.Ttl changed ? ExpiryTime.from(time.millis(), changed.ttlMillis()) : null;
         return record.withExpiry(expiry, lifetime instanceof Lifetime.OfLease of ? of.lease() : 0, holder);
     }
 
-    /** A lease, null when there is none with this id. */
+    /** The lease with this id, including pending changes; null when there is none. */
     public @Nullable Lease lease(long id) {
         Optional<Lease> changed = unwritten.get(id);
         return changed != null ? changed.orElse(null) : ExpiryRows.find(database, id);
     }
 
     /**
-     * Makes a lease. If its id was chosen, no other may have it.
+     * Grants a lease. An id that the client has chosen must be unused.
      *
      * @param token as in {@link Lease}
      * @param wallMillis the store's clock
@@ -96,10 +99,10 @@ public final class Leases {
     }
 
     /**
-     * Makes a lease as another cluster has it, or sets its time. The leader that is there does not renew it.
+     * Creates a copy of another cluster's lease, or sets its remaining time. The current leader does not renew it.
      *
-     * @param ttl at least 1, in seconds
-     * @param left how many of them
+     * @param ttl in seconds, at least 1
+     * @param left the remaining seconds
      */
     public void copy(Batch batch, long id, long ttl, long left) {
         Lease old = lease(id);
@@ -122,7 +125,7 @@ public final class Leases {
         return lastLease;
     }
 
-    /** Has a store give none of the ids that the old cluster gave after this state, also where a leader's clock was wrong. */
+    /** Skips the ids that the old cluster may have granted after this state, even if a leader's clock was wrong. */
     public void skipIds(Batch batch) {
         if (lastLease != 0) {
             lastLease += SKIPPED_LEASES;
@@ -130,7 +133,10 @@ public final class Leases {
         }
     }
 
-    /** Has the next entry with a time count as a new leader's first, also where its term has the number of the last one. */
+    /**
+     * Resets the term, so that the next entry with a time counts as a new leader's first, even if its term number is
+     * the same.
+     */
     public void endTerm(Batch batch) {
         time = new ClusterTime(time.millis(), 0, time.leaderless(), time.leaderSince());
         batch.put(Family.META, ExpiryRows.TIME, time.encode());
@@ -141,7 +147,6 @@ public final class Leases {
                 batch, lease, ExpiryTime.from(time.millis(), lease.expiry().ttlMillis()));
     }
 
-    /** Gives a lease another expiry. */
     public Lease setExpiry(Batch batch, Lease lease, ExpiryTime expiry) {
         batch.delete(Family.META, ExpiryRows.dueKey(lease.expiry(), lease.id()));
         Lease changed = lease.with(expiry);
@@ -154,18 +159,18 @@ public final class Leases {
         unwritten.put(lease.id(), Optional.of(lease));
     }
 
-    /** Forgets a lease whose records are deleted. */
+    /** Removes a lease whose records are already deleted. */
     public void remove(Batch batch, Lease lease) {
         batch.delete(Family.META, ExpiryRows.dueKey(lease.expiry(), lease.id()));
         unwritten.put(lease.id(), Optional.empty());
     }
 
-    /** The keys of a lease, as they are in the database. */
+    /** The keys of a lease in the database, ignoring pending changes. */
     public List<byte[]> keys(Lease lease) {
         return ExpiryRows.keys(database, lease.id(), new byte[0], Integer.MAX_VALUE);
     }
 
-    /** Follows a change of a key's record. */
+    /** Updates the expiry rows for a change of a key's record. */
     public void replaced(Batch batch, byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
         if (before != null && RecordCodec.expires(before)) {
             KeyRecord record = RecordCodec.decodeWithoutValue(before);
@@ -209,12 +214,12 @@ public final class Leases {
         });
     }
 
-    /** Everything that was put into a batch is in the database now. */
+    /** Called once the batch is written to the database. */
     public void written() {
         unwritten.clear();
     }
 
-    /** Finds out whether leases would have too many records after a change. */
+    /** Checks whether leases would stay within their limits after some changes. */
     public final class LeaseCapacity {
         private final Map<Long, Lease> after = new HashMap<>();
 
@@ -234,7 +239,7 @@ public final class Leases {
             }
         }
 
-        /** @param level the cluster's */
+        /** @param level the cluster's level */
         public boolean isEnough(int level) {
             return after.values().stream().allMatch(lease -> lease.isInBounds(level) || !hasGrown(lease));
         }

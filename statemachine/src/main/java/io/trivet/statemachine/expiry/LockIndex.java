@@ -18,27 +18,30 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of {@code meta} that name the locks: the keys of our own, and the keys in the queues of etcd's locks and elections. They are
- * written from {@link Level#SIXTH_RELEASE} on. Older locks are added in steps, each of which looks at some of the records that expire; until
- * the last step the index is incomplete. Stateless.
+ * The rows of {@code meta} that index the locks: the keys of Trivet's locks, and the keys in the queues of etcd's locks
+ * and elections. They are written from {@link Level#SIXTH_RELEASE} on. Older locks are added in steps, each of which
+ * examines some of the records that expire; until the last step the index is incomplete. Stateless.
  */
 public final class LockIndex {
     private static final byte LOCK = 11;
     private static final byte QUEUE_KEY = 12;
 
-    /** Has the row of {@link ExpiryRows} at which the next step begins; is empty after the last step, and absent before the first. */
+    /**
+     * The row that holds the key in {@link ExpiryRows} at which the next step begins. It is absent before the first
+     * step, and empty after the last.
+     */
     private static final byte[] PROGRESS = {'l', 'o', 'c', 'k', 's'};
 
     private static final byte[] NONE = {};
 
-    /** Writes wait for each step. */
+    /** The limits of one step, which blocks writes. */
     private static final int MAX_STEP_ROWS = 2_000;
 
     private static final long MAX_STEP_BYTES = 8 << 20;
 
     private LockIndex() {}
 
-    /** Follows a change of a key's record. */
+    /** Updates the index for a change of a key's record. */
     public static void replaced(Batch batch, byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
         if (isLock(before) && !isLock(after)) {
             batch.delete(Family.META, Meta.rowKey(LOCK, key));
@@ -46,7 +49,7 @@ public final class LockIndex {
         if (queueLease(key, before) != 0 && queueLease(key, after) == 0) {
             batch.delete(Family.META, Meta.rowKey(QUEUE_KEY, key));
         }
-        add(batch, key, after); // also if it was a lock before, which the index may lack
+        add(batch, key, after); // even if it was a lock before, as the index may lack it
     }
 
     private static void add(Batch batch, byte[] key, byte @Nullable [] row) {
@@ -63,7 +66,7 @@ public final class LockIndex {
         return row != null && RecordCodec.isLock(row);
     }
 
-    /** The lease of a record that stands in a queue, otherwise 0. */
+    /** The lease of a record that is in an etcd queue, otherwise 0. */
     private static long queueLease(byte[] key, byte @Nullable [] row) {
         long lease = row != null && RecordCodec.expires(row)
                 ? RecordCodec.fields(row).lease()
@@ -71,14 +74,17 @@ public final class LockIndex {
         return lease != 0 && queueNameLength(key, lease) >= 0 ? lease : 0;
     }
 
-    /** A key of a queue is its name, a slash, and the key's own lease in hex. Negative for any other key. */
+    /**
+     * The length of the queue's name in a key; negative if it is not a queue key. Such a key is the name, a slash, and
+     * the key's own lease in hex.
+     */
     public static int queueNameLength(byte[] key, long lease) {
         byte[] end = ("/" + Long.toHexString(lease)).getBytes(StandardCharsets.US_ASCII);
         int slash = key.length - end.length;
         return slash >= 0 && Arrays.equals(key, slash, key.length, end, 0, end.length) ? slash : -1;
     }
 
-    /** Has a batch add the next older locks, if any may be missing. Everything decided must be in the database. */
+    /** Indexes the next older locks in a batch, if any may be missing. All applied entries must be in the database. */
     public static void addOlder(Database database, Batch batch) {
         byte[] from = database.get(Family.META, PROGRESS);
         if (from != null && from.length == 0) {
@@ -98,17 +104,21 @@ public final class LockIndex {
         }
     }
 
-    /** Whether it has all locks. */
+    /** Whether the index has all locks. */
     public static boolean isComplete(RowSource rows) {
         return Arrays.equals(rows.get(Family.META, PROGRESS), NONE);
     }
 
-    /** Passes the keys of our locks in a range to a visitor, in their order; returns false when that has stopped it. */
+    /**
+     * Passes the keys of Trivet's locks in a range to a visitor, in order. Returns false if the visitor stopped early.
+     */
     public static boolean visitLocks(View view, KeyRange keys, Predicate<byte[]> visitor) {
         return visit(view, LOCK, keys, (key, none) -> visitor.test(key));
     }
 
-    /** The same for the keys of queues. */
+    /**
+     * Passes the keys of etcd's queues in a range to a visitor, in order. Returns false if the visitor stopped early.
+     */
     public static boolean visitQueueKeys(View view, KeyRange keys, KeyVisitor visitor) {
         return visit(
                 view,
@@ -130,13 +140,13 @@ public final class LockIndex {
         return true;
     }
 
-    /** Whether it has the rows that a record needs. */
+    /** Whether the index has the rows that a record needs. */
     static boolean has(View view, byte[] key, byte[] row) {
         return (!isLock(row) || view.get(Family.META, Meta.rowKey(LOCK, key)) != null)
                 && (queueLease(key, row) == 0 || view.get(Family.META, Meta.rowKey(QUEUE_KEY, key)) != null);
     }
 
-    /** Whether each of its rows has its record. */
+    /** Whether each row of the index has a matching record. */
     static boolean hasOnlyLocks(View view) {
         return visitLocks(view, KeyRange.ALL, key -> isLock(view.get(Family.LATEST, key)))
                 && visitQueueKeys(

@@ -24,11 +24,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that wait for locks: a queue for each key, in the order in which they came. A queue is there only while its key
- * has a record. All are in memory, and in rows of {@code meta}. The apply thread owns it.
+ * The requests that wait for locks: one FIFO queue per key. A queue exists only while its key has a record. All are in
+ * memory, and in rows of {@code meta}. The apply thread owns it.
  *
- * <p>A waiter has to be heard of again and again. After some silence it is passed over, but keeps its place for a while: its client may
- * come back through another node. One whose token has ended or was changed is passed over too, until it asks with a valid one.
+ * <p>A waiter must be refreshed regularly. After some silence it is skipped, but keeps its place for a while: its
+ * client may come back through another node. A waiter whose token has expired, or was revoked or changed, is skipped
+ * too, until it retries with a valid one.
  */
 public final class LockWaiters {
     private static final String WHAT = "one who waits for a lock";
@@ -36,17 +37,17 @@ public final class LockWaiters {
     private static final byte HEARD = 7;
     private static final byte[] LAST = {'w', 'a', 'i', 't', 'e', 'r'};
 
-    /** Of the rows of those who have a token. */
+    /** The format version of waiters that have a token. */
     private static final int VERSION = 2;
 
     private static final int WITHOUT_TOKEN = 1;
 
-    /** Nodes tell every second who waits at them. */
+    /** After this long without a refresh a waiter is skipped. Nodes refresh their waiters every second. */
     private static final long MAX_SILENCE_MILLIS = 2_500;
 
     private static final long PLACE_MILLIS = 10_000;
 
-    /** How many may wait, and with how much in memory, for all locks together. */
+    /** The limits on the number and the memory of waiters, for all locks together. */
     private static final int MAX_WAITERS = 100_000;
 
     private static final long MAX_BYTES = 64 << 20;
@@ -61,12 +62,12 @@ public final class LockWaiters {
         final LockRequest request;
         final int bytes;
 
-        /** By which it may have the lock; null where that does not matter. */
+        /** The token that authorizes the request; null if it needs no token of the store. */
         @Nullable TokenVersion token;
 
         long heardAt;
 
-        /** @param number its place among all who ever waited */
+        /** @param number its sequence number among all waiters ever */
         Waiter(long number, byte[] key, LockRequest request, @Nullable TokenVersion token, long heardAt) {
             this.number = number;
             this.request = request;
@@ -79,13 +80,13 @@ public final class LockWaiters {
             return ExpiryTime.from(heardAt, millis);
         }
 
-        /** Whether it would get the lock in its turn, and not be passed over. */
+        /** Whether it would get the lock in its turn, rather than be skipped. */
         boolean isEligible(ClusterTime time, Predicate<TokenVersion> isCurrent) {
             return !time.isOver(expiry(MAX_SILENCE_MILLIS)) && (token == null || isCurrent.test(token));
         }
     }
 
-    /** What the next in a queue has asked for, and until when it must ask again to keep it. */
+    /** The request of the next waiter, and the deadline by which it must ask again to keep the lock. */
     public record Next(LockRequest request, ExpiryTime expiry) {}
 
     public LockWaiters(Database database) {
@@ -101,7 +102,7 @@ public final class LockWaiters {
     /** A waiter with the key of its lock. */
     private record Stored(byte[] key, Waiter waiter) {}
 
-    /** Reads the waiter at which a cursor stands. */
+    /** Reads the waiter at a cursor's current row. */
     private static Stored read(RowSource source, Cursor rows) {
         long number = ByteBuffer.wrap(rows.key()).getLong(1);
         byte[] heard = source.get(Family.META, Meta.rowKey(HEARD, number));
@@ -133,10 +134,10 @@ public final class LockWaiters {
     }
 
     /**
-     * Has a request wait behind the others, or at its place if it has one.
+     * Appends a request to a lock's queue, or refreshes it if it already has a place.
      *
-     * @param token by which it may have the lock; null where that does not matter
-     * @return whether there is room for it
+     * @param token the token that authorizes it; null if it needs no token of the store
+     * @return false if the limits on waiters are reached
      */
     public boolean add(Batch batch, byte[] key, LockRequest request, @Nullable TokenVersion token, ClusterTime time) {
         if (hear(batch, key, request.ticket(), time)) {
@@ -147,7 +148,7 @@ public final class LockWaiters {
             }
             return true;
         }
-        if (Integer.bitCount(queue(key).size()) == 1) { // not each time, as it looks at all
+        if (Integer.bitCount(queue(key).size()) == 1) { // only at powers of two, as it scans the queue
             queue(key).values().removeIf(waiter -> isGone(waiter, time) && forget(batch, waiter));
         }
         Waiter waiter = new Waiter(last + 1, key, request, token, time.millis());
@@ -173,7 +174,7 @@ public final class LockWaiters {
         batch.put(Family.META, Meta.rowKey(WAITER, waiter.number), out.toBytes());
     }
 
-    /** Notes that a request still waits; returns whether it has a place. */
+    /** Records that a request is still waiting. Returns whether it has a place in the queue. */
     public boolean hear(Batch batch, byte[] key, byte[] ticket, ClusterTime time) {
         Waiter waiter = queue(key).get(ByteBuffer.wrap(ticket));
         if (waiter == null) {
@@ -191,7 +192,7 @@ public final class LockWaiters {
         return time.isOver(waiter.expiry(PLACE_MILLIS)) && time.isOver(waiter.expiry(MAX_SILENCE_MILLIS));
     }
 
-    /** Whether nothing can give it its place back: a change of leader may make up for some seconds of silence. */
+    /** Whether a waiter has lost its place for good. A change of leader may excuse some seconds of silence. */
     private static boolean isGone(Waiter waiter, ClusterTime time) {
         return time.millis() - waiter.heardAt > 2 * PLACE_MILLIS && hasLostPlace(waiter, time);
     }
@@ -217,8 +218,8 @@ public final class LockWaiters {
     }
 
     /**
-     * The next holder of a free lock; null when no request waits for it any more. It keeps its place until it has asked again: should it
-     * not, the lock soon goes to the next.
+     * The next holder of a free lock; null when no request waits for it any more. It keeps its place until it has asked
+     * again: if it does not, the lock soon goes to the next.
      */
     public @Nullable Next next(Batch batch, byte[] key, ClusterTime time, Predicate<TokenVersion> isCurrent) {
         if (waiters == 0) {
@@ -228,7 +229,7 @@ public final class LockWaiters {
         for (Waiter waiter : queue.values()) {
             if (waiter.isEligible(time, isCurrent)) {
                 ExpiryTime expiry = waiter.expiry(MAX_SILENCE_MILLIS);
-                // Not before now, even where there was no leader when it would have been over.
+                // The deadline includes the grace for a leaderless period, so it is never in the past.
                 return new Next(waiter.request, new ExpiryTime(MAX_SILENCE_MILLIS, time.end(expiry)));
             }
         }
@@ -239,20 +240,20 @@ public final class LockWaiters {
         return null;
     }
 
-    /** Takes the requests that wait. */
+    /** Receives the waiting requests. */
     @FunctionalInterface
     public interface Visitor {
         /**
-         * Returns whether it wants the next one.
+         * Returns false to stop.
          *
-         * @param number the request's place among all that ever waited, from 1 on
+         * @param number the request's sequence number among all waiters ever, from 1
          */
         boolean visit(byte[] key, LockRequest request, long number);
     }
 
     /**
-     * Passes the requests of a view that would not be passed over to a visitor, in their order; returns false when that has stopped it.
-     * Any thread.
+     * Passes the eligible waiters of a view to a visitor, in order. Returns false if the visitor stopped early. Any
+     * thread.
      */
     public static boolean visitWaiting(
             View view, ClusterTime time, Predicate<TokenVersion> isCurrent, Visitor visitor) {

@@ -1,4 +1,4 @@
-/** The rows about what ends by itself: deadlines, leases, and the index and the queues of locks. */
+/** The rows for everything that expires: deadlines, leases, and the index and the queues of locks. */
 @NullMarked
 package io.trivet.statemachine.expiry;
 

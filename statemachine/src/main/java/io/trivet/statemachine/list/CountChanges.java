@@ -14,24 +14,28 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The creations and deletions of a run of revisions. A range's count at an earlier revision is its count now, less what these have added.
- * Counts read them from {@code changes} as they need them, each change once, so writes pay nothing. A change above the compacted revision
- * is the same in each view that has it. Thread-safe; for the views of one database.
+ * Caches the creations and deletions of a run of consecutive revisions. A range's count at an earlier revision is its
+ * current count, minus the net additions since. Counts load them from {@code changes} on demand, each change once, so
+ * writes pay nothing. A change above the compacted revision is the same in each view that has it. Thread-safe; for the
+ * views of one database.
  */
 final class CountChanges {
-    /** Other counts of the past wait while changes are read. */
+    /** The maximum number of changes read at once. Other counts at past revisions block meanwhile. */
     private static final int MAX_CHANGES = 50_000;
 
-    /** What a count may read for each of its keys. That takes a few times as long as to walk them, but serves later counts too. */
+    /**
+     * How many changes a count may read per key in its range. That takes a few times as long as walking the keys, but
+     * serves later counts too.
+     */
     private static final int CHANGES_A_KEY = 4;
 
     private static final int FEW_CHANGES = 64;
     private static final long MAX_BYTES = 4 << 20;
 
-    /** What a step takes in memory beside its key, about. */
+    /** The approximate memory of a step, excluding its key. */
     private static final int STEP_BYTES = 56;
 
-    /** Those of the revisions after {@link #from} and up to {@link #to}, in order. */
+    /** The creations and deletions after revision {@link #from} and up to {@link #to}, in order. */
     private final Deque<Step> steps = new ArrayDeque<>();
 
     private long from;
@@ -46,9 +50,9 @@ final class CountChanges {
     }
 
     /**
-     * How many more records a range has in a view than at an earlier revision, which the view can read.
+     * How many more records a range has in a view than at an earlier revision, which must be readable in the view.
      *
-     * @param keys how many the range has in the view
+     * @param keys how many records the range has in the view
      * @return null if that would take too long; what was read meanwhile helps the next call
      */
     synchronized @Nullable Long addedSince(long revision, View view, StoreState state, KeyRange range, long keys) {
@@ -80,7 +84,7 @@ final class CountChanges {
         return added;
     }
 
-    /** Extends the run towards a later revision. The oldest steps make room. */
+    /** Extends the run towards a later revision. The oldest steps are evicted to make room. */
     private void readLater(View view, long revision, long most) {
         if (to < revision) {
             Deque<Step> found = new ArrayDeque<>();
@@ -120,7 +124,10 @@ final class CountChanges {
         return view.rows(Family.CHANGES, Keys.change(after + 1, 0), Keys.change(upTo + 1, 0));
     }
 
-    /** Reads whole revisions, until it has read so many changes. Returns the first revision that it has left; null for none. */
+    /**
+     * Reads complete revisions until it has read {@code max} changes. Returns the first revision that it has not read;
+     * null for none.
+     */
     private static @Nullable Long read(Cursor changes, boolean reverse, long most, Deque<Step> found) {
         long left = most;
         long foundBytes = 0;

@@ -19,7 +19,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Takes the records of a range one by one, and keeps those that a {@link RangeFilter} wants: never more than its limit. One thread.
+ * Receives the records of a range one by one, and keeps those that a {@link RangeFilter} selects, up to its limit. One
+ * thread.
  *
  * <p>This reads a range from a store, a page at a time:
  *
@@ -38,21 +39,24 @@ public final class FilteredRecords {
     private static final int PAGE_RECORDS = 1_000;
     private static final long PAGE_BYTES = 1 << 20;
 
-    /** What a record takes in memory beside its key, value and content type, about. */
+    /** The approximate memory of a record, excluding its key, value and content type. */
     private static final long ITEM_BYTES = 200;
 
     private final RangeFilter filter;
     private final long limit;
 
-    /** Whether the records do not come in the order that is wanted. */
+    /** Whether the records must be sorted, as they do not arrive in the requested order. */
     private final boolean isSorted;
 
     private final Comparator<Found> order;
 
-    /** The last of the wanted order comes first where they are sorted and limited, so that a better one can take its place. */
+    /**
+     * The selected records. With sorting and a limit, this is a heap with the last record on top, so that a better one
+     * can replace it.
+     */
     private final Collection<Found> kept;
 
-    /** How many were taken away before those that are kept. */
+    /** How many records {@link #take} has removed. */
     private long taken;
 
     private long count;
@@ -68,7 +72,7 @@ public final class FilteredRecords {
         this.kept = isSorted && filter.limit() > 0 ? new PriorityQueue<>(order.reversed()) : new ArrayList<>();
     }
 
-    /** Goes on where another one is, from which all was taken. */
+    /** Continues from another instance, whose records must all have been taken. */
     public FilteredRecords(FilteredRecords other) {
         this(other.filter);
         taken = other.taken;
@@ -88,17 +92,17 @@ public final class FilteredRecords {
                 .thenComparing(Found::key, Arrays::compareUnsigned);
     }
 
-    /** Whether nothing of the answer is known before its last record. */
+    /** Whether the records must be sorted, so that no part of the response is known before the last record is read. */
     public boolean isSorted() {
         return isSorted;
     }
 
-    /** Whether the records must come against the order of their keys. */
+    /** Whether the records must arrive in descending key order. */
     public boolean isReverse() {
         return !isSorted && filter.order() == Order.DESCENDING;
     }
 
-    /** What it needs to know of the records that come next. */
+    /** How much of the next records it needs. */
     public Detail detail() {
         if (filter.countOnly() || (!isSorted && more)) {
             return Detail.COUNT;
@@ -107,18 +111,18 @@ public final class FilteredRecords {
     }
 
     /**
-     * Asks for the next page.
+     * Builds the request for the next page.
      *
-     * @param rest what is left of the range
-     * @param revision that of the first page; 0 for the newest
+     * @param rest the remainder of the range
+     * @param revision the revision of the first page; 0 for the newest
      */
     public ListRequest request(KeyRange rest, long revision) {
-        // One more than is wanted tells whether there are more.
+        // One extra record shows whether there are more.
         long records = isSorted ? PAGE_RECORDS : Math.min(PAGE_RECORDS, limit - taken - kept.size()) + 1;
         return new ListRequest(rest, revision, isReverse(), detail(), Folding.NONE, (int) records, PAGE_BYTES);
     }
 
-    /** Takes a page that was asked for. */
+    /** Adds a page that was read with {@link #request}. */
     public void add(ListResult.Page page) {
         for (Entry entry : page.entries()) {
             add((Found) entry);
@@ -126,17 +130,15 @@ public final class FilteredRecords {
         count += page.count() - page.entries().size();
     }
 
-    /** Takes the next record where only its number matters, see {@link #detail}. */
+    /** Counts the next record without keeping it; see {@link #detail}. */
     public void countOne() {
         count++;
     }
 
-    /** Takes the next record. */
     public void add(byte[] key, KeyRecord record) {
         add(new Item(key, record));
     }
 
-    /** Takes the next record, as it was listed. */
     public void add(Found found) {
         count++;
         if (filter.countOnly() || !isWanted(found.fields())) {
@@ -157,7 +159,7 @@ public final class FilteredRecords {
         unreadBytes += unreadBytes(item);
     }
 
-    /** Whether it has as many as are wanted. */
+    /** Whether the limit is reached. */
     public boolean isFull() {
         return taken + kept.size() >= limit;
     }
@@ -178,12 +180,12 @@ public final class FilteredRecords {
                 + found.fields().contentTypeLength();
     }
 
-    /** About how many bytes the records take that it keeps now. */
+    /** The approximate size of the records that it currently keeps. */
     public long bytes() {
         return bytes;
     }
 
-    /** As {@link #bytes}, without the values that are {@link ListResult.Unread}. */
+    /** The part of {@link #bytes} that is in memory: without {@link ListResult.Unread} values. */
     public long bytesInMemory() {
         return bytes - unreadBytes;
     }
@@ -192,7 +194,7 @@ public final class FilteredRecords {
         return (long) found.valueLength() - found.fields().valueLength();
     }
 
-    /** What is selected, in the order that is wanted. It must have been given {@link Item}s alone. */
+    /** The selected records, in the requested order. Only {@link Item}s may have been added. */
     public List<Item> items() {
         return selected().stream().map(Item.class::cast).toList();
     }
@@ -208,7 +210,10 @@ public final class FilteredRecords {
         return items;
     }
 
-    /** Takes away what is selected so far, in the order that is wanted: where it {@link #isSorted}, only at the end. */
+    /**
+     * Removes and returns the records selected so far, in the requested order. If it {@link #isSorted}, call this only
+     * at the end.
+     */
     public List<Found> take() {
         List<Found> items = selected();
         taken += items.size();
@@ -223,7 +228,7 @@ public final class FilteredRecords {
         return count;
     }
 
-    /** Whether the limit has left out some that are wanted. */
+    /** Whether the limit has cut off matching records. */
     public boolean hasMore() {
         return more;
     }

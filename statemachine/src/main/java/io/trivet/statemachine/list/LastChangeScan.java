@@ -31,13 +31,13 @@ public final class LastChangeScan {
     private final long maxBytes;
     private KeyRange rest;
 
-    /** The highest mod revision so far, and its records as far as they fit. */
+    /** The highest mod revision so far. {@link #puts} has its records, as far as they fit. */
     private long lastPut;
 
     private final List<KeyChange> puts = new ArrayList<>();
     private long putBytes;
 
-    /** No deletion comes after this revision. Only the record of a single key proves that. */
+    /** The range has had no deletion after this revision. Only the record of a single key can prove that. */
     private long undeletedSince = Long.MAX_VALUE;
 
     private boolean hasRetainedChange;
@@ -50,7 +50,7 @@ public final class LastChangeScan {
         this.rest = range;
     }
 
-    /** Null until the last step. */
+    /** The result; null until the last step. */
     public @Nullable LastChange result() {
         return result;
     }

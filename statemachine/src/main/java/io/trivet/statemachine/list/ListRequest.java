@@ -6,28 +6,29 @@ import io.trivet.statemachine.command.KeyRange;
  * Which records to list, and how.
  *
  * @param range the keys
- * @param revision as of which; 0 for the newest
+ * @param revision the revision to read at; 0 for the newest
  * @param reverse whether the last key comes first
- * @param detail what to tell of each record
+ * @param detail how much of each record to return
  * @param folding which keys become folders
- * @param limit how many entries at most, at least 1
- * @param maxBytes a page ends with the entry that makes its keys and values so long
+ * @param limit the maximum number of entries, at least 1
+ * @param maxBytes a page ends with the entry that brings its keys and values to this size
  */
 public record ListRequest(
         KeyRange range, long revision, boolean reverse, Detail detail, Folding folding, int limit, long maxBytes) {
 
-    /** What a list has of each record. */
+    /** How much of each record a list returns. */
     public enum Detail {
-        /** All of it. */
+        /** The whole record. */
         RECORD,
-        /** All but the value. */
+        /** Everything but the value. */
         WITHOUT_VALUE,
-        /** Only that there is one: the page counts it and has no entry for it. */
+        /** Nothing: the page only counts the record. */
         COUNT
     }
 
     /**
-     * Keys that have a delimiter behind a prefix are told as one folder: all up to and with the first delimiter.
+     * Groups keys into folders. Keys with a delimiter after the prefix are listed as one folder, whose name ends with
+     * the first such delimiter.
      *
      * @param prefixLength how many bytes of each key are its prefix
      * @param delimiter empty when no key is folded
@@ -44,7 +45,7 @@ public record ListRequest(
         return new ListRequest(range, revision, reverse, detail, folding, limit, other);
     }
 
-    /** The same list, from where a page ended. */
+    /** The request for the page after this one. */
     public ListRequest rest(ListResult.Page page) {
         return page.rest() == null
                 ? this

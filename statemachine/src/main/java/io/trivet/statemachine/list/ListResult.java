@@ -7,18 +7,18 @@ import io.trivet.statemachine.storage.RecordFields;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a list found, or why it cannot look. */
+/** A page of a list, or the reason why it cannot be read. */
 public sealed interface ListResult {
 
     /**
      * A part of the list.
      *
-     * @param revision as of which
-     * @param newest the store's revision when it was read
-     * @param entries in the order of the keys, or against it
-     * @param count how many records and folders were found, also where there are no entries for them
-     * @param rest where to go on; null when there is nothing more. A page may be empty and have a rest: it ends after a while
-     *     also where it finds only what was deleted
+     * @param revision the revision at which it was read
+     * @param newest the store's revision at that time
+     * @param entries in ascending or descending key order
+     * @param count how many records and folders were found, including those without an entry
+     * @param rest where to continue; null when there is nothing more. A page may be empty and have a rest: its work is
+     *     bounded, even if it finds only deleted keys
      */
     record Page(
             long revision,
@@ -33,7 +33,7 @@ public sealed interface ListResult {
     /** The revision does not exist yet; {@code revision} is the newest. */
     record Future(long revision) implements ListResult {}
 
-    /** One line of a list. */
+    /** A record or a folder in a list. */
     sealed interface Entry {}
 
     /** A key that has a record. */
@@ -44,7 +44,7 @@ public sealed interface ListResult {
 
         Found withoutValue();
 
-        /** How long its value is, also if that was not read. */
+        /** The length of its value, even if that was not read. */
         default int valueLength() {
             return fields().valueLength();
         }
@@ -63,7 +63,7 @@ public sealed interface ListResult {
         }
     }
 
-    /** A key and its row, which is not decoded. That is much cheaper than an {@link Item}, but tells no expiry. */
+    /** A key and its row, which is not decoded. That is much cheaper than an {@link Item}, but has no expiry. */
     record Row(byte[] key, RecordFields fields) implements Found {
         @Override
         public Row withoutValue() {

@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one page of a list from one view of the store. One thread, once. */
+/** Builds one page of a list from one view of the store. Single use, one thread. */
 public final class Lister {
-    /** A page ends after so many keys, found or not, so that the view is not held for long. */
+    /** A page stops after examining this many keys, listed or not, so that the view is not held for long. */
     private static final int MAX_STEPS = 20_000;
 
     private final View view;
@@ -37,7 +37,7 @@ public final class Lister {
     private long count;
     private long bytes;
 
-    /** Makes the entry for a key and its row. It reads a value only if that is wanted. */
+    /** Builds the entry for a key and its row. It reads a value only if that is requested. */
     private interface Decoder {
         Found decode(byte[] key, byte[] row);
     }
@@ -52,7 +52,7 @@ public final class Lister {
     /**
      * Lists records as {@link Item}s.
      *
-     * @param time by which records expire
+     * @param time the clock by which records expire
      */
     public static ListResult list(View view, RangeCounts counts, ClusterTime time, ListRequest request) {
         LongValues values = new LongValues(view);
@@ -74,7 +74,7 @@ public final class Lister {
         return list(view, counts, request, (key, row) -> new Row(key, fields.apply(row)));
     }
 
-    /** As {@link #rows}, with the same pages, but a record whose value is stored apart is {@link Unread}. */
+    /** Lists like {@link #rows}, with the same pages, but a record whose value is stored apart is {@link Unread}. */
     public static ListResult outline(View view, RangeCounts counts, ListRequest request) {
         if (request.detail() != Detail.RECORD) {
             return rows(view, counts, request);
@@ -123,7 +123,7 @@ public final class Lister {
                 && request.folding().delimiter().length == 0;
     }
 
-    /** Returns where the next page begins. */
+    /** Fills the page, and returns the range that is left for the next one. */
     private @Nullable KeyRange fill(RangeWalk walk) {
         boolean hasPassedKeys = false;
         while (walk.next()) {

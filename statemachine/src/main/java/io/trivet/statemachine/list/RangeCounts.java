@@ -14,35 +14,37 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the records of ranges, and remembers how many it found in each span of about a thousand keys. The next count adds up the spans
- * within its range, and reads only the keys between them. Each first page of Kubernetes counts all records behind it.
+ * Counts the records of ranges, and caches the count of each span of about a thousand keys. The next count adds up the
+ * spans within its range, and reads only the keys between them. Kubernetes needs this: the first page of each of its
+ * lists counts all records after it.
  *
- * <p>All spans are of one revision. A count at a later one first corrects them by the changes since, or forgets them if these are too many
- * or compacted. So writes pay nothing, and nothing is stored. A count whose view is older than the spans reads all keys. A count
- * of the past is that of its view, corrected by {@link CountChanges}. Thread-safe; for the views of one database.
+ * <p>All spans are valid at one revision. A count at a later one first corrects them by the changes since, or drops
+ * them if these are too many or compacted. So writes pay nothing, and nothing is stored. A count whose view is older
+ * than the spans reads all keys. A count at a past revision is the view's count, corrected by {@link CountChanges}.
+ * Thread-safe; for the views of one database.
  */
 public final class RangeCounts {
     static final int SPAN_KEYS = 1_000;
 
-    /** A span that has grown beyond this is forgotten, so that the next count splits it. */
+    /** A span that has grown beyond this is dropped, so that the next count splits it. */
     private static final int MAX_SPAN_KEYS = 4 * SPAN_KEYS;
 
-    /** Reading so many changes takes about as long as counting a span again. */
+    /** Reading this many changes takes about as long as counting a span again. */
     private static final int CHANGES_A_SPAN = SPAN_KEYS / 8;
 
-    /** Other counts wait while changes are read. */
+    /** The maximum number of changes read at once. Other counts block meanwhile. */
     private static final int MAX_CHANGES = 50_000;
 
-    /** Enough for tens of millions of keys. Beyond it all spans are forgotten. */
+    /** The memory limit, enough for tens of millions of keys. Beyond it all spans are dropped. */
     private static final long MAX_BYTES = 8 << 20;
 
-    /** What a span takes in memory beside its two keys, about. */
+    /** The approximate memory of a span, excluding its two keys. */
     private static final int SPAN_BYTES = 100;
 
-    /** By their starts. None overlaps another. */
+    /** The spans by start key. None overlaps another. */
     private final TreeMap<byte[], Span> spans = new TreeMap<>(Arrays::compareUnsigned);
 
-    /** Null where the past is counted key by key. */
+    /** Corrects counts at past revisions; null if those are counted key by key. */
     private final @Nullable CountChanges past;
 
     private long bytes;
@@ -51,7 +53,7 @@ public final class RangeCounts {
     /** Views from before this log index neither use spans nor add any. */
     private long firstIndex;
 
-    /** @param end the first key behind it */
+    /** @param end the exclusive end */
     private record Span(byte[] start, byte[] end, int keys) {
         KeyRange range() {
             return new KeyRange(start, end);
@@ -73,12 +75,16 @@ public final class RangeCounts {
         this.past = past;
     }
 
-    /** For a transaction: where its pages end must not depend on what a replica has counted before. */
+    /**
+     * An empty instance for a transaction, whose page boundaries must not depend on what a replica has counted before.
+     */
     public static RangeCounts none() {
         return new RangeCounts(null);
     }
 
-    /** Must be called before a log entry becomes visible that changes records without a change in the history. */
+    /**
+     * Drops all spans. Must be called before a log entry becomes visible that changes records without writing history.
+     */
     public synchronized void forgetBefore(long index) {
         firstIndex = index;
         clear();
@@ -87,8 +93,8 @@ public final class RangeCounts {
     /**
      * Counts at a revision that a view can read.
      *
-     * @param state that of the view
-     * @param maxKeys it stops soon after it has read so many
+     * @param state the view's state
+     * @param maxKeys it stops soon after reading this many keys
      * @return null if the keys have to be walked, as too much has changed since
      */
     @Nullable Counted count(View view, StoreState state, KeyRange range, long at, int maxKeys) {
@@ -122,7 +128,7 @@ public final class RangeCounts {
         return new Counted(known + scanned, null);
     }
 
-    /** Reads the keys of a range before a span, or all of them for null. */
+    /** Counts the keys of a range up to a span, or to the range's end for null, and caches spans for them. */
     private Counted scan(View view, StoreState state, KeyRange range, @Nullable Span next, long maxKeys) {
         long count = 0;
         byte[] start = range.start();
@@ -143,7 +149,7 @@ public final class RangeCounts {
 
     /** The first span within a range, at the view's revision. Null also if the spans are newer than the view. */
     private synchronized @Nullable Span nextSpan(View view, StoreState state, KeyRange range) {
-        // Asked twice, so that the count of a small range reads no changes.
+        // Checked before advancing too, so that the count of a small range reads no changes.
         return firstWithin(range) != null && advanceTo(view, state) ? firstWithin(range) : null;
     }
 
@@ -168,7 +174,7 @@ public final class RangeCounts {
         return last != null && Arrays.compareUnsigned(last.getValue().end(), span.start()) > 0;
     }
 
-    /** Returns whether the spans are of the view's revision now. */
+    /** Advances the spans to the view's revision. Returns whether they are valid at that revision now. */
     private boolean advanceTo(View view, StoreState state) {
         if (state.appliedIndex() < firstIndex) {
             return false;
@@ -187,7 +193,7 @@ public final class RangeCounts {
         return revision == state.revision();
     }
 
-    /** Returns false where it gives up, as there are too many changes. */
+    /** Corrects the spans by the changes since their revision. Returns false if there are too many. */
     private boolean readChanges(View view, StoreState state) {
         int left = Math.min(MAX_CHANGES, spans.size() * CHANGES_A_SPAN);
         if (state.revision() - revision > left) {

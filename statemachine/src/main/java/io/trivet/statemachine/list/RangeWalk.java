@@ -13,10 +13,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the keys of a range that had a record at a revision, in order or against it. One thread.
+ * Walks the keys of a range that had a record at a revision, in ascending or descending order. One thread.
  *
- * <p>For the newest revision that is {@code latest}. For an earlier one a key may also have been deleted since: all deletions are noted in
- * {@code history}, whose keys are walked beside. Keys that changed since take look-ups of their own, see {@link History}.
+ * <p>For the newest revision that is {@code latest}. For an earlier one a key may also have been deleted since: all
+ * deletions are noted in {@code history}, whose keys are walked in parallel. Keys that changed since need lookups of
+ * their own, see {@link History}.
  */
 final class RangeWalk implements AutoCloseable {
     /** Stands for a row that was not read. */
@@ -29,7 +30,7 @@ final class RangeWalk implements AutoCloseable {
     private final Cursor latest;
     private final @Nullable Cursor noted;
 
-    /** The next keys of the two families; null behind the last. */
+    /** The next keys of the two families; null after the last. */
     private byte @Nullable [] nextLatest;
 
     private byte @Nullable [] nextNoted;
@@ -41,7 +42,7 @@ final class RangeWalk implements AutoCloseable {
     private final int maxSteps;
     private int steps;
 
-    /** @param maxSteps after so many it stops soon, at any key */
+    /** @param maxSteps after this many steps it stops soon, at any key */
     RangeWalk(View view, StoreState state, ListRequest request, long revision, int maxSteps) {
         this.maxSteps = maxSteps;
         this.revision = revision;
@@ -65,7 +66,7 @@ final class RangeWalk implements AutoCloseable {
         findNoted();
     }
 
-    /** Goes to the next key that was looked at, whether it had a record or not; false behind the last. */
+    /** Advances to the next examined key, whether it had a record or not. Returns false after the last. */
     boolean next() {
         byte[] first = nextLatest;
         if (first == null || (nextNoted != null && isBefore(nextNoted, first))) {
@@ -95,7 +96,10 @@ final class RangeWalk implements AutoCloseable {
         return true;
     }
 
-    /** Whether the current record's key was created by the revision. Then it had a record there, and a count need not find which. */
+    /**
+     * Whether the current record's key was created at or before the revision. Then it had a record at that revision,
+     * and a count need not find which.
+     */
     private boolean wasCreated(byte @Nullable [] current) {
         return current != null && Version.of(current).createRevision() <= revision;
     }
@@ -109,13 +113,13 @@ final class RangeWalk implements AutoCloseable {
         nextLatest = latest.hasRow() ? latest.key() : null;
     }
 
-    /** Finds the next key that has changed after the revision, as far as changes are noted. */
+    /** Finds the next key with a noted change after the revision. */
     private void findNoted() {
         nextNoted = null;
         while (noted != null && nextNoted == null && noted.hasRow()) {
             byte[] found = Keys.historyKey(noted.key());
             if (reverse) {
-                noted.seek(Keys.newestHistory(found)); // it stands at the oldest
+                noted.seek(Keys.newestHistory(found)); // the cursor is at the key's oldest note
             }
             boolean isBehindLatest = nextLatest != null && !isBefore(found, nextLatest); // its turn comes later
             if (Keys.historyRevision(noted.key()) > revision || isBehindLatest || steps > maxSteps) {
@@ -135,7 +139,7 @@ final class RangeWalk implements AutoCloseable {
         }
     }
 
-    /** Goes on behind all keys that begin with these bytes. */
+    /** Skips all keys with this prefix. */
     void skip(byte[] prefix) {
         byte[] behind = KeyRange.behindPrefix(prefix);
         for (Cursor cursor : noted == null ? new Cursor[] {latest} : new Cursor[] {latest, noted}) {
@@ -152,12 +156,15 @@ final class RangeWalk implements AutoCloseable {
         findNoted();
     }
 
-    /** The key that was found last. */
+    /** The current key. */
     byte[] key() {
         return key;
     }
 
-    /** Its row at the revision, null when it had none. Where records are only counted, it may be any bytes. */
+    /**
+     * The current key's row at the revision, null when it had none. If records are only counted, its bytes are
+     * arbitrary.
+     */
     byte @Nullable [] row() {
         return row;
     }
@@ -167,7 +174,7 @@ final class RangeWalk implements AutoCloseable {
         return hasChangedSince;
     }
 
-    /** Whether it has looked at as many keys as it should. */
+    /** Whether the walk has exceeded its limit of steps. */
     boolean isLong() {
         return steps > maxSteps;
     }

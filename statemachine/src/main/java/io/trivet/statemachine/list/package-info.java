@@ -1,4 +1,4 @@
-/** The records of a range of keys, as they were at one revision. */
+/** Lists and counts the records of a key range at one revision. */
 @NullMarked
 package io.trivet.statemachine.list;
 

@@ -9,7 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The clients of one lock while {@link LockLister} finds them, in any order. Keeps only the first ones. One thread. */
+/**
+ * Collects the clients of one lock as {@link LockLister} finds them, in any order. Keeps only the first ones in the
+ * queue. One thread.
+ */
 final class FoundLock {
     private final List<Place> places = new ArrayList<>();
     private final byte @Nullable [] ticket;
@@ -18,7 +21,7 @@ final class FoundLock {
 
     private record Place(long number, Client client) {}
 
-    /** @param ticket that of the holder; null if it has none */
+    /** @param ticket the holder's ticket; null if it has none */
     FoundLock(byte @Nullable [] ticket) {
         this.ticket = ticket;
     }
@@ -27,7 +30,7 @@ final class FoundLock {
         return Arrays.equals(ticket, other);
     }
 
-    /** @param number the client with the lowest holds the lock */
+    /** @param number the client's position; the one with the lowest holds the lock */
     void add(long number, Client client) {
         clients++;
         hasValues |= client.valueBytes() > 0;

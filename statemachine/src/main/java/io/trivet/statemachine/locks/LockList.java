@@ -7,16 +7,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks at one revision, in the order of their names. It has no tickets, because a ticket gives the lock. Arrays are not copied.
+ * The locks at one revision, in the order of their names. It has no tickets, because knowing a ticket is enough to get
+ * the lock. Arrays are not copied.
  *
  * @param more whether further locks follow the last one
- * @param isComplete false when the store has too many candidates to look at all, so that locks or waiters may be missing
+ * @param isComplete false when the store has too many candidates to examine them all, so that locks or waiters may be
+ *     missing
  */
 public record LockList(long revision, List<Lock> locks, boolean more, boolean isComplete) {
     /** How many waiters of a lock are listed; the others are only counted. */
     public static final int MAX_WAITERS = 10;
 
-    /** Longer values are cut. */
+    /** Longer values are truncated. */
     public static final int MAX_VALUE_BYTES = 256;
 
     public enum Kind {
@@ -31,9 +33,9 @@ public record LockList(long revision, List<Lock> locks, boolean more, boolean is
     /**
      * A lock that is held.
      *
-     * @param name its key, or what the keys of its queue have before their last slash
-     * @param waiters the first ones, in their order
-     * @param waiting how many there are in all
+     * @param name its key, or the prefix of its queue's keys before their last slash
+     * @param waiters the first waiters, in order
+     * @param waiting the total number of waiters
      */
     public record Lock(Kind kind, byte[] name, Client holder, List<Client> waiters, int waiting) {}
 
@@ -52,7 +54,7 @@ public record LockList(long revision, List<Lock> locks, boolean more, boolean is
             return new Client(start(value), value.length, null);
         }
 
-        /** @param record with its expiry as it is now */
+        /** @param record must carry its effective expiry */
         static Client of(KeyRecord record) {
             Written written = new Written(
                     record.createRevision(),
@@ -63,7 +65,7 @@ public record LockList(long revision, List<Lock> locks, boolean more, boolean is
             return new Client(start(record.value()), record.value().length, written);
         }
 
-        /** Cuts between two characters of UTF-8, so that a text stays a text. */
+        /** Truncates a value at a UTF-8 character boundary, so that text stays valid. */
         private static byte[] start(byte[] value) {
             if (value.length <= MAX_VALUE_BYTES) {
                 return value;

@@ -27,12 +27,15 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Finds the locks in a view. The {@link LockIndex} and the rows of {@link LockWaiters} name all candidates; while the index is incomplete,
- * those of {@link ExpiryRows} do, as each lock expires. Most of them come in no useful order: it keeps the first names and drops the others.
- * A dropped name never comes back, so a lock that stays has all its clients. One thread.
+ * Finds the locks in a view. The {@link LockIndex} and the rows of {@link LockWaiters} name all candidates; while the
+ * index is incomplete, those of {@link ExpiryRows} do, as each lock expires. Most of them come in no useful order: this
+ * class keeps the lowest names and drops the others. A dropped name never comes back, so a lock that stays has all its
+ * clients. One thread.
  */
 public final class LockLister {
-    /** The look-up of a record takes about as long as so many steps to the next row, and one more for some bytes of it. */
+    /**
+     * A record's lookup costs about as much as this many cursor steps, plus one step per {@link #BYTES_OF_ROW} bytes.
+     */
     private static final int ROWS_OF_LOOKUP = 8;
 
     private static final int BYTES_OF_ROW = 256;
@@ -50,10 +53,10 @@ public final class LockLister {
     private final ClusterTime time;
     private final LockQuery query;
 
-    /** By their starts. */
+    /** The ranges that the client may read, by start key. */
     private final NavigableMap<byte[], KeyRange> readable = new TreeMap<>(Arrays::compareUnsigned);
 
-    /** One more than the limit at most, to tell whether more follow. */
+    /** The locks found so far: at most one more than the limit, to show whether more follow. */
     private final NavigableMap<Name, FoundLock> found = new TreeMap<>(ORDER);
 
     /** Keys of records that expire and have not been read yet. */
@@ -62,7 +65,7 @@ public final class LockLister {
     private long candidateBytes;
     private long rowsLeft;
 
-    /** A queue of etcd's API and a lock of ours can have the same name. */
+    /** A queue of etcd's API and a Trivet lock can have the same name. */
     private record Name(byte[] bytes, boolean isQueue) {}
 
     private LockLister(View view, ClusterTime time, LockQuery query) {
@@ -72,7 +75,7 @@ public final class LockLister {
         KeyRange.union(query.readable()).forEach(range -> readable.put(range.start(), range));
     }
 
-    /** @param accounts tell which waiters still have their tokens */
+    /** @param accounts show which waiters still have valid tokens */
     public static LockList list(View view, ClusterTime time, Accounts accounts, LockQuery query) {
         return new LockLister(view, time, query).list(accounts);
     }
@@ -80,7 +83,7 @@ public final class LockLister {
     private LockList list(Accounts accounts) {
         boolean isIndexed = LockIndex.isComplete(view);
         KeyRange queueKeys =
-                new KeyRange(query.names().start(), null); // a name may be in the range, and its keys behind it
+                new KeyRange(query.names().start(), null); // a name may be in the range, and its keys after it
         boolean isComplete = walk(() -> isIndexed
                 ? LockIndex.visitQueueKeys(view, queueKeys, this::visitQueueKey)
                 : ExpiryRows.visitKeysOfLeases(view, this::visitQueueKey));
@@ -100,13 +103,13 @@ public final class LockLister {
         return new LockList(Meta.state(view).revision(), locks, locks.size() < found.size(), isComplete);
     }
 
-    /** Each walk has its own number of rows, so that many records of one kind do not hide the locks of another. */
+    /** Runs a walk with its own budget of rows, so that many records of one kind do not hide the locks of another. */
     private boolean walk(BooleanSupplier reachesEnd) {
         rowsLeft = query.maxRows();
         return reachesEnd.getAsBoolean();
     }
 
-    /** A client sees a queue whole or not at all. */
+    /** Adds a key to its queue. A client sees either the whole queue or none of it. */
     private boolean visitQueueKey(byte[] key, long lease) {
         int slash = LockIndex.queueNameLength(key, lease);
         if (slash >= 0) {
@@ -121,7 +124,7 @@ public final class LockLister {
         return --rowsLeft > 0;
     }
 
-    /** Any record is a held lock for a request that waits for its key. */
+    /** Adds a waiter to its lock. Any record counts as a held lock if a request waits for its key. */
     private boolean visitWaiter(byte[] key, LockRequest request, long number) {
         Name name = new Name(key, false);
         if (!found.containsKey(name) && isWanted(name, KeyRange.ofKey(key))) {
@@ -134,7 +137,7 @@ public final class LockLister {
         return --rowsLeft > 0;
     }
 
-    /** These come in the order of their names, so it stops behind the last one that fits. */
+    /** Adds an indexed lock. These arrive in name order, so the walk stops after the last one that fits. */
     private boolean visitLock(byte[] key) {
         Name name = new Name(key, false);
         if (!found.containsKey(name) && isWanted(name, KeyRange.ofKey(key))) {
@@ -180,7 +183,7 @@ public final class LockLister {
         }
     }
 
-    /** @param keys those that the client must be allowed to read */
+    /** @param keys the keys that the client must be allowed to read */
     private boolean isWanted(Name name, KeyRange keys) {
         Map.Entry<byte[], KeyRange> allowed = readable.floorEntry(keys.start());
         return query.names().contains(name.bytes())

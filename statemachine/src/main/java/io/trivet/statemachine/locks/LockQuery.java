@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param names the range of their names
  * @param readable the keys that the client may read
- * @param limit how many locks at most, at least 1
- * @param maxRows how many rows each walk over candidates may pass; the look-up of a record counts as several
+ * @param limit the maximum number of locks, at least 1
+ * @param maxRows how many rows each walk over candidates may examine; the lookup of a record counts as several
  */
 public record LockQuery(KeyRange names, List<KeyRange> readable, int limit, long maxRows) {}

@@ -14,26 +14,30 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What writes with an idempotency key did, so that a repeat gets the same answer. They are in {@code meta}: one row by the key, and one by
- * the order in which they came, oldest first to go. The apply thread uses it; any thread may ask how old the oldest is.
+ * Stores the outcomes of writes with an idempotency key, so that a retry gets the same response. Each has two rows in
+ * {@code meta}: one by its key, and one by its sequence number, through which the oldest is evicted first. The apply
+ * thread uses it; any thread may ask for the time of the oldest.
  *
- * <p>They are kept for a day, which is counted by the cluster's time. Before {@link Level#THIRD_RELEASE} it was counted by the store's
- * clock, and their size without what the rows take beside key and outcome: rows of that time have another format version.
+ * <p>Outcomes are kept for a day of the cluster's time. Before {@link Level#THIRD_RELEASE} the store's clock measures
+ * that day, and sizes count only the key and the outcome; those rows have another format version.
  *
- * <p>What it finds depends on the entries alone, and not on how they are grouped: what is written but not in the database yet is in memory
- * here, and what is deleted but still in the database is known by its number.
+ * <p>Lookups depend only on the entries, and not on how they are batched: pending outcomes are held in memory here, and
+ * an evicted outcome that is still in the database is recognized by its number.
  */
 public final class KeptOutcomes {
     static final long MAX_AGE_MILLIS = Duration.ofHours(24).toMillis();
 
-    /** At this age the leader proposes to delete one. The extra minute makes that one entry a minute, and none while keyed writes do it. */
+    /**
+     * At this age of an outcome the leader proposes its deletion. The extra minute limits that to one entry a minute,
+     * and to none while keyed writes do the deleting.
+     */
     public static final long OVERDUE_MILLIS =
             MAX_AGE_MILLIS + Duration.ofMinutes(1).toMillis();
 
-    /** One command deletes about this much, as other writes wait for it. */
+    /** One command deletes about this many bytes, because it blocks other writes. */
     private static final long EXPIRED_BYTES = 256 << 10;
 
-    /** How many may go with each that comes: more than one, so that there are fewer of them again some day. */
+    /** How many outcomes each new one may evict. More than one, so that their number can shrink again. */
     private static final int GO_AT_ONCE = 4;
 
     private static final byte[] BOUNDS = {'k', 'e', 'p', 't'};
@@ -42,21 +46,24 @@ public final class KeptOutcomes {
     private static final int VERSION = 2;
     private static final int BY_STORE_CLOCK = 1;
 
-    /** What the two rows of an outcome take beside the key, which both have, its digest and the outcome: fields, and RocksDB's own. */
+    /**
+     * The overhead of an outcome's two rows: their fields and RocksDB's own. The key, which both rows hold, the digest
+     * and the outcome come on top.
+     */
     private static final int ROWS_BYTES = 80;
 
     /**
-     * An outcome that is kept.
+     * A stored outcome.
      *
-     * @param millis when it came
-     * @param digest of the request, to tell another one with the same key
-     * @param outcome encoded
+     * @param millis when it was stored
+     * @param digest the digest of the request, to detect a different request with the same key
+     * @param outcome the encoded outcome
      */
     public record Kept(long number, long millis, byte[] digest, byte[] outcome) {}
 
     private record KeptRow(long millis, long bytes, byte[] key) {}
 
-    /** The cluster's time since which it counts, negative before. */
+    /** The cluster's time at which {@link #followClusterTime} was called; negative before. */
     private long since = -1;
 
     private final Database database;
@@ -71,8 +78,8 @@ public final class KeptOutcomes {
     private boolean hasChanged;
 
     /**
-     * @param maxCount how many are kept at most
-     * @param maxBytes how much their rows take at most, but for what RocksDB has still to compact
+     * @param maxCount the maximum number of outcomes
+     * @param maxBytes the maximum size of their rows, excluding what RocksDB has yet to compact
      */
     public KeptOutcomes(Database database, long maxCount, long maxBytes) {
         this.database = database;
@@ -92,8 +99,8 @@ public final class KeptOutcomes {
     }
 
     /**
-     * Has the cluster's time count from now on. What is kept by then stays for another day: the store's clock may have been wrong, and
-     * nothing may be done twice.
+     * Switches to the cluster's time for measuring ages. The existing outcomes stay for another day: the store's clock
+     * may have been wrong, and no write may be applied twice.
      */
     public void followClusterTime(Batch batch, long now) {
         since = now;
@@ -105,7 +112,7 @@ public final class KeptOutcomes {
     /**
      * The outcome of a key, null when none is kept.
      *
-     * @param now the cluster's time, or the store's clock before {@link #followClusterTime}; so it is for {@link #keep}
+     * @param now the cluster's time, or the store's clock before {@link #followClusterTime}; likewise in {@link #keep}
      */
     public @Nullable Kept find(byte[] key, long now) {
         Kept kept = unwritten.get(ByteBuffer.wrap(key));
@@ -134,7 +141,7 @@ public final class KeptOutcomes {
         return version == BY_STORE_CLOCK && since >= 0 ? since : written;
     }
 
-    /** Keeps an outcome, and lets older ones go. */
+    /** Stores an outcome, and evicts older ones that exceed a limit. */
     public void keep(Batch batch, byte[] key, byte[] digest, byte[] outcome, long now) {
         Kept kept = new Kept(next++, now, digest, outcome);
         int version = since < 0 ? BY_STORE_CLOCK : VERSION;
@@ -162,10 +169,10 @@ public final class KeptOutcomes {
         unwritten.put(ByteBuffer.wrap(key), kept);
         unwrittenPlaces.put(kept.number(), place);
         bytes += place.bytes();
-        // A long one takes the place of many short ones.
+        // A large outcome may have to evict many small ones.
         long enough = since < 0 ? Long.MAX_VALUE : bytes - 2 * place.bytes();
         for (int gone = 0; (gone < GO_AT_ONCE || bytes > enough) && letOldestGo(batch, now); gone++) {
-            // one after the other
+            // the condition evicts one per iteration
         }
         putBounds(batch);
     }
@@ -175,7 +182,7 @@ public final class KeptOutcomes {
         long oldest = first;
         long enough = bytes - EXPIRED_BYTES;
         while (bytes > enough && letOldestGo(batch, now)) {
-            // one after the other
+            // the condition evicts one per iteration
         }
         if (first != oldest) {
             putBounds(batch);
@@ -199,7 +206,7 @@ public final class KeptOutcomes {
             return false;
         }
         Kept kept = find(oldest.key(), oldest.millis());
-        if (kept != null && kept.number() == first) { // or the key was used again
+        if (kept != null && kept.number() == first) { // otherwise the key was reused
             batch.delete(Family.META, Meta.rowKey(BY_KEY, oldest.key()));
         }
         batch.delete(Family.META, Meta.rowKey(BY_NUMBER, first));
@@ -224,7 +231,7 @@ public final class KeptOutcomes {
         return place;
     }
 
-    /** Everything that was put into a batch is in the database now. */
+    /** Called once the batch is written to the database. */
     public void written() {
         if (hasChanged) {
             hasChanged = false;
@@ -239,7 +246,7 @@ public final class KeptOutcomes {
         oldestMillis = oldest == null ? -1 : oldest.millis();
     }
 
-    /** When the oldest came, by the same clock as that of {@link #find}; negative without any. Any thread. */
+    /** When the oldest outcome was stored, by the clock of {@link #find}; negative if there is none. Any thread. */
     public long oldestMillis() {
         return oldestMillis;
     }

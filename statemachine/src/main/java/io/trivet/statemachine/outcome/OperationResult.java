@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What an {@link Operation} did. Records with a lease have its expiry. */
+/** The result of an {@link Operation}. Records with a lease carry the lease's expiry. */
 public sealed interface OperationResult {
     int LEAST_BYTES = 2;
 
@@ -18,12 +18,12 @@ public sealed interface OperationResult {
 
     /**
      * @param created whether the key had no record before
-     * @param previous the record before it, null when there was none or it was not asked for
+     * @param previous the replaced record, null when there was none or it was not requested
      */
     record Put(boolean created, @Nullable Item previous) implements OperationResult {
         static final int KIND = 1;
 
-        /** The record before it comes first. */
+        /** A result in which the replaced record comes first. */
         static final int KIND_WITH_PREVIOUS = 8;
 
         public Put(boolean created) {
@@ -41,7 +41,7 @@ public sealed interface OperationResult {
         }
     }
 
-    /** @param key the new one */
+    /** @param key the key that was created */
     record Appended(byte[] key) implements OperationResult {
         static final int KIND = 2;
 
@@ -62,13 +62,13 @@ public sealed interface OperationResult {
     }
 
     /**
-     * @param count how many records are gone
-     * @param records these, if they were asked for; otherwise none
+     * @param count how many records were deleted
+     * @param records the deleted records if they were requested, otherwise empty
      */
     record Deleted(long count, List<Item> records) implements OperationResult {
         static final int KIND = 4;
 
-        /** The number is that of the records. */
+        /** A result with the deleted records, whose number is the count. */
         static final int KIND_WITH_RECORDS = 9;
 
         public Deleted(long count) {
@@ -110,7 +110,7 @@ public sealed interface OperationResult {
     }
 
     /**
-     * @param more whether the range has others
+     * @param more whether the range has further records
      * @param values whether the records have their values
      */
     record Listed(List<Item> items, boolean more, boolean values) implements OperationResult {
@@ -132,7 +132,7 @@ public sealed interface OperationResult {
      * What a {@link Operation.Select} found.
      *
      * @param count how many records the range has, selected or not
-     * @param more whether the limit has left out some that are wanted
+     * @param more whether the limit has cut off matching records
      */
     record Selected(List<Item> items, long count, boolean more) implements OperationResult {
         static final int KIND = 10;
@@ -143,7 +143,7 @@ public sealed interface OperationResult {
         }
     }
 
-    /** What a transaction within the transaction did; as in {@link Outcome.Transacted}. */
+    /** The result of a nested transaction, with the fields of {@link Outcome.Transacted}. */
     record Nested(boolean succeeded, List<OperationResult> results) implements OperationResult {
         static final int KIND = 11;
 
@@ -153,7 +153,7 @@ public sealed interface OperationResult {
         }
     }
 
-    /** @param record without its value where that is not wanted */
+    /** @param record has no value if values were not requested */
     record Item(byte[] key, KeyRecord record) {
         private void write(ByteWriter out) {
             out.bytes(key).part(row -> RecordCodec.write(record, row));

@@ -4,7 +4,10 @@ import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.util.List;
 
-/** What a command did. A refusal is a value: it is as deterministic as a success, and every replica finds the same. */
+/**
+ * The result of a command. A refusal is a value: it is as deterministic as a success, and every replica computes the
+ * same one.
+ */
 public sealed interface Outcome {
 
     /** The store's revision right after the command. */
@@ -29,91 +32,94 @@ public sealed interface Outcome {
     /**
      * The condition did not hold and nothing changed.
      *
-     * @param revision the store's revision at which the condition was looked at
+     * @param revision the store's revision at which the condition was evaluated
      * @param modRevision the modRevision of the key's current record, 0 when it has none
      */
     record ConditionFailed(long revision, long modRevision) implements Outcome {}
 
     /**
-     * A transaction was done.
+     * A transaction was applied.
      *
-     * @param revision that of all its changes, or the store's revision when it changed nothing
-     * @param succeeded whether {@code then} was done
+     * @param revision the revision of all its changes, or the store's revision when it changed nothing
+     * @param succeeded whether the {@code then} branch ran
      * @param results one for each operation
      */
     record Transacted(long revision, boolean succeeded, List<OperationResult> results) implements Outcome {}
 
     /**
-     * A transaction cannot be done, and nothing changed.
+     * A command was rejected, and nothing changed.
      *
      * @param revision the store's revision
-     * @param operation the place of the operation that cannot, from 0
+     * @param operation in a transaction, the index of the failing operation, from 0
      */
     record NotPossible(long revision, Reason reason, int operation) implements Outcome {}
 
     /**
-     * The write was done before, and not again.
+     * The write had been applied before, and was not applied again.
      *
      * @param revision the store's revision
-     * @param before what it did then
+     * @param before its original outcome
      */
     record Replayed(long revision, Outcome before) implements Outcome {}
 
-    /** Another write had the same key, and nothing changed. */
+    /** A different write has used the same idempotency key, and nothing changed. */
     record KeyReused(long revision) implements Outcome {}
 
-    /** Why a transaction cannot be done. On the wire by their order. */
+    /** Why a command was rejected. Encoded by ordinal. */
     enum Reason {
-        /** It would delete or replace more than there is room for in one step. */
+        /** The command would read, replace or delete more than the limits allow. */
         TOO_LARGE,
-        /** Its results would be too long. */
+        /** The results would exceed the size limit of a response. */
         ANSWER_TOO_LARGE,
-        /** It adds to a value that is no whole number. */
+        /** An addition found a value that is not an integer. */
         NOT_A_NUMBER,
-        /** A sum is not below 2^53. */
+        /** The magnitude of a sum is not below 2^53. */
         OUT_OF_RANGE,
-        /** The new key that it would make has a record already. */
+        /** The key that an append would create already has a record. */
         KEY_EXISTS,
-        /** A lease has ended, or never was. */
+        /** A lease has expired, was revoked, or never existed. */
         LEASE_NOT_FOUND,
-        /** A lease would have more records than it may. */
+        /** A lease would exceed its limit of records or bytes. */
         LEASE_FULL,
-        /** A lock is not held with the token that was given. */
+        /** A lock is not held with the given fencing token. */
         LOCK_LOST,
-        /** So many wait for locks that there is no room for another. */
+        /** The limit on waiting lock requests is reached. */
         TOO_MANY_WAITERS,
-        /** The token by which the write was allowed has ended, or was changed since. */
+        /** The token that authorized the write has since expired, or was revoked or changed. */
         TOKEN_CHANGED,
         /** There is no token with this id. */
         TOKEN_NOT_FOUND,
-        /** There are so many tokens that there is no room for another, or for more permissions. */
+        /** The limit on the number of tokens, or on the size of their permissions, is reached. */
         TOO_MANY_TOKENS,
-        /** A lock ends with a lease. A client with a token must say which lease it renews, so that it is known whether it may. */
+        /**
+         * The lock is attached to a lease. A client with a token must name the lease that it renews, so that its
+         * permission can be checked.
+         */
         LOCK_OF_LEASE,
-        /** There is a lease with the id that was chosen. */
+        /** A lease with the requested id already exists. */
         LEASE_EXISTS,
         /** A key has no record, and an operation needs one. */
         KEY_NOT_FOUND,
-        /** A revision that is to be read is compacted. */
+        /** The revision to read is compacted. */
         COMPACTED,
-        /** A revision that is to be read does not exist yet. */
+        /** The revision to read does not exist yet. */
         FUTURE_REVISION,
-        /** Users or roles were changed since the change was decided. */
+        /** Users or roles have changed since the change was validated. */
         ACCOUNTS_CHANGED,
-        /** Clients do not write during a migration from etcd. */
+        /** Clients cannot write during a migration from etcd. */
         MIGRATING,
-        /** The store is not as a step of a migration expects it. */
+        /** The store is not in the state that a migration step expects. */
         MIGRATION_ELSEWHERE,
-        /** A change of etcd does not follow from the records that were copied. */
+        /** A change from etcd is inconsistent with the records that were copied. */
         MIGRATION_DIFFERS
     }
 
     /**
-     * A lock is held by who asks.
+     * The requester holds the lock.
      *
      * @param revision the store's revision
      * @param fencingToken the create revision of its record
-     * @param ttl how long it lasts from a renewal on, as its client wrote it; empty for ever
+     * @param ttl its TTL as its client wrote it; empty if it never expires
      */
     record Locked(long revision, long fencingToken, String ttl) implements Outcome {}
 
@@ -124,28 +130,28 @@ public sealed interface Outcome {
      * Another client holds the lock.
      *
      * @param revision the store's revision
-     * @param record the lock's
+     * @param record the lock's record
      */
     record LockHeld(long revision, KeyRecord record) implements Outcome {}
 
     /**
-     * A lease was made or renewed.
+     * A lease was granted or renewed.
      *
      * @param revision the store's revision, unchanged
-     * @param ttl how long it lasts, as its client wrote it
-     * @param expiry until when it does
+     * @param ttl its TTL as its client wrote it
+     * @param expiry when it expires
      */
     record Leased(long revision, long lease, String ttl, ExpiryTime expiry) implements Outcome {}
 
     /**
-     * Records were deleted: they have expired, their lease has ended, or their range was deleted.
+     * Records were deleted: they have expired, their lease has expired or was revoked, or their range was deleted.
      *
-     * @param revision that of the last deletion, or the store's revision when there was none
+     * @param revision the revision of the last deletion, or the store's revision when there was none
      * @param records how many were deleted
      */
     record RecordsDeleted(long revision, long records) implements Outcome {}
 
-    /** A token was made, changed or deleted. */
+    /** A token, user or role was created, changed or deleted. */
     record TokenWritten(long revision) implements Outcome {}
 
     /**
@@ -157,7 +163,7 @@ public sealed interface Outcome {
     record Compacted(long revision, long compactedRevision) implements Outcome {}
 
     /**
-     * The members were changed, or not.
+     * The result of a membership change.
      *
      * @param revision the store's revision, unchanged
      * @param changed false when another change had come first
@@ -165,7 +171,7 @@ public sealed interface Outcome {
     record MembersChanged(long revision, boolean changed) implements Outcome {}
 
     /**
-     * The cluster's level was raised, or was as high before.
+     * The cluster's level was raised, or was already that high.
      *
      * @param revision the store's revision
      * @param level the cluster's level now
@@ -176,18 +182,18 @@ public sealed interface Outcome {
      * The replicas have begun a check.
      *
      * @param revision the store's revision, unchanged
-     * @param index that of the check's log entry
+     * @param index the index of the check's log entry
      */
     record Checked(long revision, long index) implements Outcome {}
 
-    /** A step of a migration was done. */
+    /** A migration step was applied. */
     record Migrated(long revision) implements Outcome {}
 
     /**
      * The leader did not let the command into the log, as a member has no disk space for more data. No replica sees this.
      *
      * @param revision the leader's revision
-     * @param shortage which member, why, and how to mend it
+     * @param shortage says which member, why, and how to fix it
      */
     record OutOfSpace(long revision, String shortage) implements Outcome {}
 }

@@ -12,10 +12,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of outcomes on their way between nodes: a format version, and of each the kind and the fields. Golden-bytes
- * tests pin them. Stateless.
+ * Encodes and decodes the outcomes that nodes send each other: a format version, then each outcome's kind and fields.
+ * Golden-bytes tests pin the format. Stateless.
  */
-@SuppressWarnings("EnumOrdinal") // reasons are sent by their order
+@SuppressWarnings("EnumOrdinal") // reasons are encoded by ordinal
 public final class OutcomeCodec {
     static final int VERSION = 1;
 
@@ -42,7 +42,7 @@ public final class OutcomeCodec {
     private static final int CHECKED = 17;
     private static final int MIGRATED = 18;
 
-    /** Not of a log entry; those count up from 1. */
+    /** This outcome never comes from a log entry. The kinds of those that do count up from 1. */
     private static final int OUT_OF_SPACE = 255;
 
     private OutcomeCodec() {}
@@ -57,7 +57,7 @@ public final class OutcomeCodec {
         return Objects.requireNonNull(encode(outcomes, Long.MAX_VALUE));
     }
 
-    /** The same, but null if a long outcome follows others that have more than so many bytes. */
+    /** Encodes outcomes, but returns null if a large one follows others that already exceed {@code maxBytes}. */
     public static byte @Nullable [] encode(List<Outcome> outcomes, long maxBytes) {
         ByteWriter out = new ByteWriter(1 + EXPECTED_BYTES * outcomes.size()).unsignedByte(VERSION);
         for (Outcome outcome : outcomes) {
@@ -126,9 +126,9 @@ public final class OutcomeCodec {
     }
 
     /**
-     * Decodes the remaining bytes of a buffer, whose position and order stay as they are.
+     * Decodes the remaining bytes of a buffer, without changing its position or byte order.
      *
-     * @throws StoreException when the bytes are of a newer format, malformed, or too many
+     * @throws StoreException when the bytes are of a newer format, malformed, or have trailing data
      */
     public static List<Outcome> decode(ByteBuffer data) {
         ByteReader in = new ByteReader(data, WHAT);

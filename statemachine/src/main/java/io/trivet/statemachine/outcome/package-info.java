@@ -1,4 +1,4 @@
-/** What commands did, and its bytes. */
+/** The outcomes of commands, and their encoding. */
 @NullMarked
 package io.trivet.statemachine.outcome;
 

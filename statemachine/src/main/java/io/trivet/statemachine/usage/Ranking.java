@@ -37,7 +37,7 @@ final class Ranking {
 
     private final UsageQuery query;
 
-    /** The prefixes of the last key by their levels, from that of the query. */
+    /** The prefixes of the last key, indexed by level. Level 0 is the query's prefix. */
     private final List<Entry> open = new ArrayList<>();
 
     private final PriorityQueue<Entry> prefixes = new PriorityQueue<>(LARGEST_FIRST.reversed());
@@ -81,7 +81,7 @@ final class Ranking {
         }
     }
 
-    /** Call it after the last key. */
+    /** Builds the result. Call it after the last key. */
     Usage finish(long revision, long historyRevision) {
         while (open.size() > 1) {
             closeInnermost();

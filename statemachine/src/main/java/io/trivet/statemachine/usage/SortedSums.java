@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * full. If they exceed their budget, it drops the highest keys: see {@link #end}. One thread.
  */
 final class SortedSums {
-    /** What a key takes beside its bytes in a map, which is more than in a run. */
+    /** The memory overhead of a key in a map, which is more than in a run. */
     private static final int ENTRY_BYTES = 96;
 
     private final int budget;
@@ -23,12 +23,12 @@ final class SortedSums {
     private long runBytes;
     private byte @Nullable [] end;
 
-    /** @param budget bytes for the runs. It takes up to two thirds more for a moment */
+    /** @param budget the memory limit for the runs, in bytes. It may briefly be exceeded by up to two thirds */
     SortedSums(int budget) {
         this.budget = budget;
     }
 
-    /** The keys from this one on were dropped; null if none was. The lowest key never is. */
+    /** The key from which on all keys were dropped; null if none was. The lowest key is never dropped. */
     byte @Nullable [] end() {
         return end;
     }
@@ -99,7 +99,7 @@ final class SortedSums {
         return sum;
     }
 
-    /** Sums in the order of their keys. A key is stored without the start that it shares with the one before. */
+    /** A run of sums in key order. Each key is stored without the prefix that it shares with the previous one. */
     private static final class Run {
         ByteBuffer bytes;
         byte[] key = {};
@@ -118,7 +118,7 @@ final class SortedSums {
             key = next;
         }
 
-        /** Ends the writing, and reads the first sum. */
+        /** Switches from writing to reading, and reads the first sum. */
         void rewind() {
             bytes.flip();
             if (bytes.limit() < bytes.capacity() / 2) {
@@ -134,7 +134,7 @@ final class SortedSums {
             sum = readNumber();
         }
 
-        /** Seven bits in each byte, the lowest first. All bytes but the last are negative. */
+        /** Writes a varint: seven bits per byte, the lowest first. All bytes but the last have the high bit set. */
         private void writeNumber(long number) {
             long rest = number;
             for (; rest > 0x7F; rest >>>= 7) {

@@ -11,9 +11,10 @@ import java.util.List;
  */
 public record Usage(long revision, long historyRevision, Prefix all, List<Key> records) {
     /**
-     * @param keys how many have a record
-     * @param bytes the lengths of these keys and their values
-     * @param historyBytes the same for each overwritten or deleted record that is not compacted yet
+     * @param keys how many keys have a record
+     * @param bytes the total length of these keys and their values
+     * @param historyBytes the total length of the keys and values of overwritten or deleted records that are not
+     *     compacted yet
      */
     public record Size(long keys, long bytes, long historyBytes) {
         public static final Size ZERO = new Size(0, 0, 0);
@@ -27,7 +28,7 @@ public record Usage(long revision, long historyRevision, Prefix all, List<Key> r
         }
     }
 
-    /** @param prefixes the largest of the next level */
+    /** @param prefixes the largest prefixes of the next level */
     public record Prefix(byte[] prefix, Size size, List<Prefix> prefixes) {
         /** What is in none of {@link #prefixes}: smaller prefixes, and keys without a further slash. */
         public Size rest() {

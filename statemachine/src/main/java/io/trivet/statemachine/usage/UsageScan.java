@@ -35,13 +35,13 @@ public final class UsageScan {
 
     private SortedSums history;
 
-    /** Where this pass continues in {@code changes}; null after the last one. */
+    /** Where this pass continues in {@code changes}; null after the last change. */
     private byte @Nullable [] nextChange = Keys.change(0, 0);
 
     private long historyRevision;
     private @Nullable Usage result;
 
-    /** @param bytes how much of the heap it may take */
+    /** @param bytes how much heap memory the scan may take */
     public UsageScan(UsageQuery query, long bytes) {
         this(query, (int) Math.min(bytes / 8 * 5, MAX_SORT_BYTES), STEP_BYTES);
     }
@@ -55,12 +55,12 @@ public final class UsageScan {
         this.history = new SortedSums(sortBytes);
     }
 
-    /** Null until the last step. */
+    /** The result; null until the last step. */
     public @Nullable Usage result() {
         return result;
     }
 
-    /** @param view the same for all steps */
+    /** @param view must be the same for all steps */
     public void step(View view) {
         if (nextChange != null) {
             nextChange = readChanges(view, nextChange);
@@ -127,7 +127,7 @@ public final class UsageScan {
         }
     }
 
-    /** @param before null for all that this pass has left */
+    /** @param before the exclusive end; null for all remaining keys of this pass */
     private void rankDeletedKeys(byte @Nullable [] before) {
         for (byte[] key = history.firstKey();
                 key != null && (before == null || Arrays.compareUnsigned(key, before) < 0);
