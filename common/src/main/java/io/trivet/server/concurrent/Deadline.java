@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The time after which no client waits for an answer any more. Measured with the monotonic clock, so a change of the wall
- * clock neither extends nor shortens it.
+ * The time after which the client no longer waits for a response. Measured with the monotonic clock, so a change of the
+ * wall clock neither extends nor shortens it.
  */
 public final class Deadline {
     private final Scheduler scheduler;
@@ -18,10 +18,10 @@ public final class Deadline {
 
     private final long begunNanos;
 
-    /** Its time before it was postponed. */
+    /** The original deadline, before any postponement. */
     private final long firstNanos;
 
-    /** How much later it may become. */
+    /** The maximum postponement. */
     private final long graceNanos;
 
     private final BooleanSupplier hasLeft;
@@ -41,7 +41,7 @@ public final class Deadline {
         this.hasLeft = hasLeft;
     }
 
-    /** @param scheduler has the clock, and runs what {@link #bound} has to do */
+    /** @param scheduler provides the clock, and the timer for {@link #bound} */
     public static Deadline after(Duration timeout, Scheduler scheduler) {
         return after(timeout, QueueTimeout.of(timeout), scheduler);
     }
@@ -53,7 +53,7 @@ public final class Deadline {
         return new Deadline(scheduler, first, now, first, queue.time().toNanos() - timeout.toNanos(), queue.hasLeft());
     }
 
-    /** Postpones it as far as its {@link QueueTimeout} allows. */
+    /** Returns this deadline, postponed as far as its {@link QueueTimeout} allows. */
     public Deadline latest() {
         return postponedTo(begunNanos + graceNanos);
     }
@@ -64,9 +64,9 @@ public final class Deadline {
     }
 
     /**
-     * Does not count the time until the request's queue last moved, as far as its {@link QueueTimeout} allows.
+     * Restarts the timeout from when the request's queue last made progress, as far as its {@link QueueTimeout} allows.
      *
-     * @param movedAt by {@link Scheduler#nanoTime}
+     * @param movedAt the time of that progress, by {@link Scheduler#nanoTime}
      */
     public Deadline postponedTo(long movedAt) {
         long postponed = firstNanos + Math.min(movedAt - begunNanos, graceNanos);
@@ -75,7 +75,7 @@ public final class Deadline {
                 : this;
     }
 
-    /** Postpones it to this long from now, as far as its {@link QueueTimeout} allows. */
+    /** Postpones the deadline to {@code time} from now, as far as its {@link QueueTimeout} allows. */
     public Deadline postponedFor(Duration time) {
         return postponedTo(begunNanos + (scheduler.nanoTime() + time.toNanos() - firstNanos));
     }
@@ -95,17 +95,15 @@ public final class Deadline {
         return after(Duration.ofMillis(remainingMillis() * 3 / 4), scheduler);
     }
 
-    /** The later one of two deadlines. */
     public Deadline later(Deadline other) {
         return other.nanos - nanos > 0 ? other : this;
     }
 
-    /** The earlier one of two deadlines. */
     public Deadline earlier(Deadline other) {
         return later(other) == other ? this : other;
     }
 
-    /** A postponement lapses once the client has left. */
+    /** Whether the deadline has passed. A postponement no longer counts once the client has left. */
     public boolean hasPassed() {
         long now = scheduler.nanoTime();
         return nanos - now <= 0 || (firstNanos - now <= 0 && hasLeft.getAsBoolean());
@@ -121,8 +119,8 @@ public final class Deadline {
     }
 
     /**
-     * A future that follows another one until the deadline, and then fails. It fails up to 20 ms late, on the timer's
-     * thread, which must not be blocked. The other future is not changed: the work behind it goes on.
+     * Returns a future that completes like another one, or fails at the deadline. It fails up to 20 ms late, on the
+     * timer's thread, which must not be blocked. The original future is not changed, and its work continues.
      *
      * @param late creates the exception; must not throw
      */
@@ -144,11 +142,12 @@ public final class Deadline {
     }
 
     /**
-     * Fails a future at the deadline. The time until its work last moved does not count, as far as the {@link QueueTimeout} allows.
+     * Fails a future at the deadline. The timeout restarts when its work makes progress, as far as the
+     * {@link QueueTimeout} allows.
      *
      * @param late creates the exception; must not throw
      * @param thread calls {@code movedAt}
-     * @param movedAt by {@link Scheduler#nanoTime}
+     * @param movedAt returns the time of the last progress, by {@link Scheduler#nanoTime}
      */
     public <T> CompletableFuture<T> limit(
             CompletableFuture<T> future,

@@ -10,11 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks up to 20 ms after their time has come. Made for deadlines, of which nearly every one is cancelled before it passes:
- * to add and to cancel one takes no lock, and hardly ever wakes the thread.
+ * Runs tasks up to 20 ms after they are due. Designed for deadlines, nearly all of which are cancelled before they
+ * pass: adding or cancelling one takes no lock, and hardly ever wakes the thread.
  *
- * <p>Threads leave new timeouts in a queue. The timer's thread moves those that are left to its heap: every 10 ms while there are
- * many, and more seldom on an idle node. Those that are cancelled later stay in the heap, without their task, until it has doubled.
+ * <p>Threads put new timeouts into a queue. The timer's thread moves those that are not cancelled to its heap: every 10
+ * ms while there are many, and less often on an idle node. Those that are cancelled later stay in the heap, without
+ * their task, until its size has doubled.
  *
  * <p>A {@code ScheduledExecutorService} would take a lock for each deadline. A timer wheel takes none, but wakes 100 times a second
  * even when nothing waits, which costs an idle node 0.5 % of a core.
@@ -23,15 +24,18 @@ final class DeadlineTimer {
     private static final Logger LOG = LoggerFactory.getLogger(DeadlineTimer.class);
     private static final long TICK = Duration.ofMillis(10).toNanos();
 
-    /** Less than a heartbeat may take, of which a leader sends some twenty a second. */
+    /**
+     * The tick of an idle node. It is shorter than the timeout of a heartbeat, of which a leader sends about twenty a
+     * second.
+     */
     private static final long IDLE_TICK = Duration.ofMillis(400).toNanos();
 
-    /** So few new timeouts in one tick may lie in the queue for longer. */
+    /** With at most this many new timeouts in a tick, the queue may be drained less often. */
     private static final int FEW = 16;
 
     private static final int MIN_PURGED = 1_024;
 
-    /** A task and its time; without the task once it was cancelled or has run. */
+    /** A task and its due time. The task is cleared once it was cancelled or has run. */
     static final class Timeout extends AtomicReference<Runnable> implements Scheduler.Timeout, Comparable<Timeout> {
         private final long nanoTime;
 
@@ -59,11 +63,11 @@ final class DeadlineTimer {
     private volatile long nextLook = System.nanoTime();
     private final Thread thread;
 
-    // The thread's alone.
+    // Confined to the timer's thread.
     private final PriorityQueue<Timeout> waiting = new PriorityQueue<>();
     private int purgeAt = MIN_PURGED;
 
-    /** @param name of its thread */
+    /** @param name the name of its thread */
     DeadlineTimer(String name) {
         thread = Threads.named(name).newThread(this::run);
     }
@@ -88,12 +92,12 @@ final class DeadlineTimer {
             long now = System.nanoTime();
             long pause = look(now);
             nextLook = now + pause;
-            // One that was added just before would not have woken the thread.
+            // A timeout that was added just now may not have woken the thread.
             LockSupport.parkNanos(this, added.isEmpty() ? pause : TICK);
         }
     }
 
-    /** Runs what is due. Returns how many nanoseconds later to look again. Called by the timer's thread. */
+    /** Runs the tasks that are due. Returns the nanoseconds until the next check. Called by the timer's thread. */
     long look(long now) {
         int moved = 0;
         boolean isShort = false;

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * How long a request may take in all if it waits its turn in a queue.
+ * The total time that a request may take if it waits in a queue.
  *
  * @param time at least the request's timeout
- * @param hasLeft whether its client has left; then only that timeout applies. Called on any thread
+ * @param hasLeft whether its client has left, in which case only the request's timeout applies. Called on any thread
  */
 public record QueueTimeout(Duration time, BooleanSupplier hasLeft) {
-    /** For a caller that does not leave. */
+    /** A queue timeout for a caller that never leaves. */
     public static QueueTimeout of(Duration time) {
         return new QueueTimeout(time, () -> false);
     }

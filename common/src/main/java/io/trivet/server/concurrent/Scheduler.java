@@ -3,13 +3,13 @@ package io.trivet.server.concurrent;
 import java.util.concurrent.ExecutorService;
 
 /**
- * The monotonic clock, the timers and the pools of threads of a node. A test gives a part of the node another one, in whose time and
- * threads it runs; a simulation has all services of a cluster in one thread. Thread-safe.
+ * A node's monotonic clock, timers and thread pools. A test can pass in its own to control time and threads; a
+ * simulation runs all services of a cluster on one thread. Thread-safe.
  */
 public interface Scheduler {
-    /** A task that waits for its time. */
+    /** A scheduled task. */
     interface Timeout {
-        /** Has the task not run any more, unless it has begun. */
+        /** Cancels the task, unless it has started. */
         void cancel();
     }
 
@@ -17,9 +17,9 @@ public interface Scheduler {
     long nanoTime();
 
     /**
-     * Runs a task up to 20 ms after its time has come.
+     * Runs a task up to 20 ms after it is due.
      *
-     * @param nanoTime its time, by {@link #nanoTime}
+     * @param nanoTime when it is due, by {@link #nanoTime}
      * @param task must not block
      */
     Timeout at(long nanoTime, Runnable task);

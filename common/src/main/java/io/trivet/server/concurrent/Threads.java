@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Creates pools of named daemon threads, which end after they have been idle for a while. */
+/** Creates pools of named daemon threads, which exit after they have been idle for a while. */
 public final class Threads {
     private static final long IDLE_SECONDS = 30;
 

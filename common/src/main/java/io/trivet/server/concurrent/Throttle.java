@@ -2,7 +2,7 @@ package io.trivet.server.concurrent;
 
 import java.time.Duration;
 
-/** Lets something happen once in an interval at most, such as a warning that each request would repeat. Thread-safe. */
+/** Allows something at most once per interval, such as a warning that each request would repeat. Thread-safe. */
 public final class Throttle {
     private final Scheduler scheduler;
     private final long intervalNanos;
@@ -14,7 +14,7 @@ public final class Throttle {
         this.dueAt = scheduler.nanoTime();
     }
 
-    /** Whether it may happen now. Then the next interval begins. */
+    /** Whether it is allowed now. If so, the next interval starts. */
     public synchronized boolean admits() {
         long now = scheduler.nanoTime();
         if (now - dueAt < 0) {

@@ -7,20 +7,20 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * The thread that a request came from, on which its operations go on, with a record of what the request has waited for. Operations
- * get it as their thread. The waits come one after the other, on different threads. One that goes on after the request was
- * answered may be missing.
+ * The executor of a request's original thread, which also records what the request has waited for. Operations receive
+ * it as their thread, and continue on it. The waits are recorded one after the other, from different threads. A wait
+ * that lasts beyond the response may be missing.
  */
 public final class TimedRequest implements Executor {
     /** What a request can wait for. */
     public enum Wait {
-        /** The client, until it has sent the request, or taken the answer. */
+        /** The client, until it has sent the request or read the response. */
         CLIENT,
-        /** The leader, until there is one and it has answered. */
+        /** The leader, until there is one and it has responded. */
         LEADER,
         /** The disk of this node's log, while this node leads. */
         DISK,
-        /** The other members, while this node leads. */
+        /** A quorum of the members, while this node leads. */
         MAJORITY,
         /** The read barrier. */
         BARRIER,
@@ -38,12 +38,12 @@ public final class TimedRequest implements Executor {
     /** When the current phase began. */
     private long begun;
 
-    /** How much of the current phase has a reason already. */
+    /** The time of the current phase that is already attributed to a wait. */
     private long explained;
 
     private boolean lasts;
 
-    /** @param begun when the request came, by {@link Scheduler#nanoTime} */
+    /** @param begun when the request arrived, by {@link Scheduler#nanoTime} */
     public TimedRequest(Scheduler scheduler, Executor thread, long begun) {
         this.scheduler = scheduler;
         this.thread = thread;
@@ -64,19 +64,19 @@ public final class TimedRequest implements Executor {
         }
     }
 
-    /** The same for the time until an operation that begins now has ended. */
+    /** Starts an operation, and records its duration as a wait if the thread is that of a timed request. */
     public static <T> CompletableFuture<T> timed(
             Executor thread, Wait reason, Supplier<CompletableFuture<T>> operation) {
         if (!(thread instanceof TimedRequest request)) {
             return operation.get();
         }
-        long since = request.scheduler.nanoTime(); // the operation may end before its future is here
+        long since = request.scheduler.nanoTime(); // the operation may complete before it returns
         return operation
                 .get()
                 .whenComplete((done, failure) -> waited(request, reason, request.scheduler.nanoTime() - since));
     }
 
-    /** Ends a phase of the request: this was the reason for all of its time that has no other. */
+    /** Ends a phase of the request, and attributes its remaining time to this reason. */
     public void endPhase(Wait reason) {
         endPhase(reason, scheduler.nanoTime());
     }
@@ -87,22 +87,24 @@ public final class TimedRequest implements Executor {
         explained = 0;
     }
 
-    /** Ends the last phase of the request, which has taken so long in all. */
+    /** Ends the last phase of a request that has taken {@code nanos} in total. */
     public void end(Wait reason, long nanos) {
         endPhase(reason, start + nanos);
     }
 
-    /** The client has asked for an answer that takes its time, such as a watch or a lock that another client has. */
+    /**
+     * Marks the request as long-running by design, such as a watch, or a request for a lock that another client holds.
+     */
     public void expectToLast() {
         lasts = true;
     }
 
-    /** Whether the client has asked for an answer that takes its time. */
+    /** Whether the request is long-running by design. */
     public boolean lasts() {
         return lasts;
     }
 
-    /** For how many nanoseconds the request has waited for what. */
+    /** The nanoseconds that the request has waited, by reason. */
     public Map<Wait, Long> waits() {
         return new EnumMap<>(waits);
     }

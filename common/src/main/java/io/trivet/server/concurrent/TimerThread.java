@@ -17,7 +17,7 @@ public final class TimerThread implements Executor, AutoCloseable {
 
     private final ScheduledExecutorService executor;
 
-    /** @param name of its thread */
+    /** @param name the name of its thread */
     public TimerThread(String name) {
         this(thread(name));
     }
@@ -37,18 +37,18 @@ public final class TimerThread implements Executor, AutoCloseable {
         return executor;
     }
 
-    /** Runs a task on the thread. Once the timer is closed the caller runs it, so that no future waits for it in vain. */
+    /** Runs a task on the thread. Once the timer is closed the caller runs it, so that no future is left incomplete. */
     @Override
     public void execute(Runnable task) {
         after(0, task);
     }
 
-    /** Runs a task in some milliseconds; at once when the timer is closed. */
+    /** Runs a task in a few milliseconds, or immediately if the timer is closed. */
     public void soon(Runnable task) {
         after(SOON_NANOS, task);
     }
 
-    /** Runs a task in some nanoseconds; at once when the timer is closed. */
+    /** Runs a task after a delay, or immediately if the timer is closed. */
     public void after(long nanos, Runnable task) {
         Threads.execute(later -> executor.schedule(logged(later), nanos, TimeUnit.NANOSECONDS), task);
     }
@@ -59,10 +59,10 @@ public final class TimerThread implements Executor, AutoCloseable {
     }
 
     /**
-     * Runs a task again and again, each time after as long as it has returned before. If it fails, that is logged and it runs again
-     * after the same pause.
+     * Runs a task repeatedly; each run returns the delay until the next. If a run fails, that is logged and the
+     * previous delay is reused.
      *
-     * @param first how long until the task runs for the first time
+     * @param first the delay before the first run
      */
     public void repeat(Duration first, Supplier<Duration> task) {
         Runnable run = () -> {
@@ -76,11 +76,11 @@ public final class TimerThread implements Executor, AutoCloseable {
         try {
             executor.schedule(logged(run), first.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            // it is closed
+            // the timer is closed
         }
     }
 
-    /** The executor would log no failure, and would not run a periodic task again after one. */
+    /** Catches and logs a task's failure. The executor would log nothing, and would never run a periodic task again. */
     private static Runnable logged(Runnable task) {
         return () -> {
             try {

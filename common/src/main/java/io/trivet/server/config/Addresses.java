@@ -67,7 +67,7 @@ final class Addresses {
         return (before.isEmpty() ? ":" : before) + (after.isEmpty() ? ":" : after);
     }
 
-    /** How to write a text that is not an address; empty when that is unknown. */
+    /** A hint on how to correct an invalid address; empty when there is none. */
     static String advice(String text) {
         if (text.contains("%")) {
             return "a zone, from % on, means something on one machine only, so use an address that needs none";

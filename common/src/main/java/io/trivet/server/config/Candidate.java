@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A member that is not checked yet; null stands for what is missing or was refused. */
+/** A member that is not validated yet. A null field is missing or invalid. */
 record Candidate(
         int index,
         @Nullable String id,
@@ -49,7 +49,7 @@ record Candidate(
                 values.isSet(http) || !values.isSet(HTTP_LISTEN) ? values.get(http) : local(values.get(HTTP_LISTEN)));
     }
 
-    /** A wildcard address cannot be connected to; on this machine the loopback address works instead. */
+    /** Replaces a wildcard address, which cannot be connected to, with the loopback address. */
     static @Nullable Address local(@Nullable Address listen) {
         return listen != null && listen.isWildcard() ? new Address("127.0.0.1", listen.port()) : listen;
     }
@@ -59,7 +59,7 @@ record Candidate(
         return id == null ? "members[" + index + "]" : id;
     }
 
-    /** The member, when nothing is wrong with it. */
+    /** Converts to a member. All fields must be valid. */
     Member checked() {
         return new Member(Objects.requireNonNull(id), Objects.requireNonNull(raft), Objects.requireNonNull(http));
     }

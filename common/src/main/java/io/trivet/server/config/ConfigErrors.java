@@ -24,7 +24,7 @@ public final class ConfigErrors {
         }
     }
 
-    /** A user's text in quotes, made fit for one line. */
+    /** Quotes a user's text, shortened and sanitized to fit on one line. */
     static String quoted(String text) {
         return '"' + printable(text) + '"';
     }

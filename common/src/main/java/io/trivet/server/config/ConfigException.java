@@ -20,8 +20,8 @@ public final class ConfigException extends Exception {
     /**
      * One problem.
      *
-     * @param path of the key, for example {@code members[1].raft} or {@code --set raft.lag_warning}; empty when it
-     *     concerns the whole file
+     * @param path the path of the key, for example {@code members[1].raft} or {@code --set raft.lag_warning}; empty
+     *     when it concerns the whole file
      * @param line in the file, from 1; 0 when there is none
      * @param sentence what is allowed
      */

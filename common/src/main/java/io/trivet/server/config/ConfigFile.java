@@ -36,7 +36,7 @@ final class ConfigFile {
     private static final int MAX_BYTES = 1 << 20;
     private static final String MEMBERS = "members";
 
-    /** Non-breaking and other wide spaces where YAML expects plain ones. Those inside a value belong to it. */
+    /** Non-breaking and other wide spaces where YAML expects plain ones. Those inside a value are kept. */
     private static final Pattern WIDE_SPACE = Pattern.compile("(?<![^\\s:,\\-\\[{W])[W]|[W](?=[W]*(?:[#\\r\\n]|$))"
             .replace("W", "\\x{A0}\\x{2000}-\\x{200A}\\x{202F}\\x{3000}"));
 
@@ -100,7 +100,7 @@ final class ConfigFile {
         }
     }
 
-    /** UTF-8, or UTF-16 if there is a byte order mark for it. */
+    /** Decodes UTF-8, or UTF-16 if the first bytes indicate it. */
     private static String decoded(byte[] bytes) throws IOException {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         try {
@@ -115,7 +115,10 @@ final class ConfigFile {
         }
     }
 
-    /** What begins a configuration is ASCII, of which one byte is 0 in UTF-16. */
+    /**
+     * Detects the encoding, by a byte order mark or a zero byte: a configuration begins with ASCII, which has one in
+     * UTF-16.
+     */
     private static Charset encoding(byte[] bytes) {
         int first = bytes.length < 2 ? -1 : (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
         if (first == 0xFEFF || first == 0xFFFE) {

@@ -21,7 +21,7 @@ public final class ConfigLoader {
     private ConfigLoader() {}
 
     /**
-     * Loads and checks a configuration. No name is resolved, and no folder is touched.
+     * Loads and checks a configuration. No name is resolved, and no directory is touched.
      *
      * @param file null for a cluster of one on the default addresses
      * @param overrides each {@code key=value}; the key is a path as in {@link Settings}, such as
@@ -52,7 +52,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * How a client on the node's own machine reaches the members in a file, or null if the file lists none. It need not have a node_id.
+     * How a client on the node's own machine reaches the members in a file, or null if the file lists none. The file
+     * need not have a node_id.
      *
      * @throws ConfigException when the file cannot be read, or has an error
      */
@@ -113,7 +114,10 @@ public final class ConfigLoader {
         return values.require(Settings.CLUSTER_ID);
     }
 
-    /** The members that a file lists, whatever else is wrong with it: it may be of a newer release, or be the reason for a rollback. */
+    /**
+     * The members that a file lists, whatever else is wrong with it: it may come from a newer release, or be the reason
+     * for a rollback.
+     */
     public static List<Member> legibleMembers(Path file) {
         Values values = read(file);
         return values.memberLines() == null

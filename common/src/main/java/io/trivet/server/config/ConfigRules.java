@@ -75,7 +75,7 @@ final class ConfigRules {
         checkNeeded(List.of(RAFT_CERTIFICATE, RAFT_KEY, RAFT_CA), RAFT_ALLOWED_NAMES, RAFT_TLS_OPTIONAL);
     }
 
-    /** An operator who sets one of these wants a feature, such as TLS, which needs the first ones. */
+    /** Checks that a feature, such as TLS, has all its required settings if any of its settings is changed. */
     private void checkNeeded(List<Setting<?>> required, Setting<?>... others) {
         List<Setting<?>> used = Stream.concat(required.stream(), Stream.of(others))
                 .filter(values::isChanged)

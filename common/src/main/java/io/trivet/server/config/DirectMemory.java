@@ -16,7 +16,7 @@ final class DirectMemory {
         return limit(ManagementFactory.getRuntimeMXBean().getInputArguments(), heap);
     }
 
-    /** @param options those that the JVM has accepted, from its environment too; the last one counts */
+    /** @param options the JVM's options, including those from its environment; the last one wins */
     static long limit(List<String> options, long heap) {
         return options.stream()
                 .filter(option -> option.startsWith(OPTION))

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a client on a node's own machine reaches the node and the other members.
  *
- * @param urls those of the node first
+ * @param urls the node's own come first
  * @param certificate the node's certificate for clients; null without TLS
  * @param authorities the CA files that the configuration names, one of which may have issued that certificate
  */

@@ -8,15 +8,15 @@ import java.util.Optional;
  * log come first. The rest is split by the percentages below, which add up to 100. Thread-safe.
  */
 public final class MemoryBudget {
-    /** About what a comparison or an operation takes while its transaction is decoded and applied. */
+    /** The approximate memory of a comparison or an operation while its transaction is decoded and applied. */
     public static final int TRANSACTION_PART_BYTES = 1 << 10;
 
     private static final long MIB = 1 << 20;
 
-    /** What an idle node needs, with space for the collector. */
+    /** What an idle node needs, with headroom for the garbage collector. */
     private static final long BASE_BYTES = 32 * MIB;
 
-    /** Counts twice: for requests, and for responses. */
+    /** This share counts twice: once for requests, and once for responses. */
     private static final int TRANSFERS = 15;
 
     private static final int LASTING = 40;
@@ -26,12 +26,15 @@ public final class MemoryBudget {
     private static final int CHANGES = 7;
     private static final int CACHE_INDEX = 1;
 
-    /** What lasts comes first. It may grow so far, and these shares shrink by what it takes. */
+    /**
+     * Long-lived objects have priority. They may grow to this percentage, and the {@link #YIELDING} shares shrink by
+     * the excess.
+     */
     private static final int MOST_LASTING = 77;
 
     private static final int YIELDING = 2 * TRANSFERS + BUFFERS + SORTS;
 
-    /** One sort, result or transaction may be so large, and then exceeds its share. */
+    /** A single sort, result or transaction may take this percentage, although that exceeds its share. */
     private static final int LARGEST_SORT = 15;
 
     private static final int LARGEST_RESULT = 7;
@@ -52,12 +55,12 @@ public final class MemoryBudget {
         this.maxInflightBytes = maxInflightBytes;
     }
 
-    /** For a node that has this JVM to itself. */
+    /** The budget of a node that has this JVM to itself. */
     public static MemoryBudget of(NodeConfig config) {
         return of(config, 1);
     }
 
-    /** For a node that has one of so many equal shares of this JVM's memory. */
+    /** The budget of a node that gets one of {@code shares} equal parts of this JVM's memory. */
     public static MemoryBudget of(NodeConfig config, int shares) {
         long total = Runtime.getRuntime().maxMemory();
         long direct = Math.max(
@@ -65,7 +68,7 @@ public final class MemoryBudget {
         return new MemoryBudget(total / shares, direct, config.limits().maxInflightBytes());
     }
 
-    /** For so many bytes of heap, and as much direct memory. */
+    /** The budget for a heap of this size, and as much direct memory. */
     public static MemoryBudget ofHeap(long bytes) {
         return new MemoryBudget(bytes, bytes, Long.MAX_VALUE);
     }
@@ -74,38 +77,38 @@ public final class MemoryBudget {
         return (heap - Math.min(BASE_BYTES, heap / 3) - raftLogBytes()) / 100 * percent;
     }
 
-    /** One of the {@link #YIELDING} shares. */
+    /** Computes one of the {@link #YIELDING} shares, reduced by the excess of long-lived objects. */
     private long share(int percent, long lasting) {
         long taken = Math.min(lasting, mostLastingBytes()) - lastingBytes();
         return share(percent) - Math.max(0, taken) / YIELDING * percent;
     }
 
-    /** For log entries that are not applied yet. */
+    /** The memory for log entries that are not applied yet. */
     public long raftLogBytes() {
         return Math.min(Math.max(16 * MIB, heap / 16), Math.min(256 * MIB, heap / 4));
     }
 
-    /** For requests with their bodies and writes. Unread responses get as much. */
+    /** The memory for requests in flight, with their bodies and writes. Unread responses get as much. */
     public long transferBytes() {
         return transferBytes(0);
     }
 
-    /** @param lasting how much connections, streams, watches and waiters take now */
+    /** @param lasting the memory that connections, streams, watches and waiters take now */
     public long transferBytes(long lasting) {
         return Math.min(maxInflightBytes, share(TRANSFERS, lasting));
     }
 
-    /** For what has arrived of requests that wait for {@link #transferBytes}. */
+    /** The memory that buffers the received bytes of requests that wait for {@link #transferBytes}. */
     public long bufferBytes(long lasting) {
         return Math.min(maxInflightBytes, share(BUFFERS, lasting));
     }
 
-    /** For sorted ranges and usage scans. */
+    /** The memory for sorted ranges and usage scans. */
     public long sortBytes(long lasting) {
         return share(SORTS, lasting);
     }
 
-    /** What connections, streams, watches and waiters may take before other shares shrink. */
+    /** The memory that connections, streams, watches and waiters may take before other shares shrink. */
     public long lastingBytes() {
         return share(LASTING);
     }
@@ -127,17 +130,20 @@ public final class MemoryBudget {
         return share(LARGEST_TRANSACTION) / TRANSACTION_PART_BYTES;
     }
 
-    /** For large results, until they are encoded as responses. */
+    /** The memory for large results, until they are encoded as responses. */
     public long resultBytes() {
         return share(RESULTS);
     }
 
-    /** For the changes that watches have not taken yet. */
+    /** The memory for changes that watches have not consumed yet. */
     public long changeBytes() {
         return share(CHANGES);
     }
 
-    /** The most direct memory for the value cache, whose index takes a 64th of that in the heap. Connections need most direct memory. */
+    /**
+     * The maximum direct memory for the value cache, whose index takes a 64th of that on the heap. Most direct memory
+     * is left to connections.
+     */
     public long valueCacheBytes() {
         return Math.min(direct / 6, 64 * share(CACHE_INDEX));
     }
@@ -153,7 +159,7 @@ public final class MemoryBudget {
         return Objects.equals(maxInflightBytes, setting.type().parse(setting.defaultValue()));
     }
 
-    /** Why {@code limits.max_inflight_bytes} does not apply in full; empty if it does. */
+    /** Explains why the heap cannot provide all of {@code limits.max_inflight_bytes}; empty if it can. */
     public Optional<String> shortfall() {
         if (transferBytes() == maxInflightBytes) {
             return Optional.empty();

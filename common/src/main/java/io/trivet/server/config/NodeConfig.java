@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * and the range of every value.
  *
  * @param nodeId the id of this node, which is one of the members
- * @param dataDir holds everything of this node; a relative path starts at the working directory of the process
- * @param members of the cluster, in the order of the file; this node is one of them
+ * @param dataDir holds everything of this node; a relative path is resolved against the working directory of the
+ *     process
+ * @param members the cluster's members, in the order of the file; this node is one of them
  */
 public record NodeConfig(
         String nodeId,
@@ -32,7 +33,7 @@ public record NodeConfig(
         members = List.copyOf(members);
     }
 
-    /** The same with another {@code http.max_connections}. */
+    /** Returns a copy with another {@code http.max_connections}. */
     public NodeConfig withMaxConnections(int connections) {
         Http changed = new Http(
                 http.listen(),
@@ -138,28 +139,31 @@ public record NodeConfig(
         public static final int DEFAULT_LEADER_PRIORITY = 50;
 
         /**
-         * How old the last confirmed read may be while the node reports that it is ready. This and the next three limits
-         * say for different purposes whether the node hears its cluster. Each includes the probe's interval, because a
-         * healthy node without clients has no read confirmed for that long.
+         * How old the last confirmed read may be while the node reports that it is ready. This and the next three
+         * limits decide, for different purposes, whether the node is in contact with its cluster. Each includes the
+         * probe's interval, because a healthy node without clients confirms no read for that long.
          */
         public Duration maxStalenessForReadiness() {
             return freshnessProbeInterval.multipliedBy(2).plus(readRoundTimeout);
         }
 
         /**
-         * After this, the node checks whether it is cut off. By then an election would have ended, and writes that wait for
-         * it are refused.
+         * The staleness after which the node checks whether it is partitioned. By then an election would have
+         * completed, and writes that wait for it are refused.
          */
         public Duration maxStalenessForServing() {
             return electionTimeout.multipliedBy(2).plus(freshnessProbeInterval);
         }
 
-        /** After this, a watch of etcd's API ends if it requires a leader. As in etcd, it is longer than an election takes. */
+        /**
+         * The staleness after which a watch of etcd's API is closed if it requires a leader. As in etcd, it is longer
+         * than an election takes.
+         */
         public Duration maxStalenessForEtcdWatches() {
             return electionTimeout.multipliedBy(3).plus(freshnessProbeInterval);
         }
 
-        /** After this, a watch of Trivet's own API ends. */
+        /** The staleness after which a watch of Trivet's own API is closed. */
         public Duration maxStalenessForWatches() {
             return Duration.ofSeconds(10).plus(freshnessProbeInterval);
         }
@@ -168,9 +172,9 @@ public record NodeConfig(
     /**
      * The PEM files for a listener that speaks TLS.
      *
-     * @param authorities who has to have issued the certificates of those who connect; null when they need none
-     * @param isOptional whether they may connect without TLS too
-     * @param allowedNames of which a member's certificate needs one; empty when any name is allowed
+     * @param authorities the CAs that must have issued the peers' certificates; null when peers need none
+     * @param isOptional whether peers may connect without TLS too
+     * @param allowedNames a member's certificate must have one of these names; empty when any name is allowed
      */
     public record Tls(
             Path certificate, Path key, @Nullable Path authorities, boolean isOptional, List<String> allowedNames) {
@@ -180,7 +184,7 @@ public record NodeConfig(
     }
 
     /**
-     * The access to the node; every client has it all where there is no root token.
+     * The node's access control. Without a root token, every client has full access.
      *
      * @param rootTokenFile null for none
      * @param clientCertificates whether the common name of a certificate counts as a token
@@ -193,9 +197,12 @@ public record NodeConfig(
         }
     }
 
-    /** A token that must not be shown by chance. */
+    /** A token that must not be printed by accident. */
     public record Secret(String text) {
-        /** What a token is, as the end of a sentence: all that can stand in an {@code Authorization} header (RFC 6750). */
+        /**
+         * The syntax of a token, as the end of a sentence: whatever an {@code Authorization} header can carry (RFC
+         * 6750).
+         */
         public static final String FORM = "1 to 1000 characters of A-Z a-z 0-9 - . _ ~ + / =";
 
         private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/=-]{1,1000}");
@@ -235,15 +242,15 @@ public record NodeConfig(
     }
 
     /**
-     * How much of the past stays readable.
+     * How much history stays readable.
      *
-     * @param revisions how many of the newest revisions
-     * @param minAge how long every state at least
-     * @param interval how often to look for revisions to compact
+     * @param revisions how many of the newest revisions are kept
+     * @param minAge the minimum time for which every revision is kept
+     * @param interval how often to check for revisions to compact
      */
     public record Retention(long revisions, Duration minAge, Duration interval) {}
 
-    /** The memory that the data may use outside the heap, and whether damaged data is repaired. */
+    /** The memory that the data may use outside the heap, and whether corrupt data is repaired. */
     public record Storage(
             long blockCacheBytes,
             long rowCacheBytes,
@@ -255,9 +262,9 @@ public record NodeConfig(
     /**
      * The audit log.
      *
-     * @param isRequired whether nothing may be done that is not recorded
+     * @param isRequired whether requests fail if they cannot be recorded
      * @param hasReads whether reads are recorded too
-     * @param maxBytes after how many bytes a new file is begun
+     * @param maxBytes the size at which the file is rotated
      * @param maxFiles how many files are kept
      */
     public record Audit(Path file, boolean isRequired, boolean hasReads, long maxBytes, int maxFiles) {}

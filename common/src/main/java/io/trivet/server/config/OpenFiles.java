@@ -7,31 +7,37 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Divides the files that a process may have open, sockets among them. A node ends when it cannot open the next file of its log, so each
- * user has a share, and the connections of clients get what is left.
+ * Divides a process's file descriptors, including sockets. A node exits when it cannot open the next file of its log,
+ * so each component has a share, and the connections of clients get what is left.
  *
  * @param limit as {@code ulimit -n} shows it
  */
 public record OpenFiles(long limit) {
-    /** For the JARs, the connections that this node opens, and the files of snapshots, backups and the audit log. */
+    /** The descriptors for the JARs, outgoing connections, and the files of snapshots, backups and the audit log. */
     private static final int OTHERS = 150;
 
     private static final int FOR_IO_THREAD = 2;
     private static final int MOST_FOR_STORE = 512;
 
-    /** Each member opens a few. */
+    /** The maximum number of connections to the Raft port. Each member opens a few. */
     private static final int MOST_FOR_MEMBERS = 1000;
 
     private static final long LOG_FILE_BYTES = 8 << 20;
 
-    /** The log reaches back over two snapshots, each of which may come ten times as late while a member catches up. */
+    /**
+     * The maximum log size, in multiples of {@code raft.snapshot_log_size}. The log spans two snapshots, each of which
+     * may come ten times as late while a member catches up.
+     */
     private static final int LONGEST_LOG = 20;
 
     private static final OpenFiles UNLIMITED = new OpenFiles(Integer.MAX_VALUE);
     private static final Path LIMITS = Path.of("/proc/self/limits");
     private static final Pattern SOFT_LIMIT = Pattern.compile("Max open files +(\\d+) ");
 
-    /** The limit of this process, which the JVM has raised to the hard limit. Only Linux tells it; elsewhere there seems to be none. */
+    /**
+     * The limit of this process, which the JVM has raised to the hard limit. Only Linux reports it; elsewhere it is
+     * taken as unlimited.
+     */
     public static OpenFiles ofProcess() {
         try {
             Matcher limit = SOFT_LIMIT.matcher(Files.readString(LIMITS));

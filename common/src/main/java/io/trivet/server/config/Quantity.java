@@ -20,11 +20,11 @@ import java.util.regex.Pattern;
 final class Quantity {
     /** A number without a unit. */
     static final Quantity NUMBER = new Quantity(Map.of("", List.of(new Unit("", BigDecimal.ONE))), "");
-    /** In bytes. */
+    /** A size, converted to bytes. */
     static final Quantity SIZE = new Quantity(sizes(), "");
-    /** In milliseconds. */
+    /** A duration, converted to milliseconds. */
     static final Quantity DURATION = new Quantity(durations(List.of(unit("s", 1_000), unit("ms", 1))), "ms");
-    /** In milliseconds; a number without a unit means seconds. */
+    /** A duration, converted to milliseconds, in which a number without a unit means seconds. */
     static final Quantity SECONDS = new Quantity(durations(List.of(unit("s", 1_000))), "ms");
 
     private static final int LONGEST = 40;
@@ -33,7 +33,7 @@ final class Quantity {
     private static final Pattern DECIMAL = Pattern.compile("[0-9]+(?:[.,][0-9]+)?(?:e\\+[0-9]+)?");
     private static final Pattern GROUPED = Pattern.compile("[1-9][0-9]{0,2}([.,' ])[0-9]{3}(?:\\1[0-9]{3})*");
     private static final Pattern OCTAL = Pattern.compile("0[0-7]+");
-    /** Between the parts of {@code 1h30m}. */
+    /** Matches between the parts of {@code 1h30m}. */
     private static final Pattern NEXT = Pattern.compile("(?<=[a-z]) ?(?=[0-9])");
 
     private final Map<String, List<Unit>> units;

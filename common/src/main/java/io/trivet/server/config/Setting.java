@@ -3,7 +3,8 @@ package io.trivet.server.config;
 /**
  * One key of the configuration.
  *
- * @param path of the key, such as {@code raft.election_timeout}; {@code members[].raft} is a key of every member
+ * @param path the path of the key, such as {@code raft.election_timeout}; {@code members[].raft} is a key of every
+ *     member
  * @param defaultValue as a user would write it
  * @param sentence what it means, for {@code conf/reference.yaml}
  */

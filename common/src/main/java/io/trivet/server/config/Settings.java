@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  * and {@code conf/reference.yaml} are based on this table.
  */
 public final class Settings {
-    /** With more, another voter makes writes slower rather than safer. */
+    /** The maximum number of voters. Beyond it, another voter makes writes slower rather than safer. */
     public static final int MAX_MEMBERS = 9;
 
-    /** The leader sends the log to each of them. */
+    /** The maximum number of observers. The leader sends the log to each of them. */
     public static final int MAX_OBSERVERS = 30;
 
     private static final Map<String, Setting<?>> TABLE = new LinkedHashMap<>();

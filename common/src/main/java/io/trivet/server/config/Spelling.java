@@ -23,7 +23,10 @@ final class Spelling {
         return "no such key; did you mean " + meant.replace("[]", index.find() ? index.group() : "[0]") + "?";
     }
 
-    /** The same name in another section; otherwise the path with the fewest differences, if they are few enough. */
+    /**
+     * Finds a key with the same name in another section, or else the path with the fewest differences, if they are few
+     * enough.
+     */
     private static @Nullable String closest(String path) {
         for (Setting<?> setting : Settings.all()) {
             if (plain(setting.name()).equals(plain(path.substring(path.lastIndexOf('.') + 1)))) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * quotes, and in {@code --set}.
  *
  * @param expected completes the sentence "must be …" in an error message: {@code an integer from 1 to 64}
- * @param advice how to write what was probably meant by a text that is not allowed; empty when that is unknown
+ * @param advice gives a hint on how to correct an invalid text; empty when there is none
  * @param isList whether a file may have a list, whose text is {@code [one, another]}
  */
 public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<String> advice, boolean isList) {
@@ -76,7 +76,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
         return parse("none") instanceof Secret;
     }
 
-    /** A text as it may be shown. */
+    /** The text for display, with secrets hidden. */
     String shown(String text) {
         return isSecret() ? "hidden" : text;
     }
@@ -89,9 +89,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
                 text -> form.matcher(text).matches() ? text : null);
     }
 
-    /**
-     * The path of a folder. If a shell would have replaced a part of it, it is refused, unless such a folder exists.
-     */
+    /** The path of a directory. A path that a shell would have expanded is refused, unless it exists literally. */
     static ValueType<Path> path() {
         return new ValueType<>(
                 "the path of a folder",
@@ -166,7 +164,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
                 text -> parseList(text.replace(BLANK, ""), ORIGIN));
     }
 
-    /** Names that certificates give to their owners. */
+    /** A list of subject names of certificates. */
     static ValueType<List<String>> certificateNames() {
         return list(
                 "a list of names without wildcards, such as [node1, node2.example.com]",
@@ -177,7 +175,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
         return new ValueType<>(expected, parser, text -> "", true);
     }
 
-    /** @param form of an element; its first group is the value */
+    /** @param form the pattern of an element; its first group is the value */
     private static @Nullable List<String> parseList(String text, Pattern form) {
         Matcher list = LIST.matcher(text.strip());
         String content = list.matches() ? list.group(1) : text;

@@ -36,12 +36,12 @@ final class Values {
         }
     }
 
-    /** Marks a setting as given although its value is unknown, because what contains it was refused. */
+    /** Marks a setting as given although its value is unknown, because its enclosing section is invalid. */
     void obscure(Setting<?> setting) {
         given.put(setting.path(), new Given(null, setting.path(), 0));
     }
 
-    /** Reports that a setting has something that cannot be its value. */
+    /** Reports that a setting has a value of the wrong kind. */
     void refuse(Setting<?> setting, String found, String label, int line) {
         given.put(setting.path(), new Given(null, label, line));
         problems.add(label, line, "must be " + setting.type().expected() + ", but is " + found);
@@ -62,7 +62,7 @@ final class Values {
         return isSet(setting) ? get(setting) : null;
     }
 
-    /** The value, or the default if there is none; only when nothing is wrong. */
+    /** The value, or the default if there is none. The value must be valid. */
     <T> T require(Setting<T> setting) {
         return Objects.requireNonNull(get(setting), setting.path());
     }

@@ -6,29 +6,25 @@ import org.jspecify.annotations.Nullable;
 /** All the ways in which an operation can fail, and what the caller may do in each case. */
 public sealed interface Failure {
 
-    /** One sentence for people. */
+    /** A human-readable sentence. */
     String detail();
 
-    /** The failure that a future has ended with; null for any other exception, which is an error in the program. */
+    /** The failure with which a future has failed; null for any other exception, which is a bug. */
     static @Nullable Failure of(Throwable thrown) {
         return Threads.unwrap(thrown) instanceof FailureException e ? e.failure() : null;
     }
 
-    /** Why nothing happened; null unless a future has ended with {@link Unavailable}. */
+    /** Why nothing happened; null unless a future has failed with {@link Unavailable}. */
     static @Nullable Cause causeOf(Throwable thrown) {
         return of(thrown) instanceof Unavailable unavailable ? unavailable.cause() : null;
     }
 
-    /**
-     * Nothing has happened and nothing will: it is safe to try again.
-     *
-     * @param cause why
-     */
+    /** Nothing has happened and nothing will: it is safe to retry. */
     record Unavailable(Cause cause, String detail) implements Failure {}
 
     /**
-     * Why nothing happened. Members send each other these names, so they stay. Only services fail with {@link #OUT_OF_SPACE} and
-     * {@link #TOO_STALE}; these are never sent, and older builds could not read them.
+     * Why nothing happened. Members send each other these names, so they must not change. Only services fail with
+     * {@link #OUT_OF_SPACE} and {@link #TOO_STALE}; these are never sent, and older builds could not read them.
      */
     enum Cause {
         /** No leader is known, or the known one is gone and nothing was sent to it. */
@@ -41,24 +37,25 @@ public sealed interface Failure {
         STARTING,
         /** This node is shutting down. */
         STOPPING,
-        /** The member that was to take over the leadership did not. */
+        /** The target of a leadership transfer did not become the leader. */
         TRANSFER_FAILED,
-        /** A member's build does not know what the request needs. */
+        /** A member's build does not support what the request needs. */
         UPGRADE_ALL_MEMBERS,
-        /** A member whose build may be too old for the request does not answer. */
+        /** A member whose build may be too old for the request does not respond. */
         MEMBER_UNREACHABLE,
-        /** This node cannot tell that its data is as fresh as the read demands. */
+        /** This node cannot confirm that its data is as fresh as the read demands. */
         TOO_STALE,
-        /** A copy of etcd is not whole yet. It is never sent. */
+        /** The copy from etcd is not complete yet. This cause is never sent to members. */
         MIGRATING
     }
 
     /**
-     * A write may have happened, may still happen or never will. It is safe to try again only if it may happen twice.
+     * A write may have been applied, may be applied later, or never will be. A retry is safe only if the write is
+     * idempotent.
      */
     record Unknown(String detail) implements Failure {}
 
-    /** A read did not get what it was waiting for in time. It is safe to try again. */
+    /** A read timed out. It is safe to retry. */
     record Late(String detail) implements Failure {}
 
     /**
@@ -71,7 +68,7 @@ public sealed interface Failure {
     /** The request conflicts with the current state. Nothing has happened. */
     record Conflict(String code, String detail) implements Failure {}
 
-    /** What the request would change does not exist. */
+    /** The target of the request does not exist. */
     record Missing(String code, String detail) implements Failure {}
 
     /** The request asks for something that this cluster does not have: a future revision, an unknown member. */
@@ -83,7 +80,7 @@ public sealed interface Failure {
     /** The caller may not do this. Nothing has happened. */
     record Forbidden(String detail) implements Failure {}
 
-    /** The node is doing this for another client; it is safe to try again later. */
+    /** The node is doing this for another client; it is safe to retry later. */
     record Busy(String code, String detail) implements Failure {}
 
     /** The node could not do it, for a reason of its own; another node may be able to. */

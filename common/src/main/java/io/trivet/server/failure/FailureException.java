@@ -2,12 +2,9 @@ package io.trivet.server.failure;
 
 import io.trivet.server.failure.Failure.Cause;
 
-/**
- * Carries a {@link Failure} through futures. It has no stack trace, since it is an answer and not an error in the
- * program.
- */
+/** Carries a {@link Failure} through futures. It has no stack trace, since it is an expected result and not a bug. */
 public final class FailureException extends RuntimeException {
-    /** Why a node is overloaded that has no room for a large response. */
+    /** The detail for an overloaded node that has no memory for a large response. */
     public static final String UNREAD_RESPONSES =
             "this node has no memory for the response until clients have read others";
 
@@ -33,17 +30,17 @@ public final class FailureException extends RuntimeException {
         return unavailable(Cause.STOPPING, "this node is shutting down");
     }
 
-    /** A write may have happened, may still happen or never will. */
+    /** A write may have been applied, may be applied later, or never will be. */
     public static FailureException unknown(String detail) {
         return new FailureException(new Failure.Unknown(detail));
     }
 
-    /** A read did not get what it was waiting for in time. */
+    /** A read timed out. */
     public static FailureException late(String detail) {
         return new FailureException(new Failure.Late(detail));
     }
 
-    /** The failure of a request whose token has ended or was changed meanwhile. Nothing was done. */
+    /** The failure of a request whose token has expired, or was revoked or changed meanwhile. Nothing was done. */
     public static FailureException tokenEnded() {
         return new FailureException(new Failure.Unauthenticated("the token has ended, or was revoked or changed"));
     }
@@ -52,7 +49,7 @@ public final class FailureException extends RuntimeException {
         return failure;
     }
 
-    /** Whether a read failed because the cluster had no leader, or none that answered in time. It may be repeated. */
+    /** Whether a read failed because the cluster had no leader, or none that responded in time. It may be retried. */
     public static boolean isForLackOfLeader(Throwable failure) {
         return Failure.of(failure) instanceof Failure.Late || Failure.causeOf(failure) == Cause.NO_LEADER;
     }

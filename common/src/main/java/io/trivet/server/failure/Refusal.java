@@ -2,7 +2,10 @@ package io.trivet.server.failure;
 
 import org.jspecify.annotations.Nullable;
 
-/** A node must not start or go on, or a command must not use its data directory. The message is all that the operator sees. */
+/**
+ * A node must not start or continue, or a command must not use its data directory. The message is all that the operator
+ * sees.
+ */
 public final class Refusal extends RuntimeException {
     /** All reasons, by the phase of the start that first finds them. A service manager restarts a node after codes 5 and 6. */
     public enum Reason {
@@ -12,15 +15,15 @@ public final class Refusal extends RuntimeException {
         CONFIGURATION(ExitCode.CONFIGURATION),
         /** The node cannot listen on one of its addresses. */
         ADDRESS(ExitCode.ADDRESS),
-        /** The data directory is a file, has other files than a node's, or belongs to another user. */
+        /** The data directory is a file, holds files that are not a node's, or belongs to another user. */
         UNUSABLE_DIRECTORY(ExitCode.DATA_FOLDER),
-        /** Another process has its lock. */
+        /** Another process holds the data directory's lock. */
         IN_USE(ExitCode.DATA_FOLDER),
-        /** It belongs to another node or cluster. */
+        /** The data directory belongs to another node or cluster. */
         OTHER_NODE(ExitCode.DATA_FOLDER),
         /** Both copies of {@code node.json} are corrupt. */
         CORRUPT_IDENTITY(ExitCode.DATA_FOLDER),
-        /** This release does not read the data, or the cluster's log. */
+        /** This release cannot read the data, or the cluster's log. */
         OTHER_FORMAT(ExitCode.DATA_FOLDER),
         /** A restore was interrupted, or differs from the configuration or from the other members. */
         WRONG_RESTORE(ExitCode.DATA_FOLDER),
@@ -35,7 +38,10 @@ public final class Refusal extends RuntimeException {
 
         // 2. Repair
 
-        /** The data is wrong, and repairs are off, too frequent, or impossible without other members or during a takeover. */
+        /**
+         * The data needs repair, and repairs are off, too frequent, or impossible without other members or during a
+         * takeover.
+         */
         NOT_REPAIRED(ExitCode.DATA_FOLDER),
 
         // 3. Recover

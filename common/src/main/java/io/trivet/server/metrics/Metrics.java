@@ -57,7 +57,7 @@ public final class Metrics implements AutoCloseable {
         Duration.ofSeconds(10)
     };
 
-    /** etcd has these for its disk: 1 ms, and 13 times twice as much. */
+    /** The buckets of etcd's disk histograms: 1 ms, doubled 13 times. */
     private static final Duration[] ETCDS_BUCKETS =
             IntStream.range(0, 14).mapToObj(i -> Duration.ofMillis(1L << i)).toArray(Duration[]::new);
 
@@ -96,7 +96,7 @@ public final class Metrics implements AutoCloseable {
                 version);
     }
 
-    /** What Prometheus's own libraries tell of a process, and Micrometer does not, or by other names. */
+    /** Adds the process metrics of Prometheus's own libraries that Micrometer lacks, or names differently. */
     private void addStandardNames() {
         if (Files.isReadable(STATUS)) {
             gauge("process.resident.memory.bytes", "Memory that the process has in RAM", STATUS, Metrics::resident);
@@ -112,7 +112,7 @@ public final class Metrics implements AutoCloseable {
         }
     }
 
-    /** In bytes; NaN when Linux does not tell. */
+    /** The resident memory in bytes; NaN when Linux does not report it. */
     private static double resident(Path status) {
         try {
             return Files.readAllLines(status, StandardCharsets.ISO_8859_1).stream()
@@ -223,7 +223,7 @@ public final class Metrics implements AutoCloseable {
     /**
      * Estimates a quantile in seconds as Prometheus does, as if durations were spread evenly within a bucket.
      *
-     * @param counts of a histogram, as {@link #read} gives them
+     * @param counts the bucket counts of a histogram, as {@link #read} returns them
      * @return NaN if it has no events
      */
     public static double quantile(double share, double[] counts) {

@@ -21,13 +21,13 @@ public final class Selector {
         return new Selector(name, "", any -> true);
     }
 
-    /** Only the meters whose label matches a regular expression. */
+    /** Narrows the selector to the meters whose label matches a regular expression. */
     public Selector where(String label, String regex) {
         boolean isWord = regex.matches("\\w+");
         return with(label, isWord ? "=" : "=~", regex, Pattern.compile(regex).asMatchPredicate());
     }
 
-    /** Only the meters whose label does not match a regular expression. */
+    /** Narrows the selector to the meters whose label does not match a regular expression. */
     public Selector whereNot(String label, String regex) {
         return with(
                 label, "!~", regex, Pattern.compile(regex).asMatchPredicate().negate());
@@ -41,7 +41,7 @@ public final class Selector {
                 labels.and(of -> value.test(of.apply(label))));
     }
 
-    /** Also the meters that another selector of the same name chooses. PromQL has no text for that. */
+    /** Adds the meters that another selector of the same name chooses. PromQL has no syntax for that. */
     public Selector or(Selector other) {
         return new Selector(name, matchers + " or " + other.matchers, labels.or(other.labels));
     }

@@ -8,7 +8,7 @@ public final class Sizes {
 
     private Sizes() {}
 
-    /** Such as {@code 512 B}, {@code 1.5 MiB}. */
+    /** Formats a size like {@code 512 B} or {@code 1.5 MiB}. */
     public static String format(long bytes) {
         int unit = 0;
         double size = (double) bytes;

@@ -3,18 +3,18 @@ package io.trivet.server.text;
 import java.util.Locale;
 import java.util.function.IntFunction;
 
-/** Shows keys and values, whatever they hold, in one line, and such that a terminal only prints them. */
+/** Escapes arbitrary keys and values, so that they fit on one line and cannot control a terminal. */
 public final class Text {
     private Text() {}
 
-    /** A key as a part of a line. */
+    /** Escapes a key for use within a line. */
     public static String line(String key) {
         return visible(key.replace("\\", "\\\\"), "");
     }
 
     /**
-     * Writes control characters and bytes that are no text as C does: {@code \n}, <code>\x1b</code>. Marks that turn the direction of
-     * writing count too, as what follows them is not what it looks like.
+     * Escapes control characters and non-text bytes as C does: {@code \n}, <code>\x1b</code>. Bidirectional control
+     * characters are escaped too, as they disguise the text after them.
      *
      * @param text from the client's {@code Keys.of}
      * @param allowed characters to leave as they are
@@ -23,7 +23,7 @@ public final class Text {
         return visible(text, allowed, Text::escaped);
     }
 
-    /** The same JSON, in which no character does anything to a terminal. */
+    /** Returns equivalent JSON in which no character can control a terminal. */
     public static String json(String json) {
         return visible(json, "\n\t", character -> String.format(Locale.ROOT, "\\u%04x", character));
     }
@@ -62,7 +62,7 @@ public final class Text {
             case '\r' -> "\\r";
             case '\t' -> "\\t";
             default ->
-                // a byte that is no text stands as U+DC80 to U+DCFF
+                // a non-text byte is represented as U+DC80 to U+DCFF
                 character < 0x80 || Character.getType(character) == Character.SURROGATE
                         ? String.format(Locale.ROOT, "\\x%02x", character & 0xFF)
                         : String.format(Locale.ROOT, "\\u%04x", character);

@@ -3,7 +3,7 @@ package io.trivet.server.text;
 import io.trivet.server.tls.TlsProblem;
 import java.io.IOException;
 
-/** Says what the user of a tool can do when a node cannot be asked over TLS. */
+/** Says what the user of a tool can do when a node cannot be reached over TLS. */
 public final class TlsAdvice {
     private TlsAdvice() {}
 
@@ -11,7 +11,7 @@ public final class TlsAdvice {
         return of(failure, "--");
     }
 
-    /** @param prefix of the options {@code ca}, {@code cert} and {@code key} */
+    /** @param prefix the prefix of the options {@code ca}, {@code cert} and {@code key} */
     public static String of(IOException failure, String prefix) {
         String problem = TlsProblem.of(failure);
         return switch (problem) {

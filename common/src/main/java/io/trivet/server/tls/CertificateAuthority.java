@@ -33,7 +33,10 @@ import org.wildfly.security.x500.cert.SubjectAlternativeNamesExtension;
 import org.wildfly.security.x500.cert.SubjectKeyIdentifierExtension;
 import org.wildfly.security.x500.cert.X509CertificateBuilder;
 
-/** Issues the certificates of a cluster, for those who have no authority of their own. The keys that it makes are for the curve P-256. */
+/**
+ * Issues the certificates of a cluster, for operators who have no CA of their own. It generates keys on the curve
+ * P-256.
+ */
 public final class CertificateAuthority {
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
     static final String FOR_SERVERS = "1.3.6.1.5.5.7.3.1";
@@ -41,7 +44,7 @@ public final class CertificateAuthority {
 
     private static final String SUBJECT_KEY_ID = "2.5.29.14";
 
-    /** Clocks differ; who is a little behind accepts a new certificate all the same. */
+    /** Certificates are backdated, so that a peer whose clock is slightly behind still accepts a new one. */
     private static final Duration BACKDATED = Duration.ofHours(1);
 
     private static final int SERIAL_BITS = 127;
@@ -64,7 +67,7 @@ public final class CertificateAuthority {
         this.expiry = expiry;
     }
 
-    /** A new authority. */
+    /** Creates a self-signed CA. */
     public static CertificateAuthority create(String name, Duration valid) {
         try {
             KeyPair keys = newKeys();
@@ -83,7 +86,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /** An authority whose files were written before, by this class or by another program. It must not have expired. */
+    /** Reads a CA from files that this class or another program has written. It must not have expired. */
     public static CertificateAuthority read(Path certificateFile, Path keyFile) throws TlsException {
         PemFile file = PemFile.read(certificateFile);
         List<X509Certificate> all = file.certificates();
@@ -105,7 +108,7 @@ public final class CertificateAuthority {
         return new CertificateAuthority(new Credential(certificate, key), first.time());
     }
 
-    /** Tells people what to do about a CA that expires. */
+    /** The advice for a CA that expires. */
     public static String replacementAdvice() {
         return "create another CA by naming a new directory, and switch to it as in " + Installation.file("docs/tls.md")
                 + "#replace-a-ca";
@@ -124,7 +127,7 @@ public final class CertificateAuthority {
     /**
      * Issues a certificate for a server that is a client too.
      *
-     * @param name of its owner
+     * @param name its common name
      * @param hosts names and IP addresses at which others reach it
      */
     public Credential issue(String name, Collection<String> hosts, Duration valid) {
@@ -161,7 +164,10 @@ public final class CertificateAuthority {
         }
     }
 
-    /** Programs differ in how they compute it, and OpenSSL finds an issuer by it. */
+    /**
+     * The CA's key identifier, from its certificate if that has one. Programs compute it differently, and OpenSSL finds
+     * an issuer by it.
+     */
     private byte[] ownKeyId() throws GeneralSecurityException {
         byte[] extension = own.certificate.getExtensionValue(SUBJECT_KEY_ID);
         return extension == null
@@ -193,7 +199,7 @@ public final class CertificateAuthority {
                 .addExtension(new SubjectKeyIdentifierExtension(keyId(key)));
     }
 
-    /** RFC 7093, section 2, method 4. */
+    /** Computes a key identifier by RFC 7093, section 2, method 4. */
     private static byte[] keyId(PublicKey key) throws GeneralSecurityException {
         return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()), KEY_ID_BYTES);
     }

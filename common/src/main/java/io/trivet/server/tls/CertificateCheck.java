@@ -12,11 +12,12 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Finds out whether others can accept a certificate: before it is used, and not when connections fail already. TLS does not check a
- * self-signed one: others accept it if they have been given it. Members also check each other with {@link #requireMember}.
+ * Checks whether peers can accept a certificate, before it is used and connections fail. TLS does not check a
+ * self-signed one: peers accept it if they have been given it. Members also check each other with
+ * {@link #requireMember}.
  */
 final class CertificateCheck {
-    /** Extended key usages with which a server may be: its own, any, and two that are older than the standard. */
+    /** The extended key usages that allow a server: serverAuth, any usage, and two that predate the standard. */
     private static final Set<String> SERVER_USES =
             Set.of(CertificateAuthority.FOR_SERVERS, "2.5.29.37.0", "2.16.840.1.113730.4.1", "1.3.6.1.4.1.311.10.3.3");
 
@@ -29,9 +30,9 @@ final class CertificateCheck {
     private CertificateCheck() {}
 
     /**
-     * For a listener of clients. Whose certificates they accept is not known here.
+     * Checks the certificate of a listener for clients. Which CAs they trust is not known here.
      *
-     * @throws CertificateException when none of them can accept it
+     * @throws CertificateException when no client can accept it
      */
     static void forClients(KeyMaterial material) throws TlsException, CertificateException {
         X509Certificate own = material.ownCertificate();
@@ -57,7 +58,8 @@ final class CertificateCheck {
     }
 
     /**
-     * For members, which have the same authorities as this one, and connect to each other in both directions.
+     * Checks the certificate of a member. Members trust the same CAs as this one, and connect to each other in both
+     * directions.
      *
      * @throws CertificateException when they cannot accept it
      */
@@ -76,7 +78,7 @@ final class CertificateCheck {
     }
 
     /**
-     * Tells a member's certificate from the others that its CA has issued, such as those of clients.
+     * Distinguishes a member's certificate from the others that its CA has issued, such as those of clients.
      *
      * @param allowedNames empty when any name is allowed
      * @throws CertificateException when it is not a member's

@@ -8,7 +8,7 @@ import java.time.Instant;
 
 /** The certificate that expires first, of all that some connections need. */
 public record CertificateExpiry(Role role, X509Certificate certificate, Path file) {
-    /** How long before its expiry a certificate should have been renewed, at most. */
+    /** The longest time before its expiry at which a certificate counts as overdue for renewal. */
     private static final Duration RENEWAL = Duration.ofDays(14);
 
     /** What connections need a certificate for. */

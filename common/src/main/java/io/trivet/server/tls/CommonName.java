@@ -7,11 +7,13 @@ import org.jspecify.annotations.Nullable;
 import org.wildfly.security.x500.X500;
 import org.wildfly.security.x500.util.X500PrincipalUtil;
 
-/** The name that a certificate gives to its owner. */
+/** Reads the common name (CN) of a certificate's subject. */
 public final class CommonName {
     private CommonName() {}
 
-    /** The common name of the other side's certificate; null if it has shown none, or one that has not exactly one such name. */
+    /**
+     * The common name of the peer's certificate; null if it has presented none, or one without exactly one common name.
+     */
     public static @Nullable String of(SSLSession session) {
         try {
             return of((X509Certificate) session.getPeerCertificates()[0]);
@@ -20,7 +22,7 @@ public final class CommonName {
         }
     }
 
-    /** Null if the certificate has not exactly one common name. */
+    /** The certificate's common name; null unless it has exactly one. */
     static @Nullable String of(X509Certificate certificate) {
         String[] names =
                 X500PrincipalUtil.getAttributeValues(certificate.getSubjectX500Principal(), X500.OID_AT_COMMON_NAME);

@@ -24,23 +24,23 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one side of a connection proves who it is with, and whose certificates it accepts.
+ * The certificate and key that identify one side of a connection, and the CAs that it trusts.
  *
- * @param certificate null together with the key when this side proves nothing
- * @param authorities null for those that the JVM trusts
+ * @param certificate null, together with the key, when this side presents no certificate
+ * @param authorities null for the JVM's trust store
  */
 public record KeyMaterial(
         @Nullable PemFile certificate,
         @Nullable PemFile key,
         @Nullable PemFile authorities) {
-    /** The JDK wants one for a key store in memory. */
+    /** The JDK requires a password even for a key store in memory. */
     private static final char[] PASSWORD = {'-'};
 
     /**
-     * Reads the files; whether they can be used shows in {@link #context}.
+     * Reads the files; {@link #context} checks whether they are usable.
      *
-     * @param certificate with the certificates between it and its authority, in any order; may be the file of the key
-     * @param authorities null for those that the JVM trusts
+     * @param certificate with its intermediate certificates, in any order; may be the file of the key
+     * @param authorities null for the JVM's trust store
      */
     public static KeyMaterial read(@Nullable Path certificate, @Nullable Path key, @Nullable Path authorities)
             throws TlsException {
@@ -184,7 +184,7 @@ public record KeyMaterial(
                 .thenComparing(each -> each.getNotAfter().toInstant());
     }
 
-    /** Whether one verifies what the other has signed. */
+    /** Whether two keys are a pair: the public key verifies what the private key signs. */
     static boolean fits(PrivateKey privateKey, PublicKey publicKey) {
         if (!privateKey.getAlgorithm().equals(publicKey.getAlgorithm())) {
             return false;
@@ -220,7 +220,7 @@ public record KeyMaterial(
     }
 
     /**
-     * The certificate of the key, and those between it and its authority that the file has.
+     * The certificate of the key, followed by the issuers that the file has.
      *
      * @throws IllegalStateException when there is none
      */

@@ -60,7 +60,7 @@ final class NeededCertificates {
         return first;
     }
 
-    /** Takes note of a peer that was accepted with this chain. */
+    /** Records a peer that was accepted with this chain. */
     void addPeer(List<X509Certificate> chain) {
         Stream<CertificateExpiry> anchors = trusted.stream()
                 .filter(ca -> chain.contains(ca.certificate())

@@ -32,7 +32,7 @@ record PemFile(Path path, String text) {
     private static final String PRIVATE_KEY = "PRIVATE KEY";
     private static final String ENCRYPTED = "ENCRYPTED";
 
-    /** The types of keys that the JDK has for TLS, but for RSASSA-PSS, which authorities do not issue. */
+    /** The key types that the JDK supports for TLS, except RSASSA-PSS, which CAs do not issue. */
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
     private record Block(String type, byte[] content) {}
@@ -137,7 +137,7 @@ record PemFile(Path path, String text) {
         return "; write it anew with: openssl pkey -in " + path + " -out NEW_FILE";
     }
 
-    /** What people mistake for a PEM file. */
+    /** A hint for an error message if the file is empty, or not PEM. */
     private String otherContent() {
         if (text.isBlank()) {
             return ", it is empty";
@@ -156,13 +156,13 @@ record PemFile(Path path, String text) {
                     blocks.add(next);
                 }
             } while (next != null);
-        } catch (RuntimeException e) { // of several kinds
+        } catch (RuntimeException e) { // the parser throws several kinds
             throw new TlsException(path + " is cut off or damaged", e);
         }
         return blocks;
     }
 
-    /** Without the text, which may be a secret. */
+    /** Omits the text, which may be a secret. */
     @Override
     public String toString() {
         return path.toString();

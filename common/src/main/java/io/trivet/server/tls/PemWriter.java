@@ -13,7 +13,7 @@ import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.Set;
 
-/** Writes PEM files, each as a whole: a node may be reading them. */
+/** Writes PEM files atomically, because a node may be reading them. */
 final class PemWriter {
     private static final int LINE = 64;
     private static final Set<PosixFilePermission> PUBLIC = PosixFilePermissions.fromString("rw-r--r--");

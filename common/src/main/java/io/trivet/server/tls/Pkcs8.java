@@ -20,7 +20,7 @@ final class Pkcs8 {
     }
 
     /**
-     * The key in PKCS #8; null when it does not say of which curve it is.
+     * The key in PKCS #8; null when it does not name its curve.
      *
      * @param sec1 an {@code ECPrivateKey} (RFC 5915)
      */

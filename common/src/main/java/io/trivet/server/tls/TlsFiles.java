@@ -22,15 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate and key of a listener, which may be replaced while the node runs. As long as the files do not fit, or
- * others could not accept them, the former ones stay in use. Thread-safe.
+ * The certificate and key of a listener, which may be replaced while the node runs. While the new files do not match,
+ * or peers could not accept them, the previous ones stay in use. Thread-safe.
  */
 public final class TlsFiles {
     private static final Logger LOG = LoggerFactory.getLogger(TlsFiles.class);
     private static final String OF_MEMBERS = "raft.tls";
     private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
-    /** The files are replaced one after the other. */
+    /** How long unusable files go unreported, because they are replaced one after the other. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     /** How many peers are examined for their CAs in one {@link #refresh}. */
@@ -70,7 +70,7 @@ public final class TlsFiles {
     /**
      * Reads the files.
      *
-     * @param section of the configuration, for messages
+     * @param section the section of the configuration, for messages
      * @throws TlsException when they cannot be used
      */
     public static TlsFiles open(String section, NodeConfig.Tls config) throws TlsException {
@@ -88,11 +88,12 @@ public final class TlsFiles {
     }
 
     /**
-     * Reads the files, and looks whether others can accept the certificate. A node starts all the same when they cannot, as it may be alone.
+     * Reads the files, and checks whether peers can accept the certificate. A node starts even if they cannot, as it
+     * may be alone.
      *
-     * @param section of the configuration, for messages
-     * @return the earliest expiry, as far as the files tell
-     * @throws TlsException when they cannot, or the files cannot be used
+     * @param section the section of the configuration, for messages
+     * @return the earliest expiry that the files show
+     * @throws TlsException when peers cannot accept it, or the files are unusable
      */
     public static CertificateExpiry check(String section, NodeConfig.Tls config) throws TlsException {
         TlsFiles files = new TlsFiles(section, config, InstantSource.system());
@@ -108,7 +109,7 @@ public final class TlsFiles {
         return new TlsException(section + ": " + e.getMessage(), e);
     }
 
-    /** One reason for which others may refuse a certificate. */
+    /** A check for one reason why peers may refuse a certificate. */
     private interface Check {
         void run(KeyMaterial material) throws TlsException, CertificateException;
 
@@ -130,7 +131,7 @@ public final class TlsFiles {
         }
     }
 
-    /** Other members allow the same names as this one. */
+    /** The checks for this listener. They assume that other members allow the same names as this one. */
     private List<Check> checks() {
         return section.equals(OF_MEMBERS)
                 ? List.of(
@@ -150,7 +151,7 @@ public final class TlsFiles {
         return KeyMaterial.read(config.certificate(), config.key(), config.authorities());
     }
 
-    /** Looks for new content; must be called every second. */
+    /** Reloads the files if they have changed. Must be called every second. */
     public synchronized void refresh() {
         CertificateExpiry before = needed.first();
         reload();
@@ -200,7 +201,7 @@ public final class TlsFiles {
         }
     }
 
-    /** Says once that new files cannot be used, and not before they had time to become complete. */
+    /** Warns once that the new files are unusable, but only after they have had time to become complete. */
     private void report(TlsException e) {
         Instant now = clock.instant();
         if (failsSince == null) {
@@ -227,9 +228,10 @@ public final class TlsFiles {
     }
 
     /**
-     * For a connection that the other side has opened. Where there are authorities, it needs a certificate of theirs.
+     * Creates the engine for an incoming connection. If CAs are configured, the peer needs a certificate from one of
+     * them.
      *
-     * @param protocols that are spoken inside, the preferred first (ALPN); none when there is no choice
+     * @param protocols the application protocols for ALPN, the preferred first; none when there is no choice
      */
     public SSLEngine accepting(String... protocols) {
         SSLEngine engine = context.createSSLEngine();
@@ -264,7 +266,7 @@ public final class TlsFiles {
         }
     }
 
-    /** For a connection that this node has opened. */
+    /** Creates the engine for an outgoing connection. */
     public SSLEngine connecting() {
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(true);

@@ -16,7 +16,7 @@ public final class TlsProblem {
 
     private TlsProblem() {}
 
-    /** In a few words that begin with "it" or "its" where the cause is a common one. */
+    /** Describes a failure. For a common cause, that is a few words that begin with "it" or "its". */
     public static String of(Exception failure) {
         if (isCausedBy(failure, CertificateExpiredException.class)) {
             return "its certificate has ended";

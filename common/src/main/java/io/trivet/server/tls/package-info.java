@@ -1,4 +1,7 @@
-/** Certificates and private keys: reads them from PEM files, again when these change, and makes them for a cluster. */
+/**
+ * Certificates and private keys: reads them from PEM files, reloads them when the files change, and issues them for a
+ * cluster.
+ */
 @NullMarked
 package io.trivet.server.tls;
 

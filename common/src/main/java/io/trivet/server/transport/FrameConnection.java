@@ -31,13 +31,16 @@ final class FrameConnection {
 
     private static final long PROTOCOL = 0x5452495645540001L; // "TRIVET", version 1
 
-    /** The number of a message that needs no response. Nodes before 0.7.0 respond all the same. */
+    /** The call number of a message that needs no response. Nodes before 0.7.0 respond anyway. */
     static final long NO_CALL = 0;
 
     private static final int SUMMED_BYTES = Long.BYTES + Byte.BYTES + Integer.BYTES;
     private static final int HEADER_BYTES = SUMMED_BYTES + Integer.BYTES;
 
-    /** More than any message has: a log entry has 256 KiB plus one value, and a part of a snapshot 1 MiB. */
+    /**
+     * The maximum body size, above that of any message: a log entry has 256 KiB plus one value, and a part of a
+     * snapshot 1 MiB.
+     */
     private static final int MAX_BODY = 256 << 20;
 
     /** The buffer for a body grows as its bytes arrive, whatever length the header claims. */
@@ -47,7 +50,7 @@ final class FrameConnection {
 
     /** How much is read before other sockets get their turn. Thousands of clients may share the thread, and all wait for these messages. */
     private static final int TURN_BYTES = 4 << 20;
-    /** The JVM copies what is written at once to memory outside the heap, and keeps that for each thread. */
+    /** The maximum size of one write. The JVM copies each write to a direct buffer, which it keeps per thread. */
     private static final int WRITE_BYTES = 256 << 10;
 
     private static final long KEEPS_UP_BYTES = 16 << 20;
@@ -77,7 +80,7 @@ final class FrameConnection {
     private boolean identified;
     private volatile boolean hasReceived;
 
-    /** The frame that is being received. */
+    /** This and the next fields hold the state of the frame that is being received. */
     private final CRC32C sum = new CRC32C();
 
     private byte @Nullable [] body;
@@ -135,12 +138,12 @@ final class FrameConnection {
         return connection.isOpen();
     }
 
-    /** Whether the other side receives messages about as fast as they are sent. */
+    /** Whether the peer receives messages about as fast as they are sent. */
     boolean keepsUp() {
         return waitingBytes <= KEEPS_UP_BYTES;
     }
 
-    /** Whether a message has arrived. Until then the other side may be anything. */
+    /** Whether a message has arrived. Until then the peer may be any program. */
     boolean hasReceived() {
         return hasReceived;
     }
@@ -157,20 +160,20 @@ final class FrameConnection {
         receiver.closed();
     }
 
-    /** Runs a task on the I/O thread, unless that is about to end, and the connection with it. */
+    /** Runs a task on the I/O thread after a delay, unless the thread is shutting down, which closes the connection. */
     void later(Duration time, Runnable task) {
         IoThreads.after(connection.getIoThread(), time, task);
     }
 
-    /** How long the other side has neither sent a byte nor taken one that had to wait, in nanoseconds. */
+    /** The nanoseconds since the peer last sent a byte, or accepted one that was queued. */
     long silentNanos() {
         return scheduler.nanoTime() - activeAt;
     }
 
     /**
-     * Reads and writes now, on the I/O thread. That thread looks at no socket while it has tasks.
+     * Reads and writes now; must run on the I/O thread. That thread polls no socket while it has tasks.
      *
-     * @return since when the other side is {@linkplain #silentNanos silent}, by {@link Scheduler#nanoTime}
+     * @return since when the peer has been {@linkplain #silentNanos silent}, by {@link Scheduler#nanoTime}
      */
     long poll() {
         read();
@@ -181,8 +184,8 @@ final class FrameConnection {
     /**
      * Sends a message.
      *
-     * @param call lets the requester match the answer to its request
-     * @throws IOException when the connection is closed or has to be; the message may have arrived nevertheless
+     * @param call lets the requester match the response to its request
+     * @throws IOException when the connection is closed or must be closed; the message may have arrived nevertheless
      */
     void send(long call, Message message) throws IOException {
         threads.requireConnected();
@@ -209,7 +212,9 @@ final class FrameConnection {
         }
     }
 
-    /** What a new connection sends to be identified, and to get a {@link Message#HELLO} back for a call. */
+    /**
+     * The bytes with which a new connection identifies its protocol, and requests a {@link Message#HELLO} for a call.
+     */
     static byte[] greeting(long call) {
         return ByteBuffer.allocate(2 * HEADER_BYTES)
                 .put(frame(PROTOCOL, Message.HELLO))
@@ -270,7 +275,7 @@ final class FrameConnection {
                 left -= read;
             } while (read > 0 && body != null && left > 0);
         } catch (ProtocolException e) {
-            if (hasReceived || !opened) { // otherwise the requester gets the error, and may try again and again
+            if (hasReceived || !opened) { // otherwise the requester gets the error, and may retry endlessly
                 LOG.warn("closed the connection of {}: {}", connection.getPeerAddress(), e.getMessage());
             }
             close();
@@ -282,7 +287,7 @@ final class FrameConnection {
         }
     }
 
-    /** Returns the number of bytes, or -1 at the end. */
+    /** Returns the number of bytes read, or -1 at the end of the stream. */
     private int readOnce() throws IOException {
         int read = source.read(in);
         threads.requireConnected();
@@ -327,7 +332,7 @@ final class FrameConnection {
         return true;
     }
 
-    /** Returns a buffer for the body. */
+    /** Reads a frame's header, and returns a buffer for its body. */
     private byte[] readHeader() throws ProtocolException {
         sum.reset();
         sum.update(in.slice(in.position(), SUMMED_BYTES));

@@ -32,7 +32,7 @@ public final class IoThreads implements AutoCloseable {
         this.isIsolated = isIsolated;
     }
 
-    /** Starts threads whose names begin with this; they are daemons. */
+    /** Starts daemon threads with this name prefix. */
     public static IoThreads start(String name, int threads) {
         return start(name, threads, () -> false);
     }
@@ -42,12 +42,14 @@ public final class IoThreads implements AutoCloseable {
         return start(name, threads, isIsolated);
     }
 
-    /** @param isIsolated while it holds, the connections to other members on these threads close when they are used */
+    /**
+     * @param isIsolated while it is true, the connections to other members on these threads close when they are used
+     */
     public static IoThreads start(String name, int threads, BooleanSupplier isIsolated) {
         OptionMap options = OptionMap.builder()
                 .set(Options.WORKER_NAME, name)
                 .set(Options.WORKER_IO_THREADS, threads)
-                // for a pipelined request if a worker sent the previous answer
+                // for a pipelined request if a worker sent the previous response
                 .set(Options.WORKER_TASK_CORE_THREADS, 1)
                 .set(Options.WORKER_TASK_MAX_THREADS, 1)
                 .set(Options.THREAD_DAEMON, true)
@@ -71,7 +73,7 @@ public final class IoThreads implements AutoCloseable {
         return worker;
     }
 
-    /** The threads, one by one. */
+    /** Each I/O thread as an executor. */
     public List<Executor> each() {
         return IntStream.range(0, worker.getIoThreadCount())
                 .<Executor>mapToObj(worker::getIoThread)
@@ -89,7 +91,7 @@ public final class IoThreads implements AutoCloseable {
         return worker.createStreamConnectionServer(address, listener -> accept(listener, opened), options);
     }
 
-    /** Accepts all pending connections: those left behind would be reported as errors when the threads end. */
+    /** Accepts all pending connections: those left behind would be reported as errors when the threads exit. */
     private static void accept(AcceptingChannel<StreamConnection> listener, Consumer<StreamConnection> opened) {
         try {
             for (StreamConnection next = listener.accept(); next != null; next = listener.accept()) {
@@ -106,7 +108,8 @@ public final class IoThreads implements AutoCloseable {
     }
 
     /**
-     * Runs a task on a connection's thread after some time. Not if the thread is about to end: then it closes every connection right after.
+     * Runs a task on a connection's thread after a delay. Does nothing if the thread is shutting down, as it then
+     * closes every connection.
      */
     public static XnioExecutor.Key after(XnioIoThread thread, Duration time, Runnable task) {
         try {
@@ -116,7 +119,7 @@ public final class IoThreads implements AutoCloseable {
         }
     }
 
-    /** Closes every connection, and waits for a short time until the threads have ended. */
+    /** Closes every connection, and waits briefly for the threads to exit. */
     @Override
     public void close() {
         worker.shutdown();

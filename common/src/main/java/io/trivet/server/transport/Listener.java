@@ -24,7 +24,7 @@ import org.xnio.channels.AcceptingChannel;
 public final class Listener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-    /** Members send something every ten seconds. */
+    /** A connection that is silent for this long is closed. Members send something every ten seconds. */
     private static final long MAX_SILENT_NANOS = Duration.ofSeconds(60).toNanos();
 
     /** Handles the requests on one connection. */
@@ -33,11 +33,13 @@ public final class Listener implements AutoCloseable {
         /**
          * Handles a message on an I/O thread, which must not be blocked.
          *
-         * @param answer sends the answer, from any thread and without blocking; to be called once at most
+         * @param answer sends the response, from any thread and without blocking; call it at most once
          */
         void received(Message message, Consumer<Message> answer);
 
-        /** Whether the other side means another node. Asked after each message; the connection is closed then. */
+        /**
+         * Whether the peer meant to reach another node. Checked after each message; if true, the connection is closed.
+         */
         default boolean isMisdirected() {
             return false;
         }
@@ -48,7 +50,7 @@ public final class Listener implements AutoCloseable {
 
     private static final Duration HANDSHAKE = Duration.ofSeconds(10);
 
-    /** A member that finds the queue full connects a second later, which is longer than it waits. */
+    /** The accept backlog. A member that finds it full connects a second later, which exceeds its connect timeout. */
     private static final int BACKLOG = 1000;
 
     private static final int MAX_REFUSALS = 1000;
@@ -58,7 +60,9 @@ public final class Listener implements AutoCloseable {
     private final Supplier<Handler> handlers;
     private final @Nullable TlsConnections tls;
     private final Set<InboundSession> sessions = ConcurrentHashMap.newKeySet();
-    /** What the log says already since a member was accepted: one that is refused tries again and again. */
+    /**
+     * The refusals logged since a member was last accepted. Each is logged once, as a refused member keeps retrying.
+     */
     private final Set<String> refusals = ConcurrentHashMap.newKeySet();
 
     private final Strangers strangers;
@@ -89,7 +93,7 @@ public final class Listener implements AutoCloseable {
     /**
      * Starts to listen.
      *
-     * @param tls null for connections without
+     * @param tls null for plaintext
      * @param handlers creates a handler for each connection
      * @throws IOException when the address is not available
      */
@@ -160,7 +164,7 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    /** Must be called from time to time: closes the connections of members that are gone without having closed them. */
+    /** Closes the connections of members that vanished without closing them. Must be called periodically. */
     public void closeSilent() {
         for (InboundSession session : sessions) {
             if (session.connection.silentNanos() > MAX_SILENT_NANOS) {
@@ -169,7 +173,7 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    /** Closes the connections too. Requests that are still open on them get no answer. */
+    /** Closes the listener and its connections. Requests in flight get no response. */
     @Override
     public void close() {
         IoUtils.safeClose(channel);

@@ -9,8 +9,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Finds out whether a node's process answers at a Raft address, also if the two nodes accept no certificate of each other, or only one of
- * them uses TLS. An open port is no proof: a frozen process has one, and so has a proxy without a node behind it. Stateless.
+ * Finds out whether a node's process responds at a Raft address, even if the two nodes do not accept each other's
+ * certificates, or only one of them uses TLS. An open port is no proof: a frozen process has one, and so has a proxy
+ * without a node behind it. Stateless.
  */
 public final class ListenerProbe {
 
@@ -23,7 +24,7 @@ public final class ListenerProbe {
 
     private ListenerProbe() {}
 
-    /** Blocks until the deadline at most, if the host's name is known. */
+    /** Probes an address. Blocks until the deadline at most, apart from resolving the host's name. */
     public static boolean answers(String host, int port, Deadline deadline) {
         InetSocketAddress address = new InetSocketAddress(host, port);
         byte[] echo = ByteBuffer.allocate(Long.BYTES).putLong(CALL).array();
@@ -42,7 +43,7 @@ public final class ListenerProbe {
         }
     }
 
-    /** For a socket, 0 is for ever. */
+    /** The remaining time as a socket timeout: at least 1, as 0 means none. */
     private static int millis(Deadline deadline) {
         return (int) Math.max(1, deadline.remainingMillis());
     }

@@ -6,6 +6,6 @@ package io.trivet.server.transport;
  * @param type determines how to read the body; from 1 to 127
  */
 public record Message(int type, byte[] body) {
-    /** Starts a connection, and later checks that the other side is alive: it answers with the same message. */
+    /** Starts a connection, and later checks that the peer is alive: it responds with the same message. */
     static final Message HELLO = new Message(0, new byte[0]);
 }

@@ -28,8 +28,8 @@ import org.xnio.StreamConnection;
 
 /**
  * Sends requests to another member over one connection, which is opened when there is something to send. Thread-safe;
- * nothing blocks. Requests wait for the {@link Handshake}. After it, messages arrive in the order in which they were sent. The answers
- * come in any order.
+ * nothing blocks. Requests wait for the {@link Handshake}. After it, messages arrive in the order in which they were
+ * sent. Responses may arrive in any order.
  */
 public final class PeerConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
@@ -46,12 +46,12 @@ public final class PeerConnection implements AutoCloseable {
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * After this long without a byte of a response the connection is closed. If the network has lost everything for some time, the
-     * kernel repeats it only after about as long again, and a new connection is faster.
+     * After this long without a byte of a response the connection is closed. After the network has dropped all packets
+     * for some time, TCP retransmits only after about as long again, so a new connection is faster.
      */
     private static final long SILENCE_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** How long requests fail at once after the wrong node has responded. Each new connection may cost a handshake of TLS. */
+    /** How long requests fail fast after the wrong node has responded. Each new connection may cost a TLS handshake. */
     private static final Duration WRONG_PEER_PAUSE = Duration.ofMillis(200);
 
     /** See {@link Handshake#verify}. */
@@ -78,11 +78,11 @@ public final class PeerConnection implements AutoCloseable {
     private volatile boolean isPlainReported;
 
     /**
-     * @param threads receive the answers
-     * @param connector opens connections, which blocks for seconds, and for as long as it takes to resolve the host
-     * @param tls null for connections without
+     * @param threads receive the responses
+     * @param connector opens connections, which blocks for seconds, plus the time to resolve the host
+     * @param tls null for plaintext
      * @param handshakes null to accept any node
-     * @param connected runs there after each new connection
+     * @param connected runs on the connector after each new connection
      */
     PeerConnection(
             Scheduler scheduler,
@@ -104,7 +104,9 @@ public final class PeerConnection implements AutoCloseable {
         this.opening = CompletableFuture.failedFuture(unreachable("it was not asked for"));
     }
 
-    /** Also true during the handshake, so that a caller need not wait for a busy member. */
+    /**
+     * Whether there is a connection. Also true during the handshake, so that a caller need not wait for a busy member.
+     */
     public boolean isOpen() {
         Session now = current;
         return now != null && now.connection.isOpen();
@@ -116,19 +118,19 @@ public final class PeerConnection implements AutoCloseable {
         return now != null && now.isVerified();
     }
 
-    /** Whether the other side receives messages about as fast as they are sent; also true without a connection. */
+    /** Whether the peer receives messages about as fast as they are sent; also true without a connection. */
     public boolean keepsUp() {
         Session now = current;
         return now == null || now.connection.keepsUp();
     }
 
     /**
-     * Sends a message.
+     * Sends a request.
      *
-     * @param deadline is postponed, if it may be, while the connection moves bytes or its thread is busy
-     * @param callback receives the answer on an I/O thread, perhaps before this method returns. Or it receives, on any
-     *     thread, an {@link UnsentException} or {@link UnansweredException}, soon after the deadline at the latest. It
-     *     must not block
+     * @param deadline is postponed, as far as it allows, while the connection transfers bytes or its thread is busy
+     * @param callback receives the response on an I/O thread, perhaps before this method returns. Or it receives, on
+     *     any thread, an {@link UnsentException} or {@link UnansweredException}, soon after the deadline at the latest.
+     *     It must not block
      */
     public void ask(Message message, Deadline deadline, BiConsumer<@Nullable Message, @Nullable Throwable> callback) {
         Session now = current;
@@ -148,12 +150,12 @@ public final class PeerConnection implements AutoCloseable {
         });
     }
 
-    /** As {@link #ask(Message, Deadline, BiConsumer)}, with a deadline that begins now. */
+    /** Sends a request like {@link #ask(Message, Deadline, BiConsumer)}, with a timeout that starts now. */
     public void ask(Message message, Duration timeout, BiConsumer<@Nullable Message, @Nullable Throwable> callback) {
         ask(message, Deadline.after(timeout, scheduler), callback);
     }
 
-    /** Sends a message that needs no answer, if there is a connection. Whether it has arrived is never known. */
+    /** Sends a message that needs no response, if there is a connection. Whether it has arrived is never known. */
     public void tell(Message message) {
         Session now = current;
         if (now != null && now.isVerified()) {
@@ -181,7 +183,7 @@ public final class PeerConnection implements AutoCloseable {
         return deadline.bound(session, () -> unreachable("timed out"));
     }
 
-    /** Checks that the other side is alive; without an answer the connection is closed. */
+    /** Checks that the peer is alive; without a response the connection is closed. */
     void keepAlive() {
         Session now = current;
         if (now != null && now.connection.isOpen()) {
@@ -189,7 +191,7 @@ public final class PeerConnection implements AutoCloseable {
         }
     }
 
-    /** Closes it for good if it has been neither open nor asked for since the last call. Returns whether it has done that. */
+    /** Closes this permanently if it has been neither open nor used since the last call. Returns whether it did. */
     synchronized boolean closeIfUnused() {
         boolean isActive = isOpen() || !opening.isDone();
         boolean isUnused = !closed && !isUsed && !isActive;
@@ -228,7 +230,7 @@ public final class PeerConnection implements AutoCloseable {
             opened.greet();
             begun.complete(opened);
             connected.run();
-        } catch (IOException | RuntimeException | Error e) { // as above
+        } catch (IOException | RuntimeException | Error e) { // otherwise requests would wait for ever
             begun.completeExceptionally(unreachable(e instanceof IOException ? e.getMessage() : e.toString()));
         }
     }
@@ -240,8 +242,8 @@ public final class PeerConnection implements AutoCloseable {
     }
 
     /**
-     * A connection with TLS; where that is optional, one without if the other side does not know it, or one of the two
-     * certificates is not accepted.
+     * Opens a TLS connection. If TLS is optional, falls back to plaintext when the peer does not speak it, or either
+     * certificate is refused.
      */
     private Session encrypted(TlsConnections with) throws IOException {
         StreamConnection connection = opened();
@@ -251,7 +253,7 @@ public final class PeerConnection implements AutoCloseable {
             isPlainReported = false;
             return session;
         } catch (SocketTimeoutException e) {
-            throw e; // it would not answer without TLS either
+            throw e; // it would not respond without TLS either
         } catch (IOException e) {
             if (!with.isOptional()) {
                 throw e;
@@ -285,7 +287,7 @@ public final class PeerConnection implements AutoCloseable {
         IoFuture<StreamConnection> future = threads.worker().openStreamConnection(address, null, SOCKET);
         if (future.await(CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) == IoFuture.Status.WAITING) {
             future.cancel();
-            future.addNotifier(IoUtils.closingNotifier(), null); // it may be opened all the same
+            future.addNotifier(IoUtils.closingNotifier(), null); // it may still be opened
             throw new IOException("timed out");
         }
         return future.get();
@@ -316,13 +318,13 @@ public final class PeerConnection implements AutoCloseable {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
     }
 
-    /** The requests and answers on one connection. */
+    /** The requests and responses on one connection. */
     private final class Session implements FrameConnection.Receiver {
         private final FrameConnection connection;
         private final Map<Long, CompletableFuture<Message>> pending = new ConcurrentHashMap<>();
         private final @Nullable Handshake handshake = handshakes == null ? null : handshakes.to(host, port);
 
-        /** Fails with an {@link UnsentException}. */
+        /** Completes when the handshake has accepted the peer, or fails with an {@link UnsentException}. */
         private final CompletableFuture<Session> verified = new CompletableFuture<>();
 
         /**
@@ -380,7 +382,7 @@ public final class PeerConnection implements AutoCloseable {
             verified.completeExceptionally(why);
         }
 
-        /** Leaves new requests to a new connection. Those in flight still get their answers. */
+        /** Leaves new requests to a new connection. Those in flight still get their responses. */
         private void retire() {
             synchronized (PeerConnection.this) {
                 if (current == this) {
@@ -398,7 +400,7 @@ public final class PeerConnection implements AutoCloseable {
             }
         }
 
-        /** Returns a future that ends as the request does, once the callback has run. */
+        /** Sends a request. The returned future completes with its result, after the callback has run. */
         CompletableFuture<Message> ask(
                 Message message, Deadline deadline, BiConsumer<@Nullable Message, @Nullable Throwable> callback) {
             long call = calls.incrementAndGet();
@@ -432,7 +434,7 @@ public final class PeerConnection implements AutoCloseable {
         }
 
         /**
-         * Waits for a first answer. With TLS 1.3 the other side checks this node's certificate after the handshake; nothing
+         * Waits for a first response. With TLS 1.3 the peer checks this node's certificate after the handshake; nothing
          * that matters may be sent before, or it would not be known whether it arrived.
          */
         void awaitAcceptance(String refusal) throws IOException {
@@ -452,7 +454,10 @@ public final class PeerConnection implements AutoCloseable {
             }
         }
 
-        /** Looks again if it is too early. Otherwise the next request would find out, and its outcome would be unknown. */
+        /**
+         * Closes a silent connection, or checks again later if it is too early to tell. Otherwise the next request
+         * would discover the failure, and its outcome would be unknown.
+         */
         private void closeIfSilent() {
             isChecked.set(false);
             if (!connection.isOpen()) {

@@ -20,12 +20,12 @@ public final class PeerConnections implements AutoCloseable {
     private final Handshake.@Nullable Source handshakes;
     private final ExecutorService connectors;
 
-    /** Each connection, with what makes its owner drop it. */
+    /** Each connection, with the callback that makes its owner drop it. */
     private final Map<PeerConnection, Runnable> made = new ConcurrentHashMap<>();
 
     /**
-     * @param threads receive the answers
-     * @param tls null for connections without
+     * @param threads receive the responses
+     * @param tls null for plaintext
      * @param handshakes null to accept any node
      */
     public PeerConnections(
@@ -55,8 +55,8 @@ public final class PeerConnections implements AutoCloseable {
     }
 
     /**
-     * Must be called every ten seconds. Firewalls forget a connection that carries nothing for long, and the machine at
-     * its other end may be dead.
+     * Pings the open connections, and drops unused ones. Must be called every ten seconds: firewalls drop idle
+     * connections, and the peer's machine may be dead.
      */
     public void keepAlive() {
         made.forEach((connection, dropped) -> {

@@ -7,13 +7,14 @@ import org.xnio.IoUtils;
 import org.xnio.StreamConnection;
 
 /**
- * The connections to the Raft port that have not shown yet that they are a member's. A member shows it at once. So when there are too many,
- * the oldest is closed, and the connections that another program leaks do not keep members out. Thread-safe.
+ * The connections to the Raft port that have not identified themselves as a member's yet. A member does so immediately.
+ * So when there are too many, the oldest is closed, and connections that another program leaks cannot lock members out.
+ * Thread-safe.
  */
 final class Strangers {
     private final int limit;
 
-    /** The oldest first; also some that are closed by now. */
+    /** The connections, oldest first. Some may be closed by now. */
     private final Set<StreamConnection> connections = new LinkedHashSet<>();
 
     Strangers(int limit) {
@@ -31,7 +32,7 @@ final class Strangers {
         return connections.size() > limit ? connections.iterator().next() : null;
     }
 
-    /** The connection is a member's. */
+    /** Removes a connection that has identified itself. */
     synchronized void remove(StreamConnection connection) {
         connections.remove(connection);
     }

@@ -8,7 +8,7 @@ import org.xnio.conduits.StreamSourceConduit;
 final class TlsBuffer {
     static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
-    /** The longest record of TLS, and what the JDK wants to have free for one. */
+    /** The maximum size of a TLS record, including the free space that the JDK requires for one. */
     private static final int RECORD = 17 << 10;
 
     private static final int RECORDS = 4;
@@ -20,12 +20,12 @@ final class TlsBuffer {
 
     private TlsBuffer() {}
 
-    /** This thread's buffer for what is received; it begins with these bytes, and is ready to be read from. */
+    /** This thread's receive buffer, prefilled with these bytes and ready to be read. */
     static ByteBuffer in(ByteBuffer beginning) {
         return IN.get().clear().put(beginning).flip();
     }
 
-    /** Receives more behind what is left in a buffer; returns how much, or -1 at the end. */
+    /** Appends received bytes to what is left in a buffer. Returns their number, or -1 at the end of the stream. */
     static int fill(ByteBuffer in, StreamSourceConduit from) throws IOException {
         in.compact();
         try {
@@ -35,7 +35,7 @@ final class TlsBuffer {
         }
     }
 
-    /** This thread's buffer for what is to be sent, empty. */
+    /** This thread's send buffer, cleared. */
     static ByteBuffer out() {
         return OUT.get().clear();
     }
@@ -44,12 +44,12 @@ final class TlsBuffer {
         return out.remaining() >= RECORD;
     }
 
-    /** A buffer with room for what any record holds. */
+    /** Allocates a buffer that can hold the content of any record. */
     static ByteBuffer forRecord() {
         return ByteBuffer.allocate(RECORD);
     }
 
-    /** What is left in a thread's buffer, for the connection to keep. */
+    /** Copies the remaining bytes of a thread's buffer, for the connection to keep. */
     static ByteBuffer rest(ByteBuffer buffer) {
         return buffer.hasRemaining()
                 ? ByteBuffer.allocate(buffer.remaining()).put(buffer).flip()

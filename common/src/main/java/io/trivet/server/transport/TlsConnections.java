@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.concurrent.ExecutorService;
 import org.xnio.StreamConnection;
 
-/** Puts TLS on the connections of one kind, clients' or members'. Thread-safe. */
+/** Adds TLS to the connections of either clients or members. Thread-safe. */
 public final class TlsConnections implements AutoCloseable {
     private static final Duration REFRESH = Duration.ofSeconds(1);
     private static final int MAX_WAITING = 10_000;
@@ -27,9 +27,9 @@ public final class TlsConnections implements AutoCloseable {
     }
 
     /**
-     * Reads the certificate and key, and looks for new ones from then on.
+     * Reads the certificate and key, and reloads them when they change from then on.
      *
-     * @param section of the configuration, for messages
+     * @param section the section of the configuration, for messages
      * @param threads how many handshakes may be computed at the same time
      * @throws TlsException when the files cannot be used
      */
@@ -39,7 +39,7 @@ public final class TlsConnections implements AutoCloseable {
                 scheduler, "trivet-" + section.replace('.', '-'), TlsFiles.open(section, config), threads);
     }
 
-    /** Whether connections may do without TLS. */
+    /** Whether plaintext connections are allowed too. */
     public boolean isOptional() {
         return files.isOptional();
     }
@@ -50,15 +50,15 @@ public final class TlsConnections implements AutoCloseable {
     }
 
     /**
-     * Takes over a connection that the other side has opened, until the outcome is known.
+     * Runs the handshake on an incoming connection, which it owns until the outcome is known.
      *
-     * @param protocols that can be spoken inside, the preferred first; none when there is no choice
+     * @param protocols the application protocols for ALPN, the preferred first; none when there is no choice
      */
     public void accept(StreamConnection connection, Duration limit, TlsHandshake.Outcome outcome, String... protocols) {
         new TlsHandshake(connection, files, files.accepting(protocols), computations, outcome).start(limit);
     }
 
-    /** Takes over a connection that this node has opened, until the outcome is known. */
+    /** Runs the handshake on an outgoing connection, which it owns until the outcome is known. */
     void connect(StreamConnection connection, Duration limit, TlsHandshake.Outcome outcome) {
         new TlsHandshake(connection, files, files.connecting(), computations, outcome).start(limit);
     }

@@ -22,8 +22,8 @@ import org.xnio.conduits.ConduitStreamSourceChannel;
 import org.xnio.conduits.PushBackStreamSourceConduit;
 
 /**
- * Agrees with the other side of a connection on keys, and then puts TLS on the connection. All of it runs on the
- * connection's I/O thread, except the computations, which take milliseconds.
+ * Runs the TLS handshake on a connection, and then installs the TLS conduits. Everything runs on the connection's I/O
+ * thread, except the engine's delegated tasks, which take milliseconds.
  */
 public final class TlsHandshake {
     /** The first byte of a TLS connection. */
@@ -37,21 +37,21 @@ public final class TlsHandshake {
     private final Executor computations;
     private final Outcome outcome;
 
-    /** Null before the start and after the end. */
+    /** The handshake's timeout; null before the start and after completion. */
     private XnioExecutor.@Nullable Key timeout;
 
-    /** Why the other side was refused, which it may still have to read; null if it was not. */
+    /** Why the peer was refused, which it may still have to read; null if it was not. */
     private @Nullable IOException refusal;
 
     private boolean isBegun;
 
-    /** Received bytes that are no whole record, or belong to what comes after the handshake. */
+    /** Received bytes that are an incomplete record, or that follow the handshake. */
     private ByteBuffer received = TlsBuffer.EMPTY;
 
     /** Bytes that the socket did not accept. */
     private ByteBuffer unsent = TlsBuffer.EMPTY;
 
-    /** What becomes of the connection. One method is called once, on its I/O thread. */
+    /** Receives the result of the handshake. Exactly one method is called, once, on the connection's I/O thread. */
     public interface Outcome {
         /** The connection has TLS; nothing reads from it yet. */
         void encrypted(StreamConnection connection, SSLSession session);
@@ -59,13 +59,15 @@ public final class TlsHandshake {
         /** The other side does not speak TLS. What it has sent can be read from the connection. */
         void plain(StreamConnection connection);
 
-        /** The connection was closed; {@link EOFException} when nothing had come, as from a port scan. */
+        /**
+         * The connection was closed; the reason is an {@link EOFException} if nothing had arrived, as from a port scan.
+         */
         void failed(StreamConnection connection, IOException reason);
     }
 
     /**
-     * @param files decide whether the other side is allowed
-     * @param computations runs them, or rejects them when there are too many
+     * @param files decide whether the peer is allowed
+     * @param computations runs the engine's delegated tasks, or rejects them when there are too many
      */
     TlsHandshake(
             StreamConnection connection, TlsFiles files, SSLEngine engine, Executor computations, Outcome outcome) {
@@ -79,15 +81,15 @@ public final class TlsHandshake {
     }
 
     /**
-     * Begins; the connection must not be used until it is handed over.
+     * Starts the handshake. The connection must not be used until it is handed over.
      *
-     * @param limit after which the connection is closed
+     * @param limit the timeout, after which the connection is closed
      */
     void start(Duration limit) {
         onIoThread(() -> takeOver(limit));
     }
 
-    /** Unless the thread is about to end, and the connection with it. */
+    /** Runs a task on the I/O thread, unless the thread is shutting down, which closes the connection. */
     private void onIoThread(Runnable task) {
         try {
             connection.getIoThread().execute(task);
@@ -100,7 +102,7 @@ public final class TlsHandshake {
         try {
             timeout = connection.getIoThread().executeAfter(this::cutOff, limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            return; // as above
+            return; // the thread is shutting down, which closes the connection
         }
         connection.setCloseListener(closed -> onIoThread(this::abandon));
         source.setReadListener(ready -> proceed());
@@ -108,7 +110,10 @@ public final class TlsHandshake {
         proceed();
     }
 
-    /** This node has closed the connection, to make room for another. The timeout would keep it in memory. */
+    /**
+     * Fails the handshake when this node has closed the connection to make room for another. Otherwise the timeout
+     * would keep it in memory.
+     */
     private void abandon() {
         if (timeout != null) {
             fail(new EOFException("the connection was closed"));
@@ -121,7 +126,7 @@ public final class TlsHandshake {
 
     private void proceed() {
         if (timeout == null) {
-            return; // the time was over during a computation
+            return; // it timed out during a computation
         } else if (refusal != null) {
             awaitEnd(refusal);
             return;
@@ -140,7 +145,10 @@ public final class TlsHandshake {
         }
     }
 
-    /** Who accepts looks at the first byte. False when it is not there yet, or does not begin a handshake. */
+    /**
+     * Begins the handshake. The accepting side first checks the first byte, and returns false if that has not arrived,
+     * or does not begin a handshake.
+     */
     private boolean begin() throws IOException {
         if (!engine.getUseClientMode()) {
             ByteBuffer in = TlsBuffer.in(TlsBuffer.EMPTY);
@@ -202,7 +210,7 @@ public final class TlsHandshake {
         }
     }
 
-    /** Receives more. False when there is nothing yet; then this goes on when there is. */
+    /** Reads more bytes. Returns false if there are none yet; the handshake then resumes when some arrive. */
     private boolean receive(ByteBuffer in) throws IOException {
         int count = TlsBuffer.fill(in, source.getConduit());
         if (count < 0) {
@@ -221,7 +229,10 @@ public final class TlsHandshake {
         return out.flip();
     }
 
-    /** False when the socket does not take all of it yet; then this goes on when it does. */
+    /**
+     * Writes bytes. Returns false if the socket does not accept them all; the handshake then resumes when it is
+     * writable.
+     */
     private boolean send(ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
             if (sink.write(bytes) == 0) {
@@ -256,7 +267,7 @@ public final class TlsHandshake {
         }
     }
 
-    /** Passes the connection on only if the other side is allowed, and before anything is read from it. */
+    /** Hands the connection over only if the peer is allowed, and before anything is read from it. */
     private void finish() {
         end();
         TlsSink encrypting = new TlsSink(sink.getConduit(), engine);
@@ -272,8 +283,8 @@ public final class TlsHandshake {
     }
 
     /**
-     * Tells the other side why. It may have sent a request already. To close the connection before that is
-     * read would reset it, and the other side would lose the reason.
+     * Sends the peer an alert with the reason. It may have sent a request already. Closing the connection before that
+     * is read would reset it, and the peer would lose the alert.
      */
     private void refuse(IOException reason) {
         refusal = reason;
@@ -293,7 +304,7 @@ public final class TlsHandshake {
         }
     }
 
-    /** Reads until the other side closes the connection, or the time is over. */
+    /** Discards input until the peer closes the connection, or the timeout expires. */
     private void awaitEnd(IOException reason) {
         int count;
         try {

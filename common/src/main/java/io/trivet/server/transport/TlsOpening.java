@@ -9,7 +9,7 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLSession;
 import org.xnio.StreamConnection;
 
-/** The handshake on a connection that this node has opened, for a thread that may wait for it. */
+/** A blocking wait for the TLS handshake on an outgoing connection. */
 final class TlsOpening implements TlsHandshake.Outcome {
     private final CompletableFuture<StreamConnection> done = new CompletableFuture<>();
 
@@ -26,7 +26,7 @@ final class TlsOpening implements TlsHandshake.Outcome {
         try {
             return opening.done.get(2 * limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new IOException("this node is stopping", e); // the I/O thread has ended, and with it the handshake
+            throw new IOException("this node is stopping", e); // the I/O thread exited during the handshake
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         } catch (InterruptedException e) {
@@ -40,7 +40,7 @@ final class TlsOpening implements TlsHandshake.Outcome {
         done.complete(connection);
     }
 
-    /** Only for connections that others have opened. */
+    /** Expected only on incoming connections. */
     @Override
     public void plain(StreamConnection connection) {
         failed(connection, new IOException("the other side does not use TLS"));

@@ -18,8 +18,8 @@ import org.xnio.conduits.StreamSinkConduit;
 /**
  * Encrypts what a connection sends. Thread-safe.
  *
- * <p>What was written has been taken, but a part of it may still be here. {@link #flush} sends that, and says whether all
- * is on its way.
+ * <p>Bytes that a write has accepted may still be buffered here. {@link #flush} sends them, and returns whether all
+ * have left.
  */
 final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     private static final ByteBuffer[] NOTHING = {TlsBuffer.EMPTY};
@@ -71,7 +71,7 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
         return true;
     }
 
-    /** Sends what is in this thread's buffer, when nothing is left from before. */
+    /** Sends this thread's buffer. Nothing may be left unsent from before. */
     private boolean send(ByteBuffer out) throws IOException {
         while (out.hasRemaining()) {
             if (next.write(out) == 0) {
@@ -82,7 +82,7 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
         return true;
     }
 
-    /** Sends what TLS itself has to say after it has received something, for example that a key was changed. */
+    /** Sends TLS's own response to a received record, for example after a key update. */
     void answer(HandshakeStatus status) throws IOException {
         HandshakeStatus current = status;
         if (current == HandshakeStatus.NEED_TASK) {
@@ -94,7 +94,7 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
         }
     }
 
-    /** Whether all is sent. */
+    /** Sends the engine's own pending records. Returns whether everything is sent. */
     private synchronized boolean sendOwn() throws IOException {
         if (!sendRest()) {
             return false;
@@ -112,18 +112,18 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     @Override
     public boolean flush() throws IOException {
         synchronized (this) {
-            boolean owesEnd = isEnding && !engine.isOutboundDone(); // what came before had to go first
+            boolean owesEnd = isEnding && !engine.isOutboundDone(); // earlier data had to go first
             if (!(owesEnd ? sendOwn() : sendRest())) {
                 return false;
             }
         }
         if (isEnding) {
-            next.terminateWrites(); // without the lock, because it may tell others that the connection is closed
+            next.terminateWrites(); // without the lock, because it may notify close listeners
         }
         return next.flush();
     }
 
-    /** Tells the other side that nothing more comes, so that it knows that nothing is missing. */
+    /** Sends close_notify, so that the peer knows that the data was not truncated. */
     @Override
     public void terminateWrites() throws IOException {
         isEnding = true;
@@ -132,7 +132,7 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
         try {
             isSent = sendOwn();
         } catch (IOException e) {
-            isSent = true; // the connection is closed, and the other side hears nothing
+            isSent = true; // the connection is closed, so the peer receives nothing
         }
         if (isSent) {
             next.terminateWrites();

@@ -17,30 +17,30 @@ import org.xnio.conduits.StreamSourceConduit;
 /**
  * Decrypts what a connection receives. Thread-safe.
  *
- * <p>A record is decrypted as a whole, so there may be something to read when nothing arrives any more. Then this class
- * causes an event itself, if reads are resumed.
+ * <p>A record is decrypted as a whole, so there may be something to read when nothing more arrives. Then this class
+ * raises a read event itself, if reads are resumed.
  */
 final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
     private final SSLEngine engine;
     private final TlsSink sink;
 
-    /** Encrypted bytes that were not read yet, or that are no whole record. */
+    /** Encrypted bytes that were not read yet, or that are an incomplete record. */
     private ByteBuffer received;
 
     /** Decrypted bytes that were not read yet. */
     private ByteBuffer decrypted = TlsBuffer.EMPTY;
 
-    /** Whether nothing comes any more. */
+    /** Whether the end of the stream was reached. */
     private boolean isEnded;
 
-    /** Whether there may be something to read, or the end to be told, without an event of the socket. */
+    /** Whether there may be data, or the end of the stream, to report without a socket event. */
     private volatile boolean hasMore;
 
     private final AtomicBoolean isEventDue = new AtomicBoolean();
 
     /**
-     * @param sink answers what belongs to TLS itself
-     * @param received what has arrived behind the handshake
+     * @param sink sends TLS's own responses
+     * @param received the bytes that arrived after the handshake
      */
     TlsSource(StreamSourceConduit next, SSLEngine engine, TlsSink sink, ByteBuffer received) {
         super(next);
@@ -54,7 +54,7 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
     public int read(ByteBuffer into) throws IOException {
         int count = decrypt(into);
         if (count < 0) {
-            next.terminateReads(); // without the lock, because it may tell others that the connection is closed
+            next.terminateReads(); // without the lock, because it may notify close listeners
         }
         causeEvent();
         return count;
@@ -91,7 +91,7 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
         return true;
     }
 
-    /** False when there is nothing more to decrypt until the socket has an event. */
+    /** Decrypts one record. Returns false when there is nothing more to decrypt until the next socket event. */
     private boolean decryptRecord(ByteBuffer in, ByteBuffer into, int before) throws IOException {
         SSLEngineResult result = engine.unwrap(in, into);
         if (result.getStatus() == SSLEngineResult.Status.BUFFER_OVERFLOW) {
@@ -120,13 +120,13 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
         return count > 0;
     }
 
-    /** Has the I/O thread tell the connection's owner that there is more to read. */
+    /** Notifies the connection's owner, through the I/O thread, that there is more to read. */
     private void causeEvent() {
         if (hasMore && next.isReadResumed() && !isEventDue.getAndSet(true)) {
             try {
                 next.getReadThread().execute(this::repeatEvent);
             } catch (RejectedExecutionException e) {
-                return; // the thread is about to end, and the connection with it
+                return; // the thread is shutting down, which closes the connection
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.trivet.server.transport;
 
-/** A message was sent, or perhaps was, and it will not be answered. */
+/** A request was sent, or may have been, and no response will be delivered. */
 public final class UnansweredException extends RuntimeException {
     UnansweredException(String message) {
         super(message, null, false, false);

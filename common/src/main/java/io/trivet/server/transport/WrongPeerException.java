@@ -1,6 +1,6 @@
 package io.trivet.server.transport;
 
-/** A message was not sent, because its address leads to another node than the one that is meant. */
+/** A message was not sent, because its address leads to a node other than the intended one. */
 public final class WrongPeerException extends UnsentException {
     private final String member;
 
