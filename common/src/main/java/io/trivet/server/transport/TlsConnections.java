@@ -27,7 +27,7 @@ public final class TlsConnections implements AutoCloseable {
     }
 
     /**
-     * Reads the certificate and key, and reloads them when they change from then on.
+     * Reads the certificate and key, and reloads them when they change.
      *
      * @param section the section of the configuration, for messages
      * @param threads how many handshakes may be computed at the same time

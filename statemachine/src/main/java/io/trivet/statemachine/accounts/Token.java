@@ -74,7 +74,7 @@ public record Token(
         int bytes = 0;
         for (Permission permission : allow) {
             KeyRange keys = permission.keys();
-            byte[] end = keys == null || keys.isKey() || keys.isPrefix() ? null : keys.end(); // else the start tells it
+            byte[] end = keys == null || keys.isKey() || keys.isPrefix() ? null : keys.end(); // else implied by start
             bytes += FIXED_BYTES + (keys == null ? 0 : keys.start().length) + (end == null ? 0 : end.length);
         }
         return bytes;

@@ -417,9 +417,9 @@ public sealed interface Command {
     }
 
     /**
-     * Deletes the leases and records that the leader has found expired. Those renewed since then stay. An empty command
-     * only advances the cluster's time. Each lease's records are deleted at one revision, and all other records at one
-     * revision too.
+     * Deletes the leases and records that the leader has found expired. Those renewed since then stay. Even an empty
+     * command advances the cluster's time, and deletes expired tokens and idempotency results. Each lease's records are
+     * deleted at one revision, and all other records at one revision too.
      *
      * @param keys the keys of records with a TTL of their own
      */

@@ -128,8 +128,8 @@ public final class DatabaseFiles {
     }
 
     /**
-     * Whether a listed file is still live. A dropped file never returns, so one new listing answers for all files that
-     * a merge has replaced.
+     * Whether a listed file is still live. A dropped file never returns, so one new listing covers all files that a
+     * merge has replaced.
      */
     private synchronized boolean isStillLive(Path file) {
         return (listed == null || listed.contains(file)) && immutable().contains(file);
