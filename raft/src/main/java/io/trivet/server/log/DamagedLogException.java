@@ -2,7 +2,7 @@ package io.trivet.server.log;
 
 import java.io.IOException;
 
-/** The files of a log are not what was written, and no crash explains that. */
+/** The files of a log are corrupt: they differ from what was written in a way that no crash explains. */
 public final class DamagedLogException extends IOException {
     DamagedLogException(String message) {
         super(message);

@@ -3,7 +3,8 @@ package io.trivet.server.log;
 import java.util.Arrays;
 
 /**
- * The locations of records with consecutive indexes: a queue of numbers that can be cut at both ends. Not thread-safe.
+ * The locations of records with consecutive indexes: a queue of numbers that can be truncated at both ends. Not
+ * thread-safe.
  */
 final class RecordPositions {
     private long[] positions = new long[1024];
@@ -15,7 +16,7 @@ final class RecordPositions {
         return first;
     }
 
-    /** One less than the first when it is empty. */
+    /** The last index; one less than the first if the queue is empty. */
     long last() {
         return first + (end - begin) - 1;
     }
@@ -33,7 +34,7 @@ final class RecordPositions {
         return positions[begin + (int) (index - first)];
     }
 
-    /** Discards all; the next one to be added has this index. */
+    /** Discards all locations; the next one that is added has this index. */
     void restart(long index) {
         first = index;
         begin = 0;

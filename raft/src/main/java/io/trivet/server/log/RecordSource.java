@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Has records of a log. Two of them with consecutive indexes have followed each other in that log. */
+/** A source of log records. Two of its records with consecutive indexes were also consecutive in that log. */
 public interface RecordSource {
-    /** The data of a record; null when it is not here. */
+    /** The data of a record; null if this source does not have it. */
     byte @Nullable [] read(long index) throws IOException;
 
     /**
-     * The data of the records from an index on, up to the first that is not here or is damaged. They end with about so many bytes, but not
-     * before the second.
+     * The data of the records from an index on, up to the first that is missing or corrupt. Stops at about
+     * {@code maxBytes}, but not before it has two records.
      */
     default List<byte[]> read(long from, int maxBytes) throws IOException {
         List<byte[]> records = new ArrayList<>();

@@ -12,21 +12,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can still be read of a log that may be damaged. Changes no file. Thread-safe.
+ * What can still be read of a log that may be corrupt. Changes no file. Thread-safe.
  *
- * <p>The damaged bytes may have been any records, also such that replaced earlier ones. So the record before the next complete one counts
- * as missing, and those before it are only a part of the log as it once was.
+ * <p>The corrupt bytes may have held any records, including some that replaced earlier ones. So the record before the
+ * next complete one counts as missing, and those before it are only a part of the log as it once was.
  */
 public final class SalvagedLog implements RecordSource, Closeable {
     private static final long MISSING = -1;
 
-    /** Bounds the memory for missing records. After more, those before them are given up. */
+    /** Bounds the memory for missing records. After a longer gap, the records before it are discarded. */
     private static final int MAX_MISSING = 4 << 20;
 
     private final Map<Integer, Segment> segments = new HashMap<>();
     private final RecordPositions positions = new RecordPositions();
 
-    /** Whether no complete record has followed the last damage. */
+    /** Whether no complete record has followed the last corruption. */
     private boolean isAfterDamage;
 
     private SalvagedLog() {}
@@ -87,12 +87,12 @@ public final class SalvagedLog implements RecordSource, Closeable {
         }
     }
 
-    /** Whether the log is known to end at its {@link #lastIndex}: no damage lies after that record. */
+    /** Whether the log is known to end at its {@link #lastIndex}: there is no corruption after that record. */
     public boolean hasEnd() {
         return !isAfterDamage;
     }
 
-    /** That of the last complete record; without any, one less than that of the next. */
+    /** The index of the last complete record; if there is none, one less than the next record's index. */
     public long lastIndex() {
         return positions.last();
     }

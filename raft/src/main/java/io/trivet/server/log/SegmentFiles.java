@@ -52,7 +52,7 @@ final class SegmentFiles {
         return !file.endsWith(name(number(file)));
     }
 
-    /** Also those that a gap separates from the newest. */
+    /** All segment files in order, including those that a gap separates from the newest. */
     static List<Path> all(Path folder) throws IOException {
         return Disk.list(folder).stream()
                 .filter(SegmentFiles::isSegment)
@@ -97,8 +97,8 @@ final class SegmentFiles {
     }
 
     /**
-     * Renames files with other digits, or sets them aside if the log has continued without them. After a crash half
-     * way, the remaining files must lead to the same decision as all of them did. So those that belong to the log are
+     * Renames files with other digits, or sets them aside if the log has continued without them. After a crash halfway,
+     * the remaining files must lead to the same decision as all of them did. So those that belong to the log are
      * renamed from the oldest on, and the others from the newest on.
      */
     static void rename(Path folder) throws IOException {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the records of a file, where they end, and what follows them.
  *
  * <p>Everything before a record was already on disk when it was written, except for records of the same write. So a
- * crash can only tear the last write; anything else that is wrong is damage.
+ * crash can only tear the last write; anything else that is wrong is corruption.
  */
 final class SegmentRecovery {
     private static final int SECTOR = 512;
@@ -46,8 +46,8 @@ final class SegmentRecovery {
     }
 
     /**
-     * Whether what follows the last record can be the remains of a torn write. A disk writes a sector completely or not
-     * at all. So one of the sectors of the bad record must still contain only the zeros that were there before. Damage
+     * Whether what follows the last record can be left by a torn write. A disk writes a sector completely or not at
+     * all. So one of the sectors of the bad record must still contain only the zeros that were there before. Corruption
      * does not leave such a sector, unless the data had a sector of zeros. And nothing may have been written later.
      */
     boolean isTorn() {
@@ -81,7 +81,7 @@ final class SegmentRecovery {
     }
 
     /**
-     * Goes on at the next complete record after the damage.
+     * Resumes at the next complete record after the corruption.
      *
      * @return null when there is none
      */

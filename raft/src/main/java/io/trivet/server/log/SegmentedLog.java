@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * deleted once nothing in them is needed any more.
  *
  * <p>When a call returns, what it has written is on disk, synced. If a crash has torn a write, that is dropped when the
- * log is opened. With any other damage the log does not open ({@link SegmentRecovery} tells the two apart).
+ * log is opened. With any other corruption the log does not open ({@link SegmentRecovery} tells the two apart).
  *
  * <p>Written by one thread at a time, read by any.
  */
@@ -39,7 +39,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
     static final int DISCARDED = -1;
 
     private final Path folder;
-    /** Most appends fit into it, and then allocate nothing. */
+    /** Most appends fit into this buffer, and then allocate nothing. */
     private final ByteBuffer appendBuffer = ByteBuffer.allocate(512 << 10);
 
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
@@ -66,7 +66,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
         void found(long index, int kind, ByteBuffer data);
     }
 
-    /** Whether a folder contains a log. */
+    /** Whether a directory contains a log. */
     public static boolean exists(Path folder) throws IOException {
         return Disk.exists(folder) && Disk.list(folder).stream().anyMatch(SegmentFiles::isSegment);
     }
@@ -75,7 +75,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
      * Opens a log for reading and writing, and creates it if there is none.
      *
      * @param folder must exist
-     * @throws IOException when it cannot be read or written, or is damaged
+     * @throws IOException when it cannot be read or written, or is corrupt
      */
     public static SegmentedLog open(Path folder, Visitor visitor) throws IOException {
         SegmentFiles.rename(folder);
@@ -104,7 +104,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
     /**
      * Opens an existing log for reading only, and changes nothing.
      *
-     * @throws IOException when it cannot be read, or is damaged
+     * @throws IOException when it cannot be read, or is corrupt
      */
     public static SegmentedLog forReading(Path folder) throws IOException {
         SegmentedLog log = forReading(folder, SegmentFiles.of(folder));
@@ -117,7 +117,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
         }
     }
 
-    /** The records in some files of a log, whose beginning may be in others. */
+    /** Opens some files of a log for reading. The log may begin in other files. */
     static SegmentedLog forReading(Path folder, List<Path> files) throws IOException {
         SegmentedLog log = new SegmentedLog(folder);
         try {
@@ -195,8 +195,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
     }
 
     /**
-     * Registers a record that was written now, or before the log was opened. It replaces all records after the one
-     * before it.
+     * Registers a record that was written now, or before the log was opened. It replaces the records from its index on.
      */
     private void add(long index, int kind, long location) {
         if (kind == RESTART) {
@@ -285,7 +284,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
     /**
      * The data of a record; null when the log does not have it.
      *
-     * @throws IOException when it cannot be read, or is damaged
+     * @throws IOException when it cannot be read, or is corrupt
      */
     @Override
     public byte @Nullable [] read(long index) throws IOException {
@@ -302,7 +301,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
         }
     }
 
-    /** As {@link RecordSource#read}. Nothing is replaced while they are read. */
+    /** Like {@link RecordSource#read}. No record is replaced during the read. */
     @Override
     public List<byte[]> read(long from, int maxBytes) throws IOException {
         lock.readLock().lock();
@@ -313,7 +312,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
         }
     }
 
-    /** Its files, with the size of their records. */
+    /** The log's files, each with the total size of its records. */
     public Map<Path, Integer> files() {
         return segments().stream().collect(Collectors.toMap(Segment::path, Segment::end));
     }
@@ -330,7 +329,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
     /**
      * Reads one of its {@link #files} from the disk, while records are appended. Does nothing if the log has deleted it.
      *
-     * @throws DamagedLogException when it is damaged or missing
+     * @throws DamagedLogException when it is corrupt or missing
      */
     public void scrub(Path file) throws IOException {
         List<Segment> all = segments();
@@ -397,8 +396,8 @@ public final class SegmentedLog implements RecordSource, Closeable {
     }
 
     /**
-     * Discards everything after an index. It comes back if the log is opened again before something else was appended
-     * there.
+     * Discards everything after an index. The records reappear if the log is reopened before something else was
+     * appended there.
      */
     public void truncateSuffix(long lastKept) {
         lock.writeLock().lock();

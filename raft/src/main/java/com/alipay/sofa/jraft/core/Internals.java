@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.concurrent.locks.Lock;
 
 /**
- * All that Trivet uses of JRaft's internals. This class is in JRaft's package to see what is visible only there, and has all reflection
- * into JRaft. It fails to load if an upgrade has moved a field or changed its type, and {@code InternalsTest} with it.
+ * All that Trivet uses of JRaft's internals. This class is in JRaft's package to see what is visible only there, and
+ * has all reflection into JRaft. It fails to load if an upgrade has moved a field or changed its type, and then
+ * {@code InternalsTest} fails too.
  */
 public final class Internals {
     private static final VarHandle APPLIER = field(NodeImpl.class, "fsmCaller", FSMCaller.class);
@@ -54,7 +55,7 @@ public final class Internals {
         return (LogManager) LOG.get(node);
     }
 
-    /** Has the commit index. JRaft's public method returns the apply thread's, which lags. */
+    /** The ballot box, which has the commit index. JRaft's public method returns the apply thread's, which lags. */
     public static BallotBox ballots(NodeImpl node) {
         return node.getBallotBox();
     }
@@ -65,8 +66,9 @@ public final class Internals {
     }
 
     /**
-     * Has a follower whose removal may be uncommitted use the joint configuration before it, as JRaft lets only voters ask for votes.
-     * JRaft returns to the log's last configuration with the next entry. If the node wins, it repeats both steps of the change.
+     * Makes a follower whose removal may be uncommitted use the joint configuration before it, as JRaft lets only
+     * voters ask for votes. JRaft returns to the log's last configuration with the next entry. If the node wins, it
+     * repeats both steps of the change.
      */
     public static void resumeJointConfiguration(NodeImpl node) {
         node.writeLock.lock();
@@ -94,10 +96,11 @@ public final class Internals {
      * Does what JRaft 1.4.1 leaves out when a node starts. Must be called before the node exchanges any message.
      *
      * <ul>
-     *   <li>A learner's election timer stands still, also when it gets a vote later. Such a node would never ask for an election. A
-     *       learner's timer does no harm: it only makes the node forget a leader that has fallen silent.
-     *   <li>If the newest configuration has a single voter, every node takes its whole log for committed: a learner too, and both voters
-     *       while one is leaving. Then it would apply nothing until the next entry comes.
+     *   <li>A learner's election timer is never started, even if it becomes a voter later. Such a node would never
+     *       start an election. A learner's timer does no harm: it only makes the node forget a leader that has fallen
+     *       silent.
+     *   <li>If the newest configuration has a single voter, every node treats its whole log as committed: a learner
+     *       too, and both voters while one is leaving. Then it would apply nothing until the next entry comes.
      * </ul>
      */
     public static void completeStart(NodeImpl node) {
@@ -113,7 +116,7 @@ public final class Internals {
      * Continues after the last entry that the store has applied, without reading those before. After a start, JRaft commits all entries
      * since the last snapshot again, which may be a million. Called on the apply thread.
      *
-     * @return the configuration as of the last entry that is left out
+     * @return the configuration as of the last entry that is skipped
      */
     public static ConfigurationEntry skipApplied(Iterator committed, long applied) {
         IteratorImpl entries = (IteratorImpl) ENTRIES.get(committed);

@@ -11,16 +11,18 @@ import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
 /**
- * Tells followers at once that an entry is committed. JRaft sends the commit index only with the next entries or the next
- * heartbeat, so a watch on a follower would receive a lone write about 50 ms late, and under load only after the next sync.
+ * Notifies followers at once that an entry is committed. JRaft sends the commit index only with the next entries or the
+ * next heartbeat, so a watch on a follower would receive a lone write about 50 ms late, and under load only after the
+ * next sync.
  *
- * <p>A notice is an ordinary heartbeat, which all releases understand. It names the entry by index and term, and goes only to a member
- * that has acknowledged that entry. So it stays true under any later leader. A notice that is lost only delays the follower.
+ * <p>A notice is an ordinary heartbeat, which all releases understand. It must name the entry by index and term, and go
+ * only to a member that has acknowledged that entry. So it stays true under any later leader. A notice that is lost
+ * only delays the follower.
  *
  * <p>Thread-safe; nothing blocks.
  */
 public final class CommitNotices {
-    /** Keeps only the head of the acknowledged message, not its values. */
+    /** A pending notice. Keeps only the header fields of the acknowledged message, not its entries. */
     private record Notice(
             EntryId entry, long term, String group, String from, String to, Consumer<AppendEntriesRequest> sender) {
         void send() {
@@ -36,13 +38,13 @@ public final class CommitNotices {
         }
     }
 
-    /** For each member, the notice of the last entry that it has acknowledged, until that is sent. */
+    /** The unsent notice of each member, for the last entry that it has acknowledged. */
     private final Map<Address, Notice> unsent = new ConcurrentHashMap<>();
 
     private final AtomicReference<EntryId> committed = new AtomicReference<>(EntryId.NONE);
 
     /**
-     * A member has synced these entries.
+     * Records that a member has synced these entries.
      *
      * @param send sends a message to that member
      */
@@ -56,7 +58,7 @@ public final class CommitNotices {
         sendIfCommitted(member, notice);
     }
 
-    /** The leader has committed an entry, and so all earlier ones of that term. */
+    /** Records that the leader has committed an entry, and so all earlier ones of that term. */
     public void committed(EntryId last) {
         committed.accumulateAndGet(last, BinaryOperator.maxBy(EntryId::compareTo));
         unsent.forEach(this::sendIfCommitted);

@@ -10,11 +10,12 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out that the leader's log lacks an entry that this node has applied. Raft rules that out unless a member has forgotten entries that
- * it acknowledged, as when its data directory is put back to an earlier copy. JRaft would cut the log below the store, or acknowledge the
- * leader's entries without storing them, and this replica would differ for good.
+ * Detects that the leader's log lacks an entry that this node has applied. Raft rules that out unless a member has lost
+ * entries that it acknowledged, as when its data directory is rolled back to an earlier copy. JRaft would truncate the
+ * log below the store, or acknowledge the leader's entries without storing them, and this replica would differ for
+ * good.
  *
- * <p>Each finding contradicts a property of Raft (Ongaro's dissertation, figure 3.2), so a sound cluster has none:
+ * <p>Each finding contradicts a property of Raft (Ongaro's dissertation, figure 3.2), so a healthy cluster has none:
  *
  * <ul>
  *   <li>Leader Completeness: a leader of this node's term, or a later one, has another term at an index that this node has applied.
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Log Matching: the leader has other writes at the same index and term; see {@link EntryChecksum}.
  * </ul>
  *
- * <p>No finding is no proof: a leader's first probe may end before the entries that differ. So this also reports when a leader has shown
- * that it has all that this node has committed. Reads wait for that.
+ * <p>The absence of a finding proves nothing: a leader's first probe may end before the entries that differ. So this
+ * class also reports when a leader has shown that it has all that this node has committed. Reads wait for that.
  *
  * <p>Thread-safe. It may read entries of the log, but not for those that the leader only appends.
  */
@@ -32,7 +33,10 @@ public final class DivergenceCheck {
     /** This node's log, and how much of it is applied. */
     public interface Log {
 
-        /** The last entry that was applied from the log, also one of Raft itself. Not that of a snapshot, which replaces the log later. */
+        /**
+         * The index of the last entry that was applied from the log, including Raft's own. A snapshot does not count,
+         * as it replaces the log later.
+         */
         long appliedIndex();
 
         /** The last entry that the store has, also from a snapshot, or that it will apply without a further message. */
@@ -46,7 +50,7 @@ public final class DivergenceCheck {
         /** The term of an entry; 0 when the log does not have it. */
         long term(long index);
 
-        /** An entry that is synced; null for any other. */
+        /** The entry at an index if it is synced, otherwise null. */
         @Nullable RaftEntry entry(long index);
     }
 
@@ -70,7 +74,7 @@ public final class DivergenceCheck {
         this.termAtStart = log.currentTerm();
     }
 
-    /** Whether JRaft may have the message. */
+    /** Whether the message may be passed on to JRaft. */
     public boolean accepts(AppendEntriesRequest request) {
         if (request.getTerm() < log.currentTerm()) {
             return acceptsOfEarlierTerm(EntryChecksum.in(request, EntryChecksum.Of.COMMITTED));
@@ -105,7 +109,8 @@ public final class DivergenceCheck {
     private boolean agrees(AppendEntriesRequest request, @Nullable EntryChecksum checksum) {
         long index = request.getPrevLogIndex();
         long last = log.lastIndex();
-        // If the entry before is wrong, JRaft refuses these, and the leader probes: with data, but without entries.
+        // If the previous entry does not match, JRaft refuses these entries. The leader then probes: with data, but
+        // without entries.
         boolean isUsual = request.getEntriesCount() > 0 ? index >= last : !request.hasData();
         if (isUsual && checksum == null) {
             return true;
@@ -123,8 +128,10 @@ public final class DivergenceCheck {
     }
 
     /**
-     * JRaft would depose this leader, and this node could win the election: then all that serve now would exit. So the node that returns
-     * compares what the leader has committed. A node that has had a leader leaves that to the other side, which learns its term.
+     * Checks a message from a leader of an earlier term. JRaft would depose that leader, and this node could win the
+     * election: then all members that serve now would exit. So a node that has just returned compares what the leader
+     * has committed. A node that has had a leader since its start leaves the check to the other side, which learns its
+     * term.
      */
     private boolean acceptsOfEarlierTerm(@Nullable EntryChecksum committed) {
         boolean returns = !hasHeardLeader && log.currentTerm() == termAtStart;
@@ -133,7 +140,7 @@ public final class DivergenceCheck {
                 || (hasTerm(Long.MAX_VALUE, committed.index(), committed.term()) && hasWrites(committed));
     }
 
-    /** The same for a snapshot. Only its last entry can be compared. */
+    /** Whether a snapshot may be passed on to JRaft. Only its last entry can be compared. */
     public boolean accepts(InstallSnapshotRequest request) {
         return hasTerm(
                 request.getTerm(),
@@ -141,9 +148,9 @@ public final class DivergenceCheck {
                 request.getMeta().getLastIncludedTerm());
     }
 
-    /** Whether the leader of a term can have an entry with this index and term. Terms never fall along a log. */
+    /** Whether the leader of a term can have an entry with this index and term. Terms never decrease along a log. */
     private boolean hasTerm(long leaderTerm, long index, long term) {
-        long applied = log.appliedIndex(); // before the current term, which is then at least the one that committed it
+        long applied = log.appliedIndex(); // read first, so the current term is at least the one that committed it
         if (index == 0 || leaderTerm < log.currentTerm()) {
             return true;
         }

@@ -18,11 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A timer that does not take this node's own stall for the silence of others. If the process got no processor for a while, the timer
- * is due at once when it goes on, perhaps before other threads have read what has arrived meanwhile. So a task that is late waits for
- * as long again, up to half a second. (etcd counts ticks instead of time, and a process that does not run counts none.)
+ * A timer that does not mistake this node's own stall for the silence of others. If the process got no CPU time for a
+ * while, the timer is due at once when it resumes, perhaps before other threads have read what has arrived meanwhile.
+ * So a task that is late waits for as long again, up to half a second. (etcd counts ticks instead of time, and a
+ * process that does not run counts none.)
  *
- * <p>JRaft makes these timers for all nodes of a process alike, so each has its own thread, and not one of a node's scheduler.
+ * <p>JRaft makes these timers for all nodes of a process alike, so each has its own thread, and does not use a node's
+ * scheduler.
  */
 final class ElectionTimer implements Timer {
     private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.raft.election.ElectionTimer");
@@ -32,7 +34,7 @@ final class ElectionTimer implements Timer {
     private final ScheduledThreadPoolExecutor thread;
 
     /**
-     * @param name of its thread
+     * @param name the name of the timer's thread
      * @param started the thread waits for it before its first task
      * @param isHeld no task runs while it is true
      */

@@ -8,12 +8,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Gives JRaft the timers after which a follower asks for an election, as it hears no leader, a candidate for another one, as it gets no
- * majority, and a leader steps down, as it hears none. JRaft finds this class through {@code META-INF/services}.
+ * Supplies JRaft's three election timers: a follower starts an election when its leader is silent, a candidate starts
+ * another when it gets no quorum, and a leader steps down when no quorum responds. JRaft finds this class through
+ * {@code META-INF/services}.
  */
 @SPI(priority = 1) // JRaft's own has 0
 public final class ElectionTimers extends DefaultRaftTimerFactory {
-    /** What holds the timers of the node that this thread starts. */
+    /** The conditions that suspend the timers of the node that this thread is starting. */
     private static final ThreadLocal<Hold> START =
             ThreadLocal.withInitial(() -> new Hold(CompletableFuture.completedFuture(null), () -> false));
 
@@ -24,10 +25,11 @@ public final class ElectionTimers extends DefaultRaftTimerFactory {
     }
 
     /**
-     * Starts a node, and holds its timers until it has started. A node that is its whole cluster elects itself in its start. If a timer
-     * began another election meanwhile, because the first takes long on a busy machine, JRaft would fail to start.
+     * Starts a node, and suspends its timers until it has started. A node that is its whole cluster elects itself
+     * during its start. If a timer began another election meanwhile, because the first takes long on a busy machine,
+     * JRaft would fail to start.
      *
-     * @param isHeld holds them afterwards too, while it is true
+     * @param isHeld suspends them afterwards too, while it is true
      */
     static <T> T heldDuring(BooleanSupplier isHeld, Supplier<T> start) {
         CompletableFuture<Void> started = new CompletableFuture<>();

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * JRaft settings that exist only once per process: its buffers for snapshots and entries, and the pool that runs
- * closures. This is the only place in this module with static state that lasts.
+ * closures. This is the only place in this module with long-lived static state.
  */
 public final class JRaftGlobals {
 
@@ -23,8 +23,8 @@ public final class JRaftGlobals {
     static {
         Properties before = (Properties) System.getProperties().clone();
         Map<String, String> settings = Map.of(
-                // Parts of a snapshot are read into a buffer of this size. It grows by the same size and
-                // is copied each time: with the default of 1 KiB, a thousand times for one message.
+                // Parts of a snapshot are read into a buffer of this size. It grows in steps of this size, and is
+                // copied each time: with the default of 1 KiB, a thousand times for one message.
                 "jraft.byte_buf.size",
                 Integer.toString(Snapshots.PART_BYTES),
                 // JRaft would keep the buffers of sent entries, 256 for each thread and each as large as it
@@ -37,7 +37,8 @@ public final class JRaftGlobals {
                 "jraft.append.entries.threads.send",
                 "16");
         System.getProperties().putAll(settings);
-        // These classes read them once, so the host gets its own back.
+        // These classes read the properties once. Load them now, and then restore the values of the embedding
+        // application.
         Utils.cpus();
         RecyclableByteBufferList.newInstance().recycle();
         settings.keySet().forEach(key -> System.getProperties().compute(key, (same, ours) -> before.get(key)));
@@ -45,7 +46,7 @@ public final class JRaftGlobals {
 
     private JRaftGlobals() {}
 
-    /** Has the calling thread, which is none of JRaft's, verify entries with the faster checksum from now on. */
+    /** Makes the calling thread, which is not one of JRaft's, verify entries with the faster checksum from now on. */
     public static void useFastChecksums() {
         SlicedCrc64.useOnThisThread();
     }
@@ -57,8 +58,9 @@ public final class JRaftGlobals {
 
     /**
      * Gives the group a thread pool with a queue. JRaft's own pool has none: under load it refuses tasks, and
-     * replication stops for good while heartbeats go on (sofa-jraft #1271, #1272). The queue is bounded by the writes
-     * in flight. JRaft keeps the pool for as long as the process runs, so it does not come from a node's scheduler.
+     * replication stops for good while heartbeats continue (sofa-jraft #1271, #1272). The queue is bounded by the
+     * writes in flight. JRaft keeps the pool for as long as the process runs, so it does not come from a node's
+     * scheduler.
      */
     static void prepareGroup(String groupId) {
         POOLS.computeIfAbsent(groupId, id -> {
@@ -72,8 +74,9 @@ public final class JRaftGlobals {
     }
 
     /**
-     * Runs a node's stop with an extra thread in the group's pool. JRaft blocks one there until the node's closures have run,
-     * so nodes that stop together could block all. Idle threads end soon afterwards, and the pool still serves other nodes.
+     * Stops a node with an extra thread in the group's pool. JRaft blocks one there until the node's closures have run,
+     * so nodes that stop together could block all threads. Idle threads exit soon afterwards, and the pool still serves
+     * other nodes.
      */
     static void stopNode(String groupId, Runnable stop) {
         ThreadPoolExecutor pool = Objects.requireNonNull(POOLS.get(groupId));

@@ -62,10 +62,11 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
     }
 
     /**
-     * Opens the log, the vote and the snapshots, and starts the node. The only voter of a cluster elects itself meanwhile.
+     * Opens the log, the hard state and the snapshots, and starts the node. The only voter of a cluster elects itself
+     * meanwhile.
      *
      * @param firstVoters the voters while the log has none; empty when this node has to wait for the log
-     * @param holdsElections no election timeout passes while it is true
+     * @param holdsElections no election timer fires while it is true
      * @throws RuntimeException when the files cannot be used
      */
     public static JRaftNode start(
@@ -95,12 +96,12 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
         }
     }
 
-    /** This node in elections. */
+    /** A view of this node for elections. */
     public Voter voter(RaftStorage storage, LeaderConnection connection) {
         return new JRaftVoter(node, this, storage, connection);
     }
 
-    /** For {@link SnapshotSchedule}. */
+    /** Takes a snapshot. Called by {@link SnapshotSchedule}. */
     public void snapshot(Closure done) {
         node.snapshot(done);
     }
@@ -276,7 +277,7 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
         return node.getRpcService().checkConnection(PeerIds.of(member).getEndpoint(), false);
     }
 
-    /** Stops the node, which closes its files, and waits until it has ended. */
+    /** Stops the node, which closes its files, and waits until it has stopped. */
     @Override
     public void close() {
         stop(group, parts);

@@ -26,7 +26,7 @@ final class JRaftOptions {
 
     /**
      * JRaft waits for each member's connection while it holds its lock. If connecting takes longer, the connection is
-     * there at the next attempt.
+     * ready at the next attempt.
      */
     private static final int CONNECT_TIMEOUT_MILLIS = 200;
 
@@ -62,7 +62,7 @@ final class JRaftOptions {
 
     private static RaftOptions raftOptions(NodeConfig config, MemoryBudget memory) {
         RaftOptions options = new RaftOptions() {
-            // JRaft asks this before each checksum, also on threads where nothing else of ours runs.
+            // JRaft calls this before each checksum, even on threads that run none of Trivet's other code.
             @Override
             public boolean isEnableLogEntryChecksum() {
                 SlicedCrc64.useOnThisThread();

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Gives JRaft Trivet's own log, vote, snapshots and connections. */
+/** Gives JRaft Trivet's own log, hard state, snapshots and connections. */
 public final class JRaftParts extends DefaultJRaftServiceFactory implements MemberNetwork.ConnectionSource {
 
     private final RaftStorage storage;
@@ -29,7 +29,10 @@ public final class JRaftParts extends DefaultJRaftServiceFactory implements Memb
     private final MarkExchange marks;
     private final CommitNotices notices;
 
-    /** {@code marks} and {@code notices} learn what the followers have synced, while this node leads. */
+    /**
+     * The position exchange and the commit notices are notified of what the followers have synced, while this node
+     * leads.
+     */
     public JRaftParts(
             RaftStorage storage,
             RaftSnapshots snapshots,
@@ -57,7 +60,7 @@ public final class JRaftParts extends DefaultJRaftServiceFactory implements Memb
         storage.started(node);
     }
 
-    /** Gives up the snapshot that is being made, for which JRaft would wait. */
+    /** Aborts the snapshot in progress, for which JRaft would otherwise wait. */
     void stopping() {
         storage.close();
         snapshots.own().stop();

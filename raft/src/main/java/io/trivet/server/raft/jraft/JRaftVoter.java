@@ -104,7 +104,7 @@ record JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderC
         });
     }
 
-    /** As if the leader had handed over: JRaft has no other way to begin an election before its timeout. */
+    /** Simulates a leadership transfer: JRaft has no other way to start an election before its timeout. */
     @Override
     public void elect(long term) {
         node.handleTimeoutNowRequest(adapter.timeoutNow(self(), term), new RpcRequestClosure(null) {
@@ -113,7 +113,7 @@ record JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderC
         });
     }
 
-    /** As if JRaft had asked by itself. */
+    /** Simulates a refusal of JRaft's own pre-vote, with the later term. */
     @Override
     public void enterTermOf(Address other, long term, long later) {
         node.handlePreVoteResponse(

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * could still lose.
  *
  * <p>All methods run on JRaft's apply thread, one at a time and in log order. After any of them fails nothing more is
- * applied and the process ends: JRaft would only log what they throw.
+ * applied and the process exits: JRaft would only log what they throw.
  */
 public final class LogApplier extends StateMachineAdapter {
-    /** Limits the memory that a replay takes; what a leader commits at once stays below it. */
+    /** Limits the memory of a replay. What a leader commits at once stays below this limit. */
     private static final int MAX_BATCH_ENTRIES = 512;
 
     private static final int MAX_BATCH_BYTES = 8 << 20;
@@ -198,7 +198,7 @@ public final class LogApplier extends StateMachineAdapter {
                 PeerIds.orNull(context.getLeaderId()), context.getTerm(), reason(context.getStatus())));
     }
 
-    /** Runs a callback, and ends the node if it fails. Returns whether it succeeded. */
+    /** Runs a callback, and halts the node if it fails. Returns whether it succeeded. */
     private boolean orHalt(Runnable callback) {
         try {
             callback.run();

@@ -55,7 +55,10 @@ final class PendingProposal implements Closure {
         }
     }
 
-    /** The statuses of {@code NodeImpl.apply} and {@code NodeImpl.executeApplyingTasks} in jraft-core 1.4.1. */
+    /**
+     * Whether a status proves that the entry was never appended. These are the statuses of {@code NodeImpl.apply} and
+     * {@code NodeImpl.executeApplyingTasks} in jraft-core 1.4.1.
+     */
     static boolean neverAppended(Status status) {
         String message = String.valueOf(status.getErrorMsg());
         return status.getRaftError() == RaftError.EBUSY

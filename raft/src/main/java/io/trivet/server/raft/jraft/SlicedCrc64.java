@@ -7,22 +7,22 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * JRaft's checksum of log entries, CRC-64/ECMA-182, computed 8 bytes at a time (Kounavis and Berry's slicing-by-8). JRaft takes a byte at a
- * time, which is a fifth of a cluster's CPU time with long values. One thread.
+ * JRaft's checksum of log entries, CRC-64/ECMA-182, computed 8 bytes at a time (Kounavis and Berry's slicing-by-8).
+ * JRaft processes a byte at a time, which costs a fifth of a cluster's CPU time with large values. Not thread-safe.
  */
 final class SlicedCrc64 extends CRC64 {
     private static final long POLYNOMIAL = 0x42F0E1EBA9EA3693L;
     private static final int ROW = 256;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** Row n has the remainder of each byte with n zeros behind it. */
+    /** Row n has the remainder of each byte followed by n zero bytes. */
     private static final long[] TABLE = table();
 
     private static final ThreadLocal<CRC64> OF_JRAFT = Internals.checksums();
 
     private long crc;
 
-    /** Has JRaft use this class on the calling thread from now on. */
+    /** Makes JRaft use this class on the calling thread from now on. */
     static void useOnThisThread() {
         if (!(OF_JRAFT.get() instanceof SlicedCrc64)) {
             OF_JRAFT.set(new SlicedCrc64());

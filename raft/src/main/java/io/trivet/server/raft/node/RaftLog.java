@@ -8,15 +8,15 @@ public interface RaftLog {
 
     long lastIndex();
 
-    /** That of the snapshot, if no entry has followed it. It may not be synced yet. */
+    /** The id of the last entry, or of the snapshot if no entry has followed it. The entry may not be synced yet. */
     EntryId last();
 
-    /** The same, but waits until it is synced. */
+    /** Like {@link #last}, but waits until the entry is synced. */
     EntryId lastSynced();
 
-    /** 0 when the log does not have the entry. */
+    /** The term of an entry; 0 if the log does not have it. */
     long term(long index);
 
-    /** Null when the log does not have it. */
+    /** The entry at an index; null if the log does not have it. */
     @Nullable RaftEntry entry(long index);
 }

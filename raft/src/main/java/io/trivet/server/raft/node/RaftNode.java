@@ -27,7 +27,10 @@ public interface RaftNode extends Reconfigurable {
 
     boolean isLeader();
 
-    /** Calls the reader with the lock held, or not at all if that is taken. The state is null once the node has failed or stops. */
+    /**
+     * Calls the reader with the lock held, or not at all if another thread holds the lock. The state is null once the
+     * node has failed or stops.
+     */
     void tryRead(Consumer<@Nullable State> reader);
 
     RaftLog log();
@@ -39,7 +42,10 @@ public interface RaftNode extends Reconfigurable {
 
     // Progress
 
-    /** Does not lag: a leader raises it before a follower, or its own state machine, can learn of it. */
+    /**
+     * The commit index. It does not lag: a leader raises it before a follower, or its own state machine, can learn of
+     * it.
+     */
     long commitIndex();
 
     /**
@@ -50,29 +56,35 @@ public interface RaftNode extends Reconfigurable {
      */
     void raiseCommitIndex(long index);
 
-    /** Counts Raft's own entries too, which a state machine does not see. */
+    /** The applied index. It counts Raft's own entries too, which a state machine does not see. */
     long appliedIndex();
 
-    /** The voters as of {@link #appliedIndex}. No quorum needs a node that is not among them, unless it gets a vote again. */
+    /**
+     * The voters as of {@link #appliedIndex}. No quorum needs a node that is not among them, unless it becomes a voter
+     * again.
+     */
     Voters appliedVoters();
 
-    /** @param listener receives that index on the apply thread after each batch of entries, but not after a snapshot */
+    /**
+     * @param listener receives the applied index on the apply thread after each batch of entries, but not after a
+     *     snapshot
+     */
     void onApplied(LongConsumer listener);
 
-    // For a leader
+    // Operations of a leader
 
     /** Completes with the outcomes once the store has applied the entry. Fails at once if the queue is full. */
     CompletableFuture<List<Outcome>> append(byte[] proposal);
 
     /**
-     * Begins a transfer, whose end is not reported. Locks.
+     * Starts a leadership transfer, whose result is not reported. Locks.
      *
      * @param to null for the voter with the longest log
      * @return null when it has begun
      */
     @Nullable TransferRefusal transferLeadership(@Nullable Address to);
 
-    /** Tells another voter to begin an election, and completes with whether it has. */
+    /** Asks another voter to start an election, and completes with whether it has. */
     CompletableFuture<Boolean> requestElection(Address voter, long term);
 
     boolean isConnected(Address member);

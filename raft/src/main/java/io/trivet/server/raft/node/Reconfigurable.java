@@ -9,23 +9,23 @@ import java.util.concurrent.CompletableFuture;
 public interface Reconfigurable {
     Address self();
 
-    /** That of the log. */
+    /** The last index of the log. */
     long lastIndex();
 
-    /** Locks. */
+    /** The voters of the log's last configuration. Takes Raft's lock. */
     Voters voters();
 
     /**
-     * The voters, or the observers, of the current configuration. Locks.
+     * The voters, or the observers, of the current configuration. Takes Raft's lock.
      *
      * @throws FailureException when this node does not lead
      */
     Set<Address> configured(boolean observers);
 
     /**
-     * Completes when the change is committed. Locks, as do the next three.
+     * Completes when the change is committed. Takes Raft's lock, like all methods that add or remove a member.
      *
-     * @param margin how many entries the member may lack when it gets its vote
+     * @param margin how many entries the member may lack when it becomes a voter
      */
     CompletableFuture<Void> addVoter(Address member, int margin);
 

@@ -40,7 +40,7 @@ public interface Voter {
     /**
      * Asks another voter whether it would vote for this node in the term after this one.
      *
-     * @param answer receives the answer, if there is one, on any thread
+     * @param answer receives the response, if there is one, on any thread
      */
     void ask(Address other, long term, EntryId last, Consumer<PreVote.Response> answer);
 

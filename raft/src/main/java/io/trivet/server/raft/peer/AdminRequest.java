@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A change of the members or of the leader, on its way to the leader.
  *
  * @param kind what is to be done
- * @param token with which the client has asked; null without one
+ * @param token the client's token; null if it sent none
  * @param body a member's id or an encoded member, depending on the kind
  */
 public record AdminRequest(PeerRequest.Kind kind, @Nullable TokenVersion token, byte[] body) {

@@ -13,22 +13,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Handles entries and heartbeats on the I/O thread that has received them. Usually JRaft only queues entries there, for
- * the thread that writes the log. In an election it stores the term, or waits for a thread that does. Another thread handles
- * these messages, so that this node still tells its status while its disk hangs.
+ * the thread that writes the log. In an election it stores the term, or waits for a thread that does. Another thread
+ * handles these messages, so that this node still reports its status while its disk hangs.
  *
- * <p>JRaft's own processor wakes another thread for each message, and keeps the answers in the order of the requests.
- * Here each answer names its request, and the leader's {@code Replicator} puts them in order.
+ * <p>JRaft's own processor wakes another thread for each message, and keeps the responses in the order of the requests.
+ * Here each response names its request, and the leader's {@code Replicator} puts them in order.
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
 
-    /** More than a leader has in flight. */
+    /** The most messages that may wait for the disk: more than a leader has in flight. */
     private static final int MAX_WAITING = 32;
 
     private final RaftGuards guards;
     private final Executor mayBlock;
     private final AtomicInteger waiting = new AtomicInteger();
 
-    /** @param mayBlock one thread */
+    /** @param mayBlock a single thread, which may wait for the disk */
     AppendEntriesProcessor(RaftGuards guards, Executor mayBlock) {
         super(Runnable::run, AppendEntriesResponse.getDefaultInstance());
         this.guards = guards;

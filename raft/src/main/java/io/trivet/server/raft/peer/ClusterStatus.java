@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of the cluster, as one node knows it after it has asked every member.
  *
- * @param leader the node id of the leader, null when the members that answered know none
- * @param term the latest term seen by any member that answered
+ * @param leader the node id of the leader, null when the members that responded know none
+ * @param term the latest term seen by any member that responded
  * @param revision the revision of the asked node's own store
  * @param level the cluster's level, the highest that any member knows of
  * @param members all members, with their status
  */
 public record ClusterStatus(@Nullable String leader, long term, long revision, int level, List<MemberView> members) {
 
-    /** How far a member is behind in time, as the leader says, or else the member itself; null when neither does. */
+    /** A member's lag in time, as the leader reports it, or else the member itself; null if neither does. */
     public @Nullable Duration behind(MemberView view) {
         String id = view.member().id();
         Duration own = view.status().behind().get(id);
@@ -24,7 +24,7 @@ public record ClusterStatus(@Nullable String leader, long term, long revision, i
         return leading == null ? own : leading.status().behind().getOrDefault(id, own);
     }
 
-    /** Null when no member has that id. */
+    /** The member with an id, or null if there is none. */
     public @Nullable MemberView member(@Nullable String id) {
         return members.stream()
                 .filter(view -> view.member().id().equals(id))
@@ -36,7 +36,7 @@ public record ClusterStatus(@Nullable String leader, long term, long revision, i
      * The status of one member.
      *
      * @param member its id and addresses
-     * @param status what it answered
+     * @param status what it reported
      * @param observer whether it never votes
      * @param lag how many committed log entries it has yet to apply, measured against the highest committed index seen
      */

@@ -8,9 +8,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checksum of one of the leader's entries, which it sends along until a follower has accepted its log. Raft takes two entries with the
- * same index and term for equal. But members that have forgotten a term can elect a second leader in it. The fields are unknown to JRaft's
- * message, so releases up to 0.5.0 ignore them.
+ * The checksum of one of the leader's entries, which it attaches to its messages until a follower has accepted its log.
+ * Raft assumes that two entries with the same index and term are equal. But members that have lost their state of a
+ * term can elect a second leader in it. The fields are unknown to JRaft's message, so releases up to 0.5.0 ignore them.
  */
 public record EntryChecksum(long index, long term, long checksum) {
 
@@ -28,13 +28,16 @@ public record EntryChecksum(long index, long term, long checksum) {
         }
     }
 
-    /** How many of Raft's own entries are passed over. Those of two leaders are the same, but writes have the leader's clock. */
+    /**
+     * How many of Raft's own entries are skipped at most. They look the same from any leader, whereas entries with
+     * writes carry the leader's clock.
+     */
     private static final int MAX_PASSED = 16;
 
     /**
-     * That of the last entry with writes, up to an index; null when there is none nearby.
+     * The checksum of the last entry with writes, up to an index; null when there is none nearby.
      *
-     * @param log gives null for an entry that it does not have
+     * @param log returns null for an entry that it does not have
      */
     static @Nullable EntryChecksum upTo(long index, LongFunction<@Nullable RaftEntry> log) {
         for (long at = index; at > Math.max(0, index - MAX_PASSED); at--) {
@@ -46,7 +49,7 @@ public record EntryChecksum(long index, long term, long checksum) {
         return null;
     }
 
-    /** Null when the request has none. */
+    /** Reads a checksum from a request; null if it has none. */
     public static @Nullable EntryChecksum in(AppendEntriesRequest request, Of which) {
         List<Long> values = request.getUnknownFields().getField(which.field).getFixed64List();
         return values.size() == 3 ? new EntryChecksum(values.get(0), values.get(1), values.get(2)) : null;
@@ -65,7 +68,7 @@ public record EntryChecksum(long index, long term, long checksum) {
                 .build();
     }
 
-    /** Whether an entry with this index has the same term, and other writes. */
+    /** Whether an entry with this index has the same term, but different writes. */
     public boolean contradicts(@Nullable RaftEntry entry) {
         return entry != null && entry.id().term() == term && entry.checksum() != null && entry.checksum() != checksum;
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Sends a part of a snapshot, of the length that was asked for. JRaft's own processor sends a full buffer even when less was
- * asked for. Over a slow line that delays heartbeats until the member seems dead.
+ * Sends a part of a snapshot, of the length that was asked for. JRaft's own processor sends a full buffer even when
+ * less was asked for. Over a slow link that delays heartbeats until the member seems dead.
  */
 final class GetFileProcessor extends GetFileRequestProcessor {
     private final Predicate<GetFileRequest> maySend;

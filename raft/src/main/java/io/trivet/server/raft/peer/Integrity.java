@@ -9,19 +9,19 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member knows of the soundness of its data.
+ * What a member knows about the integrity of its data.
  *
- * @param check the last one that it has begun
- * @param isDamaged whether it has found damage that is not repaired yet
+ * @param check the last check that it has started
+ * @param isDamaged whether it has found corruption that is not repaired yet
  * @param lastRepair null if it never needed one
  */
 public record Integrity(
         Check check, boolean isDamaged, @Nullable Repair lastRepair) {
     /** How a replica compares with those of the voters. The names are sent to other members. */
     public enum Verdict {
-        /** No other voter has told its digest. */
+        /** No other voter has reported its digest. */
         UNKNOWN,
-        /** It is equal to all that have told theirs, or to a quorum. */
+        /** The digest equals all that were reported, or those of a quorum. */
         EQUAL,
         DIFFERENT
     }
@@ -29,13 +29,14 @@ public record Integrity(
     /**
      * A member's part in a {@link io.trivet.statemachine.command.Command.Check}.
      *
-     * @param index of that entry; 0 if the member has applied none since its start, or since it loaded a snapshot
+     * @param index the index of the check's entry; 0 if the member has applied none since its start, or since it loaded
+     *     a snapshot
      * @param scrubs whether it reads all its files too
      * @param isRunning whether it still reads, or waits for the digests of the others
      * @param progress how much it has read; the total is an estimate
-     * @param digest of its content; empty while it reads, and if it has failed
+     * @param digest the digest of its content; empty while it reads, and if it has failed
      * @param isCopy see {@link io.trivet.server.folder.CopyMarker}
-     * @param verdict of this check, or of the one before while it runs
+     * @param verdict the verdict of this check, or of the previous one while this one runs
      */
     public record Check(
             long index,

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a node reports about itself and its cluster, before two nodes exchange any Raft message.
  *
- * @param identity the identity of its data folder
- * @param membership the members; for a node that is not part of a cluster yet, those that shall form it
+ * @param identity the identity of its data directory
+ * @param membership the members; for a node that is not part of a cluster yet, those that are to form it
  * @param level the level of that cluster
  * @param confirmed whether a quorum has confirmed the membership, and only its members vote; otherwise it may be outdated
- * @param term of the last entry that it has applied, read after the membership; 0 from a node before 0.8.0
+ * @param term the term of the last entry that it has applied, read after the membership; 0 from a node before 0.8.0
  * @param leader the id of the member that it follows, or its own; empty for none, and from a node before 0.9.0
  */
 public record Introduction(
@@ -32,7 +32,7 @@ public record Introduction(
         return membership.removed().contains(instance);
     }
 
-    /** Whether a quorum of a formation has confirmed that it removed an instance. */
+    /** Whether a quorum of a cluster incarnation has confirmed that it removed an instance. */
     public boolean provesRemoval(Formation of, String instance) {
         return confirmed && identity.isOf(of) && hasRemoved(instance);
     }

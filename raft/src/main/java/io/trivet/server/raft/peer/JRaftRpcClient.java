@@ -30,17 +30,20 @@ import org.jspecify.annotations.Nullable;
  * Sends JRaft's messages to other members. It has connections of its own, so that nothing else queues behind log
  * replication.
  *
- * <p>Most answers to entries are processed on the I/O thread that has received them. This saves waking another thread
+ * <p>Most responses to entries are processed on the I/O thread that has received them. This saves waking another thread
  * for each write and follower. Nothing may wait there: a synchronous call from that thread fails, but starts to
  * connect, and succeeds later.
  */
 public final class JRaftRpcClient implements RpcClient {
-    /** Less than what JRaft sends at once to a member that is behind, which is 1,024 entries or 512 KiB. */
+    /**
+     * The limit for a small message: less than JRaft sends at once to a lagging member, which is 1,024 entries or 512
+     * KiB.
+     */
     private static final int FEW_ENTRIES = 16;
 
     private static final int FEW_BYTES = 256 << 10;
 
-    /** The answer to a ping. */
+    /** The response to a ping. */
     private static final ErrorResponse CONNECTED =
             ErrorResponse.newBuilder().setErrorCode(0).build();
 
@@ -52,7 +55,7 @@ public final class JRaftRpcClient implements RpcClient {
     private MemberNetwork.@Nullable ConnectionSource source;
     private volatile @Nullable ReplicatorGroup replicators;
 
-    /** @param options the node's; their service factory is the {@link MemberNetwork.ConnectionSource} */
+    /** @param options the node's options; their service factory is the {@link MemberNetwork.ConnectionSource} */
     @Override
     public boolean init(RpcOptions options) {
         source = (MemberNetwork.ConnectionSource) ((NodeOptions) options).getServiceFactory();
@@ -112,8 +115,9 @@ public final class JRaftRpcClient implements RpcClient {
     }
 
     /**
-     * Waits for a connection. JRaft calls this to connect, with a ping, and holds the node's lock meanwhile: in an election for one
-     * member after the other. So no busy member has to answer. It gets the request for its vote, and has an election timeout for that.
+     * Waits for a connection. JRaft calls this to connect, with a ping, and holds the node's lock meanwhile: in an
+     * election for one member after the other. So the ping is not sent, and a busy member delays nothing. It still gets
+     * the vote request, and has an election timeout to respond.
      */
     @Override
     public Object invokeSync(Endpoint endpoint, Object ping, @Nullable InvokeContext context, long timeoutMillis)
@@ -162,7 +166,7 @@ public final class JRaftRpcClient implements RpcClient {
                                 sent,
                                 notice -> connection.tell(MessageCodec.encode(notice)));
             }
-            // For any other answer, JRaft may read much of its log to let a member catch up, or wait for the node's
+            // After any other response, JRaft may read much of its log to let a member catch up, or wait for the node's
             // lock.
             boolean quick = few && isAccepted;
             Threads.execute(quick ? Runnable::run : callback.executor(), () -> callback.complete(answer, failure));

@@ -64,7 +64,7 @@ final class JRaftRpcServer implements RpcServer {
     private volatile Predicate<String> mayHaveData = instance -> false;
 
     /**
-     * @param tls null for connections without
+     * @param tls null for plaintext connections
      * @param leader is notified of each request and each closed connection
      * @param handler responds to the requests that are not JRaft's; must not block
      */
@@ -101,8 +101,8 @@ final class JRaftRpcServer implements RpcServer {
     /**
      * Registers JRaft's processors, so that this node takes part in Raft. It may be listening already.
      *
-     * @param executor for snapshots, which may keep its threads busy for long
-     * @param votes has an executor for all that belongs to elections
+     * @param executor runs snapshot transfers, which may keep its threads busy for long
+     * @param votes has an executor for all election messages
      * @param termThread one thread, for entries and heartbeats that may wait for the disk
      */
     void takePartInRaft(Executor executor, VoteRequestProcessor votes, RaftGuards guards, Executor termThread) {
@@ -127,7 +127,7 @@ final class JRaftRpcServer implements RpcServer {
         mayHaveData = instances;
     }
 
-    /** From now on JRaft's messages are refused. */
+    /** Refuses JRaft's messages from now on. */
     void leaveRaft() {
         hasLeftRaft = true;
     }

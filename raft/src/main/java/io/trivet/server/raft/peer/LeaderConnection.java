@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connection over which this node receives the leader's entries and heartbeats. The kernel closes it as soon as the
- * leader's process ends. Thread-safe; nothing blocks.
+ * leader's process exits. Thread-safe; nothing blocks.
  */
 public final class LeaderConnection {
     /** A connection that another member has opened. */
@@ -40,7 +40,7 @@ public final class LeaderConnection {
         return receivesSnapshot;
     }
 
-    /** When this node last heard a leader, by {@link Scheduler#nanoTime}; 0 if never. */
+    /** When this node last received entries or a heartbeat, by {@link Scheduler#nanoTime}; 0 if never. */
     public long heardAt() {
         return heardAt;
     }

@@ -4,17 +4,17 @@ package io.trivet.server.raft.peer;
  * How much of its data a member has received, while the leader sends it a snapshot.
  *
  * @param loadedBytes what has arrived
- * @param totalBytes what the snapshot has; 0 when there is none on its way
+ * @param totalBytes the size of the snapshot; 0 if none is being sent
  */
 public record Loading(long loadedBytes, long totalBytes) {
-    /** Of a member that is not receiving a snapshot. */
+    /** The value for a member that is not receiving a snapshot. */
     public static final Loading NONE = new Loading(0, 0);
 
     public Loading plus(long bytes) {
         return new Loading(loadedBytes + bytes, totalBytes);
     }
 
-    /** For people, such as {@code 1200 of 3400 MiB}. */
+    /** A readable form, such as {@code 1200 of 3400 MiB}. */
     @Override
     public String toString() {
         return (loadedBytes >> 20) + " of " + (totalBytes >> 20) + " MiB";

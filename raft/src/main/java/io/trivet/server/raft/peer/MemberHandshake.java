@@ -11,11 +11,11 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a {@link Greeting} as the body of a request for an {@link Introduction}. Nodes before 0.8.0 ignore that body, and introduce
- * themselves. So all releases say who they are in one round trip, at any level.
+ * Sends a {@link Greeting} as the body of a request for an {@link Introduction}. Nodes before 0.8.0 ignore that body,
+ * and introduce themselves. So all releases identify themselves in one round trip, at any level.
  */
 final class MemberHandshake implements Handshake {
-    /** Such a node would wait this long for a quorum to confirm its members. */
+    /** The request's timeout: a node before 0.8.0 would wait this long for a quorum to confirm its members. */
     private static final long TIMEOUT_MILLIS = 1;
 
     private final IdentityCheck check;

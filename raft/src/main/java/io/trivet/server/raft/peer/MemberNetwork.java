@@ -26,29 +26,29 @@ import org.jspecify.annotations.Nullable;
 /**
  * This node's connections to and from other members. Incoming requests and replication have an I/O thread each. So
  * clients cannot keep these threads busy, and during an election JRaft may block the first until the second has
- * received an answer. Requests that this node sends for its clients are answered on the clients' I/O threads, which
- * continue with them.
+ * received a response. Responses to requests that this node sends for its clients arrive on the clients' I/O threads,
+ * which process them.
  */
 public final class MemberNetwork implements AutoCloseable {
     /** A JRaft service factory that also has the connections and the log for JRaft's messages. JRaft's client gets nothing else. */
     public interface ConnectionSource {
         PeerConnections connections();
 
-        /** An entry that this node's log has synced; null for any other. */
+        /** The entry at an index if this node's log has synced it, otherwise null. */
         @Nullable RaftEntry entry(long index);
 
         /**
-         * A member has synced these entries of this leader. Must not block.
+         * Called when a member has synced these entries of this leader. Must not block.
          *
          * @param send sends that member a message that needs no response
          */
         void acknowledged(Address member, AppendEntriesRequest entries, Consumer<AppendEntriesRequest> send);
 
-        /** As {@link MemberNetwork#mayAskForVote}. */
+        /** See {@link MemberNetwork#mayAskForVote}. */
         boolean mayAskForVote(Address member);
     }
 
-    /** JRaft may block one for each candidate, as it waits for its lock and its log. */
+    /** JRaft may block one thread per candidate, while it waits for its lock and its log. */
     private static final int VOTE_THREADS = 4;
 
     private final Address address;
@@ -70,8 +70,8 @@ public final class MemberNetwork implements AutoCloseable {
      *
      * @param directory the current identity of this node's data directory
      * @param clients the I/O threads that serve clients
-     * @param tls null for connections without
-     * @param handler answers the other members' requests; must not block
+     * @param tls null for plaintext connections
+     * @param handler responds to the other members' requests; must not block
      */
     public MemberNetwork(
             Scheduler scheduler,
@@ -105,7 +105,7 @@ public final class MemberNetwork implements AutoCloseable {
         }
     }
 
-    /** This node is part of a Raft group, and has a list of its members. */
+    /** Called once this node is part of a Raft group, and has a list of its members. */
     public void admitted(String group, Supplier<Membership> members) {
         identities.admitted(members);
         transport.admitted(group);
@@ -114,8 +114,8 @@ public final class MemberNetwork implements AutoCloseable {
     /**
      * From now on this node votes, asks for votes, and acknowledges entries.
      *
-     * @param executor for snapshots, which JRaft receives and sends on the thread of the request
-     * @param firstTerm that of the formation's first entry
+     * @param executor runs the transfers of snapshots, which JRaft receives and sends on the thread of the request
+     * @param firstTerm the term of the cluster incarnation's first entry
      */
     public void takePartInRaft(Executor executor, PreVoteRules rules, RaftGuards guards, long firstTerm) {
         this.guards = guards;
@@ -134,9 +134,9 @@ public final class MemberNetwork implements AutoCloseable {
     }
 
     /**
-     * Until this is called, no node gets data for its repair.
+     * Sets which nodes may fetch data for their repair. Until this is called, none may.
      *
-     * @param instances whether the node with an instance may have it; must not block
+     * @param instances tests a node's instance; must not block
      */
     public void giveDataTo(Predicate<String> instances) {
         server.giveDataTo(instances);
@@ -147,18 +147,18 @@ public final class MemberNetwork implements AutoCloseable {
         server.leaveRaft();
     }
 
-    /** As {@link #leaveRaft}, and this node asks for no vote and sends no entry any more. */
+    /** Like {@link #leaveRaft}, and also stops this node from requesting votes and sending entries. */
     public void isolate() {
         leaveRaft();
         replication.close();
     }
 
-    /** The connection over which this node hears its leader. */
+    /** The connection over which this node receives its leader's messages. */
     public LeaderConnection leaderConnection() {
         return leader;
     }
 
-    /** Receives nothing more; this node can still send. */
+    /** Stops receiving; this node can still send. */
     public void stopListening() {
         server.shutdown();
     }
@@ -192,7 +192,7 @@ public final class MemberNetwork implements AutoCloseable {
         replication.close();
         replicationThread.close();
         requestThread.close();
-        voteThreads.shutdownNow(); // one may wait for ever for a log that has just stopped
+        voteThreads.shutdownNow(); // a thread may wait forever for a log that has just stopped
         termThread.shutdown();
     }
 }

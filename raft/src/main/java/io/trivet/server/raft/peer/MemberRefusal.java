@@ -18,12 +18,15 @@ public enum MemberRefusal {
     UNKNOWN_MEMBER,
     /** Another change has not finished. */
     CHANGE_UNDER_WAY,
-    /** Too few of the members that would be left answer, so the cluster could lose its quorum. */
+    /** Too few of the remaining members respond, so the cluster could lose its quorum. */
     QUORUM_AT_RISK,
-    /** The client's token has ended or was changed, or it has none and needs one. Sent from level 10 on. */
+    /**
+     * The client's token has expired, or was revoked or changed, or the client has none and needs one. Sent from level
+     * 10 on.
+     */
     TOKEN_CHANGED;
 
-    /** The failure of the change, of which nothing has happened. */
+    /** The failure for a refused change, which has had no effect. */
     public FailureException because(String detail) {
         String code = name().toLowerCase(Locale.ROOT);
         return new FailureException(

@@ -12,9 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member says of itself.
+ * What a member reports about itself.
  *
- * @param role what it is at the moment
+ * @param role its current role
  * @param term the latest Raft term that it has seen a leader of, 0 before the first
  * @param leader the node id of the leader it knows, null when it knows none
  * @param appliedIndex the last log index that it has applied
@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
  * @param revision the revision of its store
  * @param version the version of its software
  * @param level the {@link Level} that its build understands
- * @param clusterLevel the cluster's, as its store has it
+ * @param clusterLevel the cluster's level, as its store has it
  * @param shortage why it has no disk space for more data; empty when it has
  * @param loading how much of its data has arrived, while the leader sends it or it waits for space
- * @param behind how far it is behind in time, by node id; a leader adds the others. Unknown figures are missing
- * @param fault that its disk hangs, or its data is damaged; empty otherwise
+ * @param behind its lag in time, by node id; a leader adds the other members'. Unknown figures are missing
+ * @param fault says that its disk hangs, or its data is corrupt; empty otherwise
  * @param syncTime the median time of its log's last syncs; zero when that is not known
  * @param integrity null for a build before 0.6.0, which can neither repair itself nor help another
  * @param candidacy sent only together with {@code integrity}
- * @param hangs whether the fault keeps it from storing entries. A damaged member still stores them
+ * @param hangs whether the fault keeps it from storing entries. A corrupt member still stores them
  */
 public record MemberStatus(
         Role role,
@@ -51,10 +51,13 @@ public record MemberStatus(
         Candidacy candidacy,
         boolean hangs) {
 
-    /** How a {@link #fault} begins unless the disk hangs. Members before 0.9.0 read these words in place of {@link #hangs}. */
+    /**
+     * The prefix of a {@link #fault} that is not a hanging disk. The text must never change: members before 0.9.0 match
+     * it in place of {@link #hangs}.
+     */
     public static final String DAMAGED = "its data is damaged: ";
 
-    /** Of a member that receives no snapshot, and tells nothing of its disk or of how far it is behind. */
+    /** The status of a member that receives no snapshot, and reports nothing about its disk or its lag. */
     public MemberStatus(
             Role role,
             long term,
@@ -95,8 +98,8 @@ public record MemberStatus(
     }
 
     /**
-     * Whether it can store entries now. To respond is not enough: it may need a snapshot first, or its disk may hang. A count of a
-     * quorum for writes must use this.
+     * Whether it can store entries now. A response is not enough: it may need a snapshot first, or its disk may hang.
+     * Every count of a write quorum must use this.
      */
     public boolean canAcknowledge() {
         return role != Role.UNREACHABLE && loading.totalBytes() == 0 && !hangs;
@@ -110,7 +113,7 @@ public record MemberStatus(
         return canAcknowledge() && committedIndex >= index;
     }
 
-    /** The same of a member that never votes, which it may not know yet. */
+    /** This status with the role of an observer. The member itself may not know yet that it is one. */
     public MemberStatus ofObserver() {
         return role != Role.FOLLOWER && role != Role.LEARNER
                 ? this
@@ -134,22 +137,22 @@ public record MemberStatus(
                         hangs);
     }
 
-    /** Whether it has found damage that is not repaired yet. */
+    /** Whether it has found corruption that is not repaired yet. */
     public boolean isDamaged() {
         return integrity != null && integrity.isDamaged();
     }
 
-    /** Whether it is damaged, or differs from another replica while no quorum has its digest. */
+    /** Whether it is corrupt, or differs from another replica while no quorum has its digest. */
     public boolean isSuspect() {
         return isDamaged() || check().verdict() == Integrity.Verdict.DIFFERENT;
     }
 
-    /** {@link Integrity.Check#NONE} also for a member that tells nothing of it. */
+    /** The member's last check; {@link Integrity.Check#NONE} if it reports none. */
     public Integrity.Check check() {
         return integrity == null ? Integrity.Check.NONE : integrity.check();
     }
 
-    /** Of a node that repairs itself. It takes no part in Raft, so it counts as unreachable. */
+    /** The status of a node that is repairing itself. It takes no part in Raft, so it counts as unreachable. */
     public static MemberStatus inRepair(String fault, Loading loading) {
         return new MemberStatus(
                 Role.UNREACHABLE,
@@ -171,19 +174,19 @@ public record MemberStatus(
                 false);
     }
 
-    /** The status of a member that did not answer. */
+    /** The status of a member that did not respond. */
     public static final MemberStatus UNREACHABLE = new MemberStatus(Role.UNREACHABLE, 0, null, 0, 0, 0, "", 0, 0, "");
 
     /**
-     * The part that concerns where the leader should be.
+     * The part of the status that decides which member should lead.
      *
      * @param priority its {@code raft.leader_priority}
      * @param unreachable the ids of the members that did not respond when it last asked for their status
      * @param deferral why it leads although a voter has a higher priority; empty otherwise
-     * @param isCutOff whether it cannot connect to the leader that it follows; never so for a build before 0.9.0
+     * @param isCutOff whether it cannot connect to the leader that it follows; always false for a build before 0.9.0
      */
     public record Candidacy(int priority, List<String> unreachable, String deferral, boolean isCutOff) {
-        /** Also that of a build before 0.7.0, which sends none. */
+        /** The default, also for a build before 0.7.0, which sends no candidacy. */
         public static final Candidacy DEFAULT =
                 new Candidacy(NodeConfig.Raft.DEFAULT_LEADER_PRIORITY, List.of(), "", false);
 

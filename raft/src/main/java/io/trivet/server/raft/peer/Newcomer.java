@@ -6,7 +6,7 @@ import io.trivet.statemachine.command.Level;
 /**
  * A node that asks to be accepted as the member with its id.
  *
- * @param identity of its data folder
+ * @param identity the identity of its data directory
  * @param level the {@link Level} that its version understands
  * @param rejoins whether it asks to replace an earlier instance of that member, if there is one
  */

@@ -34,26 +34,31 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
         ADD_MEMBER,
         /** Remove the member named in the body; only for the leader. */
         REMOVE_MEMBER,
-        /** Have the member named in the body vote; only for the leader. */
+        /** Make the member named in the body a voter; only for the leader. */
         PROMOTE_MEMBER,
         /** Make the member named in the body an observer; only for the leader. */
         DEMOTE_MEMBER,
-        /** Give the member in the body its address for clients; only within {@link #ADMINISTER}. */
+        /** Set the client address of the member in the body; only within {@link #ADMINISTER}. */
         UPDATE_MEMBER,
         /**
          * Carry out the {@link AdminRequest} in the body, if its token is valid; only for the leader. From level 10 on, it wraps {@link
          * #TRANSFER} and the changes of members.
          */
         ADMINISTER,
-        /** Return the identity of your data folder, and whether you have a leader. */
+        /** Return the identity of your data directory, and whether you have a leader. */
         PRESENCE,
-        /** Report how far your log goes. */
+        /** Report where your log ends. */
         REPORT_LOG,
-        /** Go on in the formation in the body, unless you have followed another one; return your presence. */
+        /**
+         * Continue in the cluster incarnation in the body, unless you have followed another one; return your presence.
+         */
         TAKE_OVER,
         /** Return your metrics and your load, for the sender's monitor; only for members of level 7. */
         METRICS,
-        /** Take the marks in the body, and return yours. Builds before 0.6.0 refuse this and the next three. */
+        /**
+         * Accept the acknowledged positions in the body, and return yours. Builds before 0.6.0 refuse this and the next
+         * three.
+         */
         MARKS,
         /** Report what you have for the repair of the instance in the body. */
         REPORT_FOR_REPAIR,
@@ -62,17 +67,17 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
         /** Let the sender copy your newest snapshot, and return its URI. */
         OFFER_SNAPSHOT;
 
-        /** Whether nodes send this also when they are not part of the same formation. */
+        /** Whether this request is also sent between nodes that are not in the same cluster incarnation. */
         public boolean isBeforeAdmission() {
             return this == INTRODUCE || this == JOIN || isOfTakeover();
         }
 
-        /** Only members get a response to these; see {@link Recipient}. */
+        /** Whether this request is part of a repair. Only members may send those; see {@link Recipient}. */
         public boolean isOfRepair() {
             return this == REPORT_FOR_REPAIR || this == READ_LOG || this == OFFER_SNAPSHOT;
         }
 
-        /** Builds before 0.5.0 refuse these. */
+        /** Whether this request is part of a takeover. Builds before 0.5.0 refuse those. */
         public boolean isOfTakeover() {
             return this == PRESENCE || this == REPORT_LOG || this == TAKE_OVER;
         }

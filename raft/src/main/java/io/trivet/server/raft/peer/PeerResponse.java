@@ -6,17 +6,17 @@ import io.trivet.server.failure.FailureException;
 import java.util.Locale;
 
 /**
- * A member's answer to a {@link PeerRequest}.
+ * A member's response to a {@link PeerRequest}.
  *
  * @param result whether the request was carried out
  * @param reason why it was not, for {@link Result#UNAVAILABLE} and for a refused change of members; otherwise empty
- * @param message one sentence for people, possibly empty
+ * @param message one readable sentence, possibly empty
  * @param body the content, which depends on the kind of request
  */
 public record PeerResponse(Result result, String reason, String message, byte[] body) {
 
     public enum Result {
-        /** Done; the body has the answer. */
+        /** Done; the body has the result. */
         OK,
         /** Certainly not done. */
         UNAVAILABLE,
@@ -40,8 +40,9 @@ public record PeerResponse(Result result, String reason, String message, byte[] 
     }
 
     /**
-     * The answer that tells another member of a failure; what the wire has no name for becomes {@link Result#UNKNOWN}. The code
-     * of a conflict, or of something missing, has to be that of a {@link MemberRefusal}.
+     * The response that reports a failure to another member. A failure without a name on the wire becomes
+     * {@link Result#UNKNOWN}. The code of a {@code Conflict} or {@code Missing} must be that of a
+     * {@link MemberRefusal}.
      */
     public static PeerResponse failed(Throwable thrown) {
         Failure failure = Failure.of(thrown);
@@ -61,7 +62,7 @@ public record PeerResponse(Result result, String reason, String message, byte[] 
     }
 
     /**
-     * The other way round: returns this answer if it is OK or REFUSED.
+     * The inverse of {@link #failed}. Returns this response if it is OK or REFUSED.
      *
      * @throws FailureException what the member has failed with
      */

@@ -35,7 +35,7 @@ public final class PeerTransport {
     /** The node at an address. */
     private static final class Peer {
         private final PeerConnection connection;
-        /** Why the last request got no answer, empty when it got one. */
+        /** Why the last request got no response; empty if it got one. */
         private volatile String trouble = "";
 
         /** See {@link PeerTransport#isAbsent}. */
@@ -63,23 +63,28 @@ public final class PeerTransport {
         this.connections = connections;
     }
 
-    /** From now on requests carry this Raft group. */
+    /** Sets the Raft group that requests carry from now on. */
     public void admitted(String toGroup) {
         group = toGroup;
     }
 
-    /** Asks a question. Fails as {@link #ask(Address, PeerRequest.Kind, byte[], Deadline)}, or as {@link Question#read}. */
+    /**
+     * Sends a request and decodes the response. Fails like {@link #ask(Address, PeerRequest.Kind, byte[], Deadline)} or
+     * {@link Question#read}.
+     */
     public <T> CompletableFuture<T> ask(Address to, Question<T> question, Deadline deadline) {
         return ask(to, question.kind(), question.body(), deadline).thenApply(response -> question.read(to, response));
     }
 
-    /** Asks several members the same question. */
+    /** Sends the same request to several members. */
     public <T> CompletableFuture<Responses<Address, T>> askAll(
             Collection<Address> all, Question<T> question, Deadline deadline) {
         return Responses.ofAll(all, deadline, (member, by) -> ask(member, question, by));
     }
 
-    /** Why the nodes at these addresses did not answer their last requests; empty when they did, or got none. */
+    /**
+     * Why the nodes at these addresses did not respond to their last requests; empty if they did, or were sent none.
+     */
     public String troubles(Collection<Address> at) {
         return at.stream()
                 .map(members::get)
@@ -98,11 +103,11 @@ public final class PeerTransport {
     }
 
     /**
-     * Sends a request. The future completes with an answer whose result is OK or REFUSED. It fails with
+     * Sends a request. The future completes with a response whose result is OK or REFUSED. It fails with
      * {@link Failure.Unavailable} when the request was certainly not carried out, and otherwise with
-     * {@link Failure.Unknown}. It fails soon after the deadline, which is postponed, if it may be, while the connection moves
-     * data. It usually completes on an I/O thread, which must not be blocked. Only a request for the presence may fail with a
-     * {@link WrongPeerException}: a takeover must know which nodes run.
+     * {@link Failure.Unknown}. It fails soon after the deadline, which, if extendable, is extended while the connection
+     * transfers data. It usually completes on an I/O thread, which must not be blocked. Only a {@code PRESENCE} request
+     * may fail with a {@link WrongPeerException}: a takeover must know which nodes run.
      */
     public CompletableFuture<PeerResponse> ask(Address to, PeerRequest.Kind kind, byte[] body, Deadline deadline) {
         Peer peer = peer(to);

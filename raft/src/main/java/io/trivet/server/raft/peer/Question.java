@@ -23,12 +23,12 @@ public record Question<T>(PeerRequest.Kind kind, byte[] body, Decoder<T> decoder
         }
     }
 
-    /** One without a body. */
+    /** A request without a body. */
     public Question(PeerRequest.Kind kind, Decoder<T> decoder) {
         this(kind, new byte[0], decoder);
     }
 
-    /** @throws RefusedException when the node is of another cluster, or does not know the question */
+    /** @throws RefusedException when the node belongs to another cluster, or does not know the request */
     public T read(Address from, PeerResponse response) {
         if (response.result() != PeerResponse.Result.OK) {
             throw new RefusedException(from + " has refused: " + response.message());

@@ -10,12 +10,12 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
- * What this node's storage decides about a message before JRaft gets it.
+ * The checks that this node's storage makes on a message before JRaft gets it.
  *
  * @param entries whether the leader's entries, or its heartbeat, agree with what this node has applied
- * @param snapshots the same for the leader's snapshot
+ * @param snapshots whether the leader's snapshot agrees with what this node has applied
  * @param files whether a file of this node's snapshot may be sent; may read all of it
- * @param votes whether this node may vote for a candidate; may wait for that one
+ * @param votes whether this node may vote for a candidate; may wait for the candidate
  * @param asks whether it may ask a member for its pre-vote; never blocks
  * @param waitsForDisk whether JRaft may wait for the disk with a message of this term; never blocks
  */
@@ -27,7 +27,7 @@ public record RaftGuards(
         Predicate<Address> asks,
         LongPredicate waitsForDisk) {
 
-    /** The same guards, which first refuse the entries and snapshots of some leaders. */
+    /** A copy of these guards that first refuses entries and snapshots whose term does not match the predicate. */
     public RaftGuards onlyOfTerms(LongPredicate terms) {
         return new RaftGuards(
                 request -> terms.test(request.getTerm()) && entries.test(request),
@@ -38,7 +38,7 @@ public record RaftGuards(
                 waitsForDisk);
     }
 
-    /** JRaft's response to a message that it has not got. The sender tries again later. */
+    /** The response to a message that was withheld from JRaft. The sender retries later. */
     static ErrorResponse refusal(String why) {
         return ErrorResponse.newBuilder()
                 .setErrorCode(RaftError.EBUSY.getNumber())

@@ -6,14 +6,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node at the other end of one connection, if it asks for data. Only the first request of each attempt at a repair names its instance,
- * so the connection keeps that. It is checked again at each request: a copy ends when its recipient is removed. Used by the connection's
- * I/O thread.
+ * The node at the other end of one connection, if it asks for data. Only the first request of each attempt at a repair
+ * names its instance, so the connection keeps that. It is checked again at each request: a transfer is aborted when its
+ * recipient is removed. Used by the connection's I/O thread.
  */
 final class Recipient {
     private @Nullable String instance;
 
-    /** @param mayHaveData whether the node with an instance may */
+    /** @param mayHaveData whether the node with a given instance may fetch data */
     boolean isRefused(Object request, Predicate<String> mayHaveData) {
         if (request instanceof PeerRequest asked && asked.kind().isOfRepair()) {
             if (asked.kind() == PeerRequest.Kind.REPORT_FOR_REPAIR) {

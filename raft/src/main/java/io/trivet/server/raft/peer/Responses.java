@@ -11,9 +11,9 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * What several members have responded when all were asked at once. Both maps have the order in which they were asked.
+ * The responses of several members that were asked in parallel. Both maps are in the order of the requests.
  *
- * @param failures why each of the others has not responded
+ * @param failures why each of the other members has not responded
  */
 public record Responses<M, T>(Map<M, T> received, Map<M, String> failures) {
     /**
@@ -26,7 +26,10 @@ public record Responses<M, T>(Map<M, T> received, Map<M, String> failures) {
         return until(members, deadline, request, response -> false);
     }
 
-    /** The same, but also completes with the first response that is enough. The other requests go on, and are in neither map. */
+    /**
+     * Like {@link #ofAll}, but completes early at the first response that is enough. The pending requests continue, and
+     * are in neither map.
+     */
     public static <M, T> CompletableFuture<Responses<M, T>> until(
             Collection<M> members,
             Deadline deadline,

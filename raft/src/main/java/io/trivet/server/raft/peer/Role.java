@@ -8,9 +8,9 @@ public enum Role {
     FOLLOWER,
     /** It does not vote yet, as it is catching up. */
     LEARNER,
-    /** It never votes. Members say so of each other, and not of themselves. */
+    /** It never votes. Members report this role for each other, and not for themselves. */
     OBSERVER,
-    /** It did not answer in time. */
+    /** It did not respond in time. */
     UNREACHABLE;
 
     /** The name in the HTTP API. */

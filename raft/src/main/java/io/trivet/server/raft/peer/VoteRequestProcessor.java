@@ -16,11 +16,11 @@ import java.util.concurrent.Executor;
 /**
  * Handles vote requests, also from candidates that this node does not know. JRaft refuses such candidates a pre-vote.
  * Suppose that members were added or moved while this node was down, and that the others that know them are gone now:
- * then no member could ever become leader. A node has to answer any candidate (Ongaro's dissertation, 4.1). A pre-vote
- * promises nothing, and for the real vote JRaft considers only the log.
+ * then no member could ever become leader. A node has to respond to any candidate (Ongaro's dissertation, 4.1). A
+ * pre-vote promises nothing, and for the real vote JRaft considers only the log.
  *
- * <p>JRaft also refuses a pre-vote until it has heard nothing from the leader for an election timeout, and then grants
- * any number of them. Elections that begin earlier have their own rules.
+ * <p>JRaft also refuses a pre-vote until it has received nothing from the leader for an election timeout, and then
+ * grants any number of them. Elections that begin earlier have their own rules.
  *
  * <p>After a takeover the log still has the old cluster's configurations. Members that are added at the old addresses get these first, and
  * could elect each other with them. So no candidate gets a vote whose log ends before the takeover's configuration, or before this
@@ -32,7 +32,7 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
     private final long firstTerm;
     private final Fence fence;
 
-    /** @param firstTerm that of the formation's first entry */
+    /** @param firstTerm the term of the cluster incarnation's first entry */
     VoteRequestProcessor(Executor executor, PreVoteRules rules, RaftGuards guards, long firstTerm, Fence fence) {
         super(executor);
         this.rules = rules;
@@ -55,7 +55,7 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
         }
         EntryId last = new EntryId(request.getLastLogIndex(), request.getLastLogTerm());
         if (!request.getPreVote()) {
-            // JRaft repeats a vote for the same address without a look at the log. A replaced instance may be asking.
+            // JRaft repeats a vote for the same address without checking the log. A replaced instance may be asking.
             return vote.toBuilder()
                     .setGranted(vote.getGranted() && last.compareTo(rules.lastEntry()) >= 0)
                     .build();
@@ -68,7 +68,7 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
 
     /**
      * Whether the candidate's log is at least as up-to-date as this node's. A node without a log never agrees: it may
-     * have replaced one that has lost its disk, and a founder that has no log either would take it for that one.
+     * have replaced one that has lost its disk, and a founder that has no log either would mistake it for that one.
      */
     private boolean hasAll(PreVote request) {
         EntryId last = rules.lastEntry();

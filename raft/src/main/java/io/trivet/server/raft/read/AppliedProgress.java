@@ -20,7 +20,10 @@ public final class AppliedProgress {
         indexes.wake();
     }
 
-    /** JRaft has applied the log up to this index. It counts Raft's own entries, which the store does not see. */
+    /**
+     * Reports that JRaft has applied the log up to an index. That includes Raft's own entries, which the store does not
+     * see.
+     */
     public void raftApplied(long index) {
         raftApplied = index;
         indexes.wake();

@@ -22,7 +22,7 @@ final class AppliedWaiters {
     private final TreeMap<Long, List<CompletableFuture<Void>>> waiting = new TreeMap<>();
     private volatile long lowest = Long.MAX_VALUE;
 
-    /** The last number that {@link #wake} has seen, and since when by {@link Scheduler#nanoTime}. */
+    /** The last number that {@link #wake} has seen. {@link #advancedAt} is when it first saw it. */
     private volatile long seen;
 
     private volatile long advancedAt;
@@ -59,7 +59,10 @@ final class AppliedWaiters {
         return future;
     }
 
-    /** As {@link #await}, but fails with {@link Failure.Late} at the deadline. That is postponed, if it may be, while the store advances. */
+    /**
+     * Like {@link #await}, but fails with {@link Failure.Late} at the deadline. An extendable deadline is extended
+     * while the store advances.
+     */
     CompletableFuture<Void> awaitUntil(Deadline deadline, long number) {
         return deadline.limit(await(number), () -> late(number), Runnable::run, this::advancedAt);
     }

@@ -13,11 +13,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives out a leader's read index, provided that its leadership is confirmed. Thread-safe.
+ * Issues a leader's read index, provided that its leadership is confirmed. Thread-safe.
  *
- * <p>Before a leader gives out a read index, a quorum must confirm that there was no later leader when the read arrived (Ongaro's
- * dissertation, 6.4). A voter that is in this leader's term confirms it: it has not voted in a later one, which is all that its response
- * to a heartbeat would show. A follower sends its term along when it asks for the read index, so its request is a confirmation.
+ * <p>Before a leader issues a read index, a quorum must confirm that there was no later leader when the read arrived
+ * (Ongaro's dissertation, 6.4). A voter that is in this leader's term confirms it: it has not voted in a later one,
+ * which is all that its response to a heartbeat would show. A follower sends its term with its request for the read
+ * index, so its request is a confirmation.
  *
  * @param self this node's instance
  */
@@ -57,7 +58,7 @@ public record Confirmations(String self, Leadership leadership, VoterReconciler 
             return voters.others().values();
         }
 
-        /** @param voter what a node has said after the reads had arrived */
+        /** @param voter a confirmation that the node must have sent after the reads arrived */
         public synchronized void add(Confirmation voter) {
             Address at = voters.others().get(voter.instance());
             if (at != null && voter.term() == index.term() && !confirmed.contains(at)) {
@@ -65,7 +66,7 @@ public record Confirmations(String self, Leadership leadership, VoterReconciler 
             }
         }
 
-        /** The first voters that were enough; only valid once there {@link #isQuorum}. */
+        /** The voters that first made up the quorum; valid only once {@link #isQuorum} is true. */
         synchronized List<Address> first() {
             return List.copyOf(confirmed.subList(0, voters.needed()));
         }
@@ -74,7 +75,10 @@ public record Confirmations(String self, Leadership leadership, VoterReconciler 
             return confirmed.size() >= voters.needed() && isOfThisTerm();
         }
 
-        /** Whether this node is still in the term. It then confirms the index too, which does not come from a later leader. */
+        /**
+         * Whether this node is still in the index's term. It then counts toward the quorum too, and the index does not
+         * come from a later leader. Must be checked after the commit index was read.
+         */
         boolean isOfThisTerm() {
             return log.term() == index.term();
         }

@@ -23,7 +23,8 @@ import java.util.function.Supplier;
  * A follower's read-index round: it sends the leader its {@link Confirmation}, gets the read index, and waits until
  * this node's store has reached it. Thread-safe.
  *
- * <p>An index says nothing of a store that has writes which the cluster has lost. So the leader must also have shown that the logs match.
+ * <p>An index proves nothing about a store that has writes which the cluster has lost. So the leader must also have
+ * shown that the logs match.
  *
  * <p>JRaft has such a request too, but it passes through a queue, JRaft's lock and a thread pool, and the leader runs a
  * heartbeat round for each.
@@ -32,8 +33,8 @@ import java.util.function.Supplier;
  * @param appliedIndexes waits for an applied index of this node's store
  * @param storeIndex the last entry that the store has applied
  * @param matchesLeader whether the leader of a term is known to have all that this node has committed
- * @param deadlines gives a round its deadline, which is postponed while the connection or the store moves. Otherwise a follower that lags by more
- *     than that time would confirm no read, as each new round has a later index
+ * @param deadlines gives a round its deadline, which is extended while the connection or the store makes progress.
+ *     Otherwise a follower that lags by more than that time would confirm no read, as each new round has a later index
  */
 record FollowerRound(
         Confirmations confirmations,

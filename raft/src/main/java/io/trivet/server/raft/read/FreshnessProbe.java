@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Confirms a read from time to time when no client asks for one, so that the node knows whether it can serve reads and
- * how stale its data may be. A node that has just started, or was cut off, serves once this succeeds. Used by one
- * thread; at most one probe runs at a time.
+ * Runs a read-index round periodically while idle, so that the node knows whether it can serve reads and how stale its
+ * data may be. A node that has just started, or was partitioned, serves once this succeeds. Used by one thread; at most
+ * one probe runs at a time.
  */
 final class FreshnessProbe {
-    /** How soon to look again while there is no fresh confirmation. */
+    /** How soon to check again while there is no fresh confirmation. */
     static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
     private final ReadBarrier barrier;
@@ -22,7 +22,7 @@ final class FreshnessProbe {
         this.interval = interval;
     }
 
-    /** Starts a probe if it is time. Returns how long until it has to be called again. */
+    /** Starts a probe if one is due. Returns the delay until the next check. */
     Duration check() {
         Duration staleness = barrier.staleness();
         Duration left = staleness == null ? Duration.ZERO : interval.minus(staleness);

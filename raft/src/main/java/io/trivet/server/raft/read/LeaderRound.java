@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * A leader's read-index round: a quorum confirms the read index, and then this node's store must reach it. Thread-safe.
  *
  * @param appliedIndexes waits for an applied index of this node's store
- * @param deadlines until when to wait for the store, as in {@link FollowerRound}
+ * @param deadlines supplies the deadline of the wait for the store, as in {@link FollowerRound}
  */
 record LeaderRound(
         Confirmations confirmations, QuorumRound quorum, AppliedWaiters appliedIndexes, Supplier<Deadline> deadlines)

@@ -36,16 +36,16 @@ public final class LogPages {
     /** A page ends with the entry that brings it to this size. */
     static final int FULL_BYTES = 4 << 20;
 
-    /** What an entry counts beside its writes. */
+    /** The size that is counted for an entry in addition to its writes. */
     private static final int ENTRY_BYTES = 20;
 
-    /** An archiver's polls of several minutes. */
+    /** Enough stamps for several minutes of an archiver's polls. */
     private static final int MAX_STAMPS = 1024;
 
     /** The store's last entry at some moment. Only Raft's own entries follow it, up to the index {@code end}. */
     private record Stamp(Previous entry, long end) {}
 
-    /** By their indexes. They prove that a page continues an archive when the log no longer can. */
+    /** The stamps by index. They prove that a page continues an archive when the log no longer can. */
     private final NavigableMap<Long, Stamp> stamps = new TreeMap<>();
 
     private final RecordSource log;
@@ -56,8 +56,8 @@ public final class LogPages {
     private final Consumer<Damage> damaged;
 
     /**
-     * @param raftApplied how far Raft has applied the log, with its own entries
-     * @param firstTerm that of the node's {@link io.trivet.server.folder.Formation}
+     * @param raftApplied how far Raft has applied the log, including its own entries
+     * @param firstTerm the first term of the node's {@link io.trivet.server.folder.Formation}
      * @param stopped whether this node must not serve reads any more
      */
     public LogPages(
@@ -83,13 +83,13 @@ public final class LogPages {
      * @throws FailureException {@link Failure.Compacted} when the log lacks an entry that may have writes
      */
     public LogPage read(OptionalLong after) {
-        // In this order, only Raft's own entries lie between the two. Raft also passes over entries once the replica
-        // has halted.
+        // Read in this order, only Raft's own entries lie between the two indexes. But Raft also skips entries once the
+        // replica has halted.
         long raftIndex = raftApplied.getAsLong();
         StoreState applied = store.state();
         if (stopped.getAsBoolean()) {
             throw FailureException.stopping();
-        } else if (applied.appliedTerm() < firstTerm) { // the store is still one of the cluster before
+        } else if (applied.appliedTerm() < firstTerm) { // the store is still from the previous incarnation
             throw FailureException.unavailable(Cause.STARTING, "this node has not applied the takeover yet");
         }
         Stamp stamp = remember(raftIndex, applied);
@@ -99,7 +99,7 @@ public final class LogPages {
         return readEntries(after.getAsLong(), applied, stamp.end());
     }
 
-    /** @param raftIndex read before the store's state */
+    /** @param raftIndex must have been read before the store's state */
     private synchronized Stamp remember(long raftIndex, StoreState applied) {
         Previous entry = new Previous(applied.appliedIndex(), applied.appliedTerm(), applied.wallMillis());
         Stamp stamp = new Stamp(entry, Math.max(raftIndex, entry.index()));
@@ -117,9 +117,9 @@ public final class LogPages {
     }
 
     /**
-     * A leader's snapshot replaces the store before the log is cut. Until then the log may have entries below the store's index that were
-     * never committed. But if it has the store's last entry, all before that are committed (Ongaro's dissertation, 3.5), and stay as they
-     * are until they are compacted.
+     * A leader's snapshot replaces the store before the log is truncated. Until then the log may have entries below the
+     * store's index that were never committed. But if it has the store's last entry, all before that are committed
+     * (Ongaro's dissertation, 3.5), and stay as they are until they are compacted.
      */
     private LogPage readEntries(long after, StoreState applied, long end) {
         RaftEntry newest = entry(applied.appliedIndex());
@@ -165,7 +165,7 @@ public final class LogPages {
         return new Previous(0, 0, 0);
     }
 
-    /** Null only when the log does not have it. */
+    /** The entry at an index. Null only if the log does not have it: a corrupt entry throws. */
     private @Nullable RaftEntry entry(long index) {
         byte[] record = record(index);
         RaftEntry entry = EntryCodec.decode(record);

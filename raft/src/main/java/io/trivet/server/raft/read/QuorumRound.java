@@ -27,10 +27,13 @@ final class QuorumRound {
     private static final Question<Confirmation> CONFIRMATION =
             new Question<>(PeerRequest.Kind.CONFIRM, PeerCodec::decodeConfirmation);
 
-    /** How often all are asked, to find the nearest. */
+    /** How often all voters are asked, to find the nearest. */
     private static final long RACE_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** A round that takes longer has met a fault, or voters so distant that it costs nothing to ask all. */
+    /**
+     * After a round that takes longer, all voters are asked: there was a fault, or they are so distant that asking all
+     * costs nothing.
+     */
     private static final long MAX_ROUND_TRIP_NANOS = Duration.ofMillis(250).toNanos();
 
     /** The voters that have confirmed the last round, and how long that took. */
@@ -45,7 +48,7 @@ final class QuorumRound {
 
     /**
      * @param patience how much longer than in the last round the nearest voters may take, before all are asked
-     * @param deadlines until when to wait for those, as in {@link FollowerRound}
+     * @param deadlines supplies the deadline of a round that asks all voters, as in {@link FollowerRound}
      */
     QuorumRound(Scheduler scheduler, PeerTransport transport, Duration patience, Supplier<Deadline> deadlines) {
         this.scheduler = scheduler;

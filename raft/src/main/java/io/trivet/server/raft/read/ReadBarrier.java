@@ -25,14 +25,14 @@ import org.slf4j.LoggerFactory;
  * before a write that this read must see.
  *
  * <p>A round begins as a task on the thread of the first read that needs it, so all reads that this thread receives in
- * the same go share the round.
+ * the same pass share the round.
  *
- * <p>Thread-safe. Waiters are completed on the thread that ends the round; what they do next must not block.
+ * <p>Thread-safe. Waiters are completed on the thread that completes the round; what they do next must not block.
  */
 final class ReadBarrier {
     private static final Logger LOG = LoggerFactory.getLogger(ReadBarrier.class);
 
-    /** How a round ended. */
+    /** The result of a round. */
     public enum Result {
         /** The store holds everything that was committed when the round began. */
         CONFIRMED,
@@ -61,13 +61,13 @@ final class ReadBarrier {
     private volatile long confirmedAt;
     private volatile boolean everConfirmed;
 
-    /** Whether the last round that has ended was not confirmed. */
+    /** Whether the last completed round failed. */
     private volatile boolean isFailing;
 
     /**
      * @param round runs a round
      * @param retryLater runs a task a little later, so that failed rounds are not repeated in a tight loop
-     * @param late the failure of a read at its deadline
+     * @param late supplies the failure of a read that times out
      */
     ReadBarrier(Scheduler scheduler, Round round, Executor retryLater, Supplier<FailureException> late) {
         this.late = late;
@@ -78,8 +78,9 @@ final class ReadBarrier {
     }
 
     /**
-     * A future that completes once a read of the store is linearizable, or fails with {@link Failure.Unavailable}, or at the
-     * deadline. That is postponed, if it may be, until a round fails: one that takes long is moving.
+     * A future that completes once a read of the store is linearizable, or fails with {@link Failure.Unavailable}, or
+     * at the deadline. An extendable deadline is extended until a round fails: a round that takes long is still making
+     * progress.
      *
      * @param thread starts the round if this read is the first to need one; reads that arrive until then share it
      */
@@ -100,13 +101,15 @@ final class ReadBarrier {
         return isFailing ? confirmedAt : scheduler.nanoTime();
     }
 
-    /** Has a round confirmed although no client reads. Fails as {@link #await}. */
+    /** Waits for a round although no client reads. Fails like {@link #await}. */
     CompletableFuture<Void> probe(Duration timeout) {
         dropExpired();
         return await(Deadline.after(timeout, scheduler), Runnable::run);
     }
 
-    /** The round of a node that lags may take long, and its clients retry meanwhile. */
+    /**
+     * Drops the reads that have timed out. On a lagging node a round may take long, and its clients retry meanwhile.
+     */
     private synchronized void dropExpired() {
         waiting.removeIf(read -> read.future().isDone());
     }
@@ -142,8 +145,8 @@ final class ReadBarrier {
     }
 
     /**
-     * Starts the next round as a task of the next reader's thread, after the finished round's reads are answered. It
-     * does not wait for more readers first: that costs more than the rounds it saves.
+     * Starts the next round as a task of the next reader's thread, after the finished round's reads are served. It does
+     * not wait for more readers first: that costs more than the rounds it saves.
      */
     private void startNextRound() {
         Executor thread;
@@ -176,7 +179,10 @@ final class ReadBarrier {
         }
     }
 
-    /** Reads whose deadline has passed are dropped; their clients have been answered. */
+    /**
+     * Queues the reads of a failed round again. Those that have timed out are dropped; their clients already have a
+     * response.
+     */
     private synchronized void requeue(List<PendingRead> served) {
         waiting.addAll(served);
         dropExpired();

@@ -22,7 +22,7 @@ final class ReadIndexes {
     private final Consumer<Boolean> asked;
 
     /**
-     * @param retryLater delays the repetition of a failed round
+     * @param retryLater delays the retry of a failed round
      * @param asked receives for each request whether it needs no round
      */
     ReadIndexes(

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** One read-index round: that of a follower or of a leader, whichever this node is. Thread-safe. */
+/** One read-index round, run as a follower or as the leader, depending on this node's role. Thread-safe. */
 final class ReadRound implements ReadBarrier.Round {
-    /** The round of a follower: {@link FollowerRound}, or one that a test plays. */
+    /** A follower's round: {@link FollowerRound}, or a fake in tests. */
     interface Follower {
         /** The result is {@link Result#RETRY} when the supposed leader does not lead or cannot be reached. */
         void start(Address leader, Consumer<Result> done);
@@ -58,7 +58,7 @@ final class ReadRound implements ReadBarrier.Round {
         }
         CompletableFuture<Result> round = new CompletableFuture<>();
         round.thenAccept(result -> done.accept(stopped.getAsBoolean() ? Result.STOPPING : result));
-        running = round; // before the leader is read, so that a later one ends the round
+        running = round; // before the leader is read, so that a change of leader aborts the round
         Address known = raftState.leader();
         if (known == null) {
             round.complete(withoutLeader());
@@ -72,7 +72,9 @@ final class ReadRound implements ReadBarrier.Round {
         }
     }
 
-    /** Ends the round that runs, because the leader that it asks was replaced: one that hangs does not answer. */
+    /**
+     * Aborts the running round, because the leader that it asks was replaced: a leader that hangs would never respond.
+     */
     public void leaderReplaced() {
         running.complete(Result.RETRY);
     }

@@ -26,11 +26,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes reads wait until they are linearizable, and answers followers that ask for the read index. Thread-safe; no
+ * Makes reads wait until they are linearizable, and serves followers' requests for the read index. Thread-safe; no
  * method blocks.
  */
 public final class Reads {
-    /** Far more than a round trip varies, far less than reads may wait. */
+    /**
+     * The slack for the nearest voters: far more than the jitter of a round trip, and far less than a read's timeout.
+     */
     private static final Duration VOTER_PATIENCE = Duration.ofMillis(20);
 
     private final RaftNode node;
@@ -89,7 +91,7 @@ public final class Reads {
         barrier = new ReadBarrier(scheduler, this.metrics.timed(scheduler, round), timer::soon, this::late);
     }
 
-    /** Confirms a read from now on whenever none was confirmed for an interval. */
+    /** From now on, runs a read-index round whenever none was confirmed for an interval. */
     public void keepFresh(Duration interval, TimerThread timer) {
         timer.repeat(FreshnessProbe.RETRY_INTERVAL, new FreshnessProbe(barrier, interval)::check);
     }
@@ -99,7 +101,10 @@ public final class Reads {
         return barrier.await(deadline, thread);
     }
 
-    /** A client goes to another node if this one has no leader, but not because it gave a call too little time. */
+    /**
+     * The failure of a read that times out. A client should move to another node if this one has no leader, but not
+     * because its own timeout was too short.
+     */
     private FailureException late() {
         return raftState.leader() == null
                 ? FailureException.noLeader("the cluster has no leader now")
@@ -122,8 +127,8 @@ public final class Reads {
     }
 
     /**
-     * See {@link ReplicatedLog#loggedRevision}. A leader has applied what it has acknowledged. A follower learns later that
-     * its last entries are committed, so it asks. Another leader may put other entries in their place.
+     * See {@link ReplicatedLog#loggedRevision}. A leader has applied what it has acknowledged. A follower learns later
+     * that its last entries are committed, so it asks. Another leader may replace those entries.
      */
     public CompletableFuture<Long> loggedRevision(Deadline deadline, Executor thread) {
         long term = confirmations.own().term();

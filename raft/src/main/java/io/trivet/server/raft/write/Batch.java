@@ -10,9 +10,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Pending writes in their order: those of one entry or message, or all that still wait. Not thread-safe. */
+/** An ordered list of pending writes: those of one entry or message, or all that are still queued. Not thread-safe. */
 final class Batch implements Iterable<PendingWrite> {
-    /** Limits a batch, except for its last write, which may be as large as any write. */
+    /**
+     * A batch is full at this many writes, or at {@link #FULL_BYTES}. Its last write may have any size, and so exceed
+     * the limit.
+     */
     static final int FULL_WRITES = 256;
 
     private static final int FULL_BYTES = 256 << 10;
@@ -36,7 +39,7 @@ final class Batch implements Iterable<PendingWrite> {
         count(write, 1);
     }
 
-    /** Returns whether the write was here. Searches from the oldest on. */
+    /** Removes a write, and returns whether it was present. The search starts at the oldest. */
     boolean remove(PendingWrite write) {
         boolean wasHere = pending.remove(write);
         count(write, wasHere ? -1 : 0);
@@ -76,7 +79,7 @@ final class Batch implements Iterable<PendingWrite> {
         return weight;
     }
 
-    /** The weight of the writes that {@linkplain PendingWrite#givesWay give way}. */
+    /** The weight of the writes that {@linkplain PendingWrite#givesWay may be overtaken}. */
     long longWeight() {
         return longWeight;
     }
@@ -94,7 +97,7 @@ final class Batch implements Iterable<PendingWrite> {
         return solitary > 0;
     }
 
-    /** Whether a write can go into one entry with these. */
+    /** Whether a write can share one entry with this batch. */
     boolean hasRoomFor(PendingWrite write) {
         return isEmpty() || (!isFull() && !hasSolitary() && write.sharesEntry);
     }
@@ -105,7 +108,7 @@ final class Batch implements Iterable<PendingWrite> {
         return all;
     }
 
-    /** After it no client waits for any of the writes. */
+    /** The latest deadline of the writes. After it, no client waits for any of them. */
     Deadline deadline() {
         Deadline latest = first().deadline;
         for (PendingWrite write : pending) {

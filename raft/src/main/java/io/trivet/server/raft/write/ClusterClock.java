@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * involved. Thread-safe.
  */
 public final class ClusterClock {
-    /** Two monotonic clocks drift apart by less than one part in this many. */
+    /** Two monotonic clocks drift apart by less than 1/DRIFT of the elapsed time. */
     private static final int DRIFT = 1_000;
 
     private final Supplier<ClusterTime> applied;
@@ -35,7 +35,7 @@ public final class ClusterClock {
     private volatile long earliest;
 
     /**
-     * @param applied the time of the last entry applied which has one
+     * @param applied the time of the last applied entry that has a timestamp
      * @param nanoTime the monotonic clock
      */
     public ClusterClock(Supplier<ClusterTime> applied, Leadership leadership, LongSupplier nanoTime) {
@@ -68,21 +68,24 @@ public final class ClusterClock {
         seenAt = now;
     }
 
-    /** The time now, as far as this node knows: other than on the leader it may be a little behind. */
+    /** The current cluster time, as far as this node knows. On a follower it may lag a little. */
     public long millis() {
         return Math.max(earliest, NANOSECONDS.toMillis(nanoTime.getAsLong() + ahead));
     }
 
-    /** Has the clock show no time before that of a takeover, while the entry with that time is not applied yet. */
+    /**
+     * Sets a lower bound: the time of a takeover. The clock shows no earlier time, even before the takeover's entry is
+     * applied.
+     */
     public void notBefore(long millis) {
         earliest = millis;
     }
 
     /**
-     * The entry for writes that this node appends as the leader. It has the cluster's time if a write needs it, or has an
-     * idempotency key, which is kept for a day of that time.
+     * Builds the entry for writes that this node appends as the leader. It has the cluster time if a write needs it, or
+     * has an idempotency key, which is kept for a day of cluster time.
      *
-     * @param level the cluster's
+     * @param level the cluster's level
      */
     public Proposal stamp(List<Write> writes, long wallMillis, int level) {
         boolean needsTime = false;
@@ -94,13 +97,14 @@ public final class ClusterClock {
 
     private static boolean needsTime(Write write, int level) {
         if (write.command() instanceof Command.Compact) {
-            // Only for a token that may have expired. Members of 0.6.0 would not store the time.
+            // A compaction needs the time only if its token may have expired. Members of 0.6.0 would not store the
+            // time.
             return level >= Level.EIGHTH_RELEASE && write.token() != null && !TokenVersion.ROOT.equals(write.token());
         }
         return write.level() >= Level.EXPIRY || write.idempotencyKey() != null;
     }
 
-    /** Whether this node may say what time it is: it leads, and has applied what leaders before it have said. */
+    /** Whether this node may assign timestamps: it leads, and has applied the entries of all earlier leaders. */
     boolean isLeading() {
         return leadership.isEstablished();
     }

@@ -23,15 +23,18 @@ final class PendingWrite {
 
     final CompletableFuture<List<Outcome>> outcomes = new CompletableFuture<>();
 
-    /** Whether another member has sent it. It then goes into this node's log, or back to that member. */
+    /**
+     * Whether another member has forwarded this write. It is then appended to this node's log or refused, and never
+     * forwarded again.
+     */
     final boolean isForwarded;
 
-    /** When it came, by {@link Scheduler#nanoTime}. */
+    /** When the write was queued, by {@link Scheduler#nanoTime}. */
     final long since;
 
     final int bytes;
 
-    /** Its bytes and those of its outcome, as both pass the connection to the leader. */
+    /** The bytes of the write plus those of its outcome, as both cross the connection to the leader. */
     final long weight;
 
     final boolean sharesEntry;
@@ -41,25 +44,25 @@ final class PendingWrite {
     /** Fires at the deadline. */
     volatile Scheduler.Timeout timeout = () -> {};
 
-    /** Whether the lease or lock that a local client renews can still live; null for other writes. */
+    /** Whether the lease or lock that a local client renews may still be alive; null for other writes. */
     @Nullable BooleanSupplier canLive;
 
-    /** The level that the cluster needs for it. */
+    /** The cluster level that the write requires. */
     final int level;
 
-    /** The leader for which the members have confirmed that level. */
+    /** The window of the leader for which the members have confirmed {@link #level}. */
     @Nullable Window levelConfirmedFor;
 
-    /** The leader in whose log it may be. Only that leader's refusal makes this null again. */
+    /** The window of the leader whose log may contain the write. Only that leader's refusal resets it to null. */
     @Nullable Window sentTo;
 
-    /** Whether its deadline has passed. It then never goes back into the queue, or to another leader. */
+    /** Whether the deadline has passed. The write is then never requeued, or sent to another leader. */
     boolean isLate;
 
-    /** Why no leader has taken it so far; null while it has only waited for its turn. */
+    /** Why no leader has accepted the write so far; null while it has only waited for its turn. */
     @Nullable FailureException refusal;
 
-    /** Until when it waits for the next leader; null until it has missed one. */
+    /** Until when the write waits for a new leader; null until it first finds no leader that accepts it. */
     @Nullable Deadline patience;
 
     PendingWrite(List<Write> writes, long outcomeBytes, Deadline deadline, boolean isForwarded, long since) {
@@ -83,7 +86,7 @@ final class PendingWrite {
         deadline = deadline.postponedTo(movedAt);
     }
 
-    /** How long the leader may take for it. The queue ends a renewal earlier if it has to. */
+    /** The deadline with which the write is sent to the leader. The queue fails a renewal earlier if it has to. */
     Deadline deadlineForLeader() {
         return canLive == null ? deadline : deadline.latest();
     }
@@ -93,8 +96,8 @@ final class PendingWrite {
     }
 
     /**
-     * Whether short writes may pass it. A member's messages keep their places, as it forwards only a few MiB at a time. So do a node's own commands,
-     * on which locks and expiry depend.
+     * Whether small writes may overtake this one. Forwarded messages keep their place, as a member forwards only a few
+     * MiB at a time. So do a node's own commands, on which locks and expiry depend.
      */
     boolean givesWay() {
         return weight > LONG_BYTES && hasLocalValues();

@@ -35,7 +35,10 @@ public final class QueueMetrics {
                 "trivet.forward.wait", "How long writes waited until those before them were answered by the leader");
     }
 
-    /** A batch leaves the queue. A write that has waited for a leader does not count: these timers tell of the load. */
+    /**
+     * Records how long the writes of a batch were queued. Writes that waited for a leader are left out, as these timers
+     * measure load.
+     */
     void waited(Batch batch, boolean isAppended, long now) {
         for (PendingWrite write : batch) {
             if (write.patience == null) {
@@ -44,22 +47,22 @@ public final class QueueMetrics {
         }
     }
 
-    /** An entry with this many writes is proposed. */
+    /** Records the number of writes in a proposed entry. */
     void appending(int count) {
         entryWrites.record(count);
     }
 
-    /** A message with this many writes is sent. */
+    /** Records the number of writes in a message to the leader. */
     void forwarding(int count) {
         writes.record(count);
     }
 
-    /** @param failure null when the leader has answered the message */
+    /** @param failure null when the leader has responded to the message */
     void forwarded(int count, @Nullable Throwable failure) {
         (failure == null ? answered : Failure.causeOf(failure) != null ? notApplied : unknown).increment(count);
     }
 
-    /** Another node has sent this many writes. */
+    /** Counts writes that another node has forwarded to this one. */
     void received(int count) {
         received.increment(count);
     }

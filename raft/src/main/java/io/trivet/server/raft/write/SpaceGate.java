@@ -19,17 +19,18 @@ import java.util.stream.IntStream;
 
 /**
  * Refuses writes that add data, before they enter the leader's log, while a member has no space for them. Other writes
- * continue. So do locks: they expire, and a client that has waited for one asks again to get it. Thread-safe.
+ * continue. So do locks: they expire, and a client that has waited for one must repeat its request to get it.
+ * Thread-safe.
  */
 record SpaceGate(ClusterSpace space, Store store) {
-    /** To compact more revisions takes long, and is done in steps elsewhere. */
+    /** The most revisions that are compacted here. More would take long, and are compacted in steps elsewhere. */
     private static final int MAX_COMPACTED = 2_000;
 
     /**
      * Appends the commands that are allowed.
      *
      * @param append appends writes as one entry
-     * @return the outcomes of all, in their order; {@link Outcome.OutOfSpace} of those that were refused
+     * @return the outcomes of all writes, in order; {@link Outcome.OutOfSpace} for those that were refused
      */
     CompletableFuture<List<Outcome>> append(
             List<Write> writes, Function<List<Write>, CompletableFuture<List<Outcome>>> append) {
@@ -71,7 +72,7 @@ record SpaceGate(ClusterSpace space, Store store) {
                 : append.apply(List.of(Write.ownCompaction(revision, store.level())));
     }
 
-    /** A write that was done before, and is sent again, adds nothing and gets the answer of then. */
+    /** A retry of a write that was already applied passes: it adds no data, and gets its original outcome. */
     private boolean isRefused(Write write) {
         IdempotencyKey key = write.idempotencyKey();
         return addsData(write.command()) && (key == null || !store.mayHaveOutcome(key));

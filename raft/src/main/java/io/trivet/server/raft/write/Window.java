@@ -10,33 +10,40 @@ import org.jspecify.annotations.Nullable;
  * earlier batches are in flight, and then go together. Waiting costs little: the log is synced in order, so a later entry
  * is not committed before an earlier one anyway. A full batch waits only for {@link #BYTES_IN_FLIGHT}.
  *
- * <p>After an entry the leader lingers. Clients usually write again as soon as they are answered; without the pause they
- * would always miss the batch with the writes that have been waiting. The pause ends once as many writes wait as were
- * under way before, and at the latest after {@link #LINGER} of the time that the entry took. A lone writer never waits.
+ * <p>After an entry the leader lingers. Clients usually write again as soon as they get a response; without the pause
+ * they would always miss the batch with the writes that have been waiting. The pause ends once as many writes wait as
+ * were in flight before, and at the latest after {@link #LINGER} of the time that the entry took. A lone writer never
+ * waits.
  *
  * <p>Each new leader gets a new window, so that batches in flight to one that hangs hold nothing back. The lock of the
  * {@link WriteQueue} guards it.
  */
 final class Window {
-    /** With two, fewer writes would share the cost of each. */
+    /** With two entries in flight, fewer writes would share the cost of each. */
     private static final int ENTRIES_IN_FLIGHT = 1;
 
-    /** With one, the leader would usually start an entry while its answer to the previous message is still on the way. */
+    /**
+     * With one message in flight, the leader would usually start an entry while its response to the previous message is
+     * still in transit.
+     */
     static final int MESSAGES_IN_FLIGHT = 3;
 
-    /** Applies while a write needs an entry of its own, so that such entries share a sync. Each may take long to apply, and have a long outcome. */
+    /**
+     * The in-flight limit while a write needs an entry of its own, so that such entries share a sync. Each may take
+     * long to apply, and have a long outcome.
+     */
     static final int SOLITARY_IN_FLIGHT = 16;
 
     /** Limits the copies of large writes and outcomes: in messages, on the leader and in its log, which refuses all writes when its memory is full. */
     static final long BYTES_IN_FLIGHT = 4 << 20;
 
-    /** If it is shorter, many writers miss the next batch. */
+    /** The longest linger, as a fraction of the last entry's latency. With less, many writers miss the next batch. */
     private static final double LINGER = 0.6;
 
-    /** After a stall, the clients that were writing may have given up. */
+    /** Caps the linger: after a stall, the clients that were writing may have given up. */
     private static final long MAX_LINGER_NANOS = Duration.ofMillis(20).toNanos();
 
-    /** Null while this node knows none. */
+    /** The leader, or null while this node knows none. */
     final @Nullable Address leader;
 
     /** Whether the leader is this node. */
@@ -59,7 +66,7 @@ final class Window {
         this.closedBy = leader == null ? FailureException.noLeader("the cluster has no leader now") : null;
     }
 
-    /** Whether the next batch of these writes may go now. */
+    /** Whether the next batch of the waiting writes may be sent now. */
     boolean isOpenFor(Batch waiting) {
         boolean isFree = waiting.hasSolitary()
                 ? inFlight < SOLITARY_IN_FLIGHT
@@ -74,12 +81,15 @@ final class Window {
         lingersAfter = null;
     }
 
-    /** A batch has its outcomes. Returns whether the leader lingers now; {@link #endLinger} must then follow. */
+    /**
+     * Records that a batch has its outcomes. Returns whether the leader now lingers; the caller must then call
+     * {@link #endLinger} later.
+     */
     boolean answered(Batch batch, Batch waiting) {
         inFlight--;
         bytesInFlight -= batch.weight();
         expectedWrites = batch.size() + waiting.size();
-        // No client writes again because of an entry such as a compaction.
+        // An entry such as a compaction prompts no client to write again.
         lingersAfter = isHere && expectedWrites > 1 && !waiting.isFull() && batch.first().sharesEntry ? batch : null;
         return lingersAfter != null;
     }
@@ -94,7 +104,7 @@ final class Window {
         return Math.min((long) (entryNanos * LINGER), MAX_LINGER_NANOS);
     }
 
-    /** Ends the pause after an entry, but not a later one. */
+    /** Stops lingering after this batch. Does nothing if the leader now lingers after a later one. */
     void endLinger(Batch after) {
         if (after.equals(lingersAfter)) {
             lingersAfter = null;

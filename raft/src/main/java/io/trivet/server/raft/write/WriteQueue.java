@@ -26,21 +26,26 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that this node has to get into the leader's log. {@link #sendReady} takes them in batches to whichever node leads,
- * when the {@link Window} lets it.
+ * The writes that this node has to get into the leader's log. {@link #sendReady} sends them in batches to whichever
+ * node leads, when the {@link Window} allows it.
  *
  * <p>No write is ever appended twice. A batch goes back to the head of the queue only if it never reached the leader,
- * or the leader has refused it because it is changing. Any other failure goes to the clients. The commands that a leader
- * gives itself do not pass the queue: see {@link Proposer}.
+ * or the leader has refused it because the leadership is changing. Any other failure goes to the clients. A leader's
+ * own commands bypass the queue: see {@link Proposer}.
  *
- * <p>Thread-safe; nothing blocks. A batch is sent on the thread that one of its writes came from, on the one that completed
- * the previous batch or told of a new leader, or on the timer's. No future completes while the lock is held.
+ * <p>Thread-safe; nothing blocks. A batch is sent on the thread that one of its writes came from, on the one that
+ * completed the previous batch or reported a new leader, or on the timer's. No future completes while the lock is held.
  */
 public final class WriteQueue {
-    /** How soon a leader that has refused is asked again: it may have been unreachable for a moment, or not ready yet. */
+    /**
+     * The retry delay after a leader has refused a batch: it may have been unreachable for a moment, or not ready yet.
+     */
     static final Duration RETRY = Duration.ofMillis(50);
 
-    /** From when it first misses a leader, a write waits so many election timeouts: one until all notice, one to elect. */
+    /**
+     * How many election timeouts a write waits after it first finds no leader: one to detect the failure, and one to
+     * elect.
+     */
     private static final int ELECTIONS = 2;
 
     /** How often a renewal that is past its deadline checks whether it still has a leader. */
@@ -48,7 +53,7 @@ public final class WriteQueue {
 
     private static final long SHORT_BYTES = 1 << 10;
 
-    /** About so many bytes of long writes may wait ahead of a short one, such as a lease's renewal. */
+    /** Roughly how many bytes of large writes may be queued ahead of a small one, such as a lease renewal. */
     private static final long LONG_BYTES_AHEAD = 1 << 20;
 
     private final Scheduler scheduler;
@@ -63,12 +68,15 @@ public final class WriteQueue {
 
     private final Batch waiting = new Batch();
 
-    /** Long writes that have no place among the {@link #waiting} yet. */
+    /** Large writes that are not admitted to {@link #waiting} yet. */
     private final Batch deferred = new Batch();
 
     private Window window = new Window(null, false);
 
-    /** The writes that wait or are in flight. One in flight counts until it has really ended, also after its deadline. */
+    /**
+     * The number of writes that are queued or in flight. One in flight counts until it completes, even past its
+     * deadline.
+     */
     private int held;
 
     /** When a batch last got its outcomes, by {@link Scheduler#nanoTime}. */
@@ -80,7 +88,8 @@ public final class WriteQueue {
 
     /**
      * @param maxWrites how many writes may wait or be in flight; more are refused
-     * @param maxBytes while so many bytes wait, long writes are refused. Writes wait on after their clients have left
+     * @param maxBytes the queued bytes at which large writes are refused. Writes stay queued after their clients have
+     *     left
      */
     public WriteQueue(
             Scheduler scheduler,
@@ -126,7 +135,9 @@ public final class WriteQueue {
         return add(new PendingWrite(writes, 0, deadline, true, scheduler.nanoTime()), Runnable::run);
     }
 
-    /** @param thread sends the write if it need not wait, together with what is added until then */
+    /**
+     * @param thread sends the write if it need not wait, together with the writes that are added until the task runs
+     */
     private CompletableFuture<List<Outcome>> add(PendingWrite write, Executor thread) {
         Deadline deadline = write.deadline;
         boolean sends;
@@ -152,7 +163,10 @@ public final class WriteQueue {
         return write.outcomes;
     }
 
-    /** Why a write is not even added; null when it is. A message above the limit is added while the queue is empty. */
+    /**
+     * Why a write is refused without being queued; null if it is accepted. An empty queue accepts even a message above
+     * the limit.
+     */
     private @Nullable FailureException whyNotAdded(PendingWrite write) {
         if (write.isForwarded && !window.isHere) {
             return notLeading();
@@ -176,19 +190,25 @@ public final class WriteQueue {
         }
     }
 
-    /** Short writes are limited by their number. Local clients leave room for the members' windows, and for this node's own commands. */
+    /**
+     * Small writes are limited only by their number. Local clients leave headroom for the other members' windows, and
+     * for this node's own commands.
+     */
     private boolean hasMemoryFor(PendingWrite write) {
         long most = maxBytes + (write.hasLocalValues() ? 0 : 4 * Window.BYTES_IN_FLIGHT);
         return write.bytes <= SHORT_BYTES * write.writes.size() || waiting.bytes() + deferred.bytes() < most;
     }
 
-    /** Has to be called when there is a new leader, which the sender may know only a moment later. */
+    /**
+     * Must be called when the leader changes. Sends again a moment later, as the sender may not know the new leader
+     * yet.
+     */
     public void leaderChanged() {
         sendReady();
         timer.after(CachedRaftState.MAX_AGE.toNanos(), this::sendReady);
     }
 
-    /** Sends what may go now. */
+    /** Sends batches for as long as the window allows. */
     private void sendReady() {
         while (true) {
             Window to;
@@ -204,7 +224,8 @@ public final class WriteQueue {
             }
             long sentAt = scheduler.nanoTime();
             CompletableFuture<List<Outcome>> sent = send(batch, to, sentAt);
-            // If it has ended already, this loop sends the next: a recursion could be as deep as the queue is long.
+            // If the batch is already complete, this loop sends the next: a recursion could be as deep as the queue is
+            // long.
             Runnable next = sent.isDone() ? () -> {} : this::sendReady;
             sent.whenComplete((outcomes, failure) -> {
                 if (failure == null) {
@@ -217,7 +238,7 @@ public final class WriteQueue {
         }
     }
 
-    /** Asks which node leads, and opens a new window if that has changed. */
+    /** Opens a new window if the leader has changed. */
     private void followLeader() {
         Address leader = sender.leader();
         if (Objects.equals(leader, window.leader)) {
@@ -244,7 +265,7 @@ public final class WriteQueue {
         return window.isHere && !leadership.isEstablished();
     }
 
-    /** Takes the writes that may go now; none if they have to wait. */
+    /** Removes the next batch from the queue. It is empty if the writes have to wait. */
     private Batch takeBatch() {
         Batch batch = new Batch();
         if (!maySend()) {
@@ -301,7 +322,7 @@ public final class WriteQueue {
         });
     }
 
-    /** Puts the writes back if the failure says that another leader may take them, and otherwise tells their clients. */
+    /** Requeues the writes if the failure shows that another leader may take them, and otherwise fails them. */
     private void failed(Batch batch, Window to, Throwable failure, Runnable next) {
         Deque<PendingWrite> ended = new ArrayDeque<>();
         synchronized (this) {
@@ -317,9 +338,9 @@ public final class WriteQueue {
     }
 
     /**
-     * A leader that has refused a write gets nothing until the next {@link #retry}.
+     * Requeues a failed write if possible. A leader that has refused it is sent nothing until the next {@link #retry}.
      *
-     * @return whether the write waits again; if not, the caller tells its client of the failure
+     * @return whether the write was requeued; if not, the caller must fail it
      */
     private synchronized boolean putBackOrRelease(PendingWrite write, Window from, Throwable failure) {
         if (failure instanceof FailureException refusal && isForLeaderChange(refusal) && !write.isForwarded) {
@@ -334,7 +355,7 @@ public final class WriteQueue {
         return false;
     }
 
-    /** Has a write that was not appended wait at the head of the queue. Returns false if it is too late for that. */
+    /** Returns a write that was not appended to the head of the queue. Returns false if it is too late for that. */
     private boolean putBack(PendingWrite write) {
         if (write.isLate || isStopping) {
             return false;
@@ -372,8 +393,8 @@ public final class WriteQueue {
     }
 
     /**
-     * Runs at intervals while writes wait. It also finds a new leader of which the apply thread cannot tell, because it loads
-     * a snapshot.
+     * Runs periodically while writes are queued. It also finds a new leader that the apply thread cannot report,
+     * because it is loading a snapshot.
      */
     private void retry() {
         synchronized (this) {
@@ -390,8 +411,8 @@ public final class WriteQueue {
     }
 
     /**
-     * Asks the members whether they understand a write, while the others pass it. A leader raises the cluster's level then. A
-     * follower has to ask too, as a leader that is too old could not even read the message.
+     * Asks the members whether they support a write's level, while other writes overtake it. A leader then raises the
+     * cluster's level. A follower has to ask too, as a leader that is too old could not even decode the message.
      */
     private void confirmLevel(PendingWrite write, Window to) {
         level.require(write.level, write.deadline)
@@ -404,7 +425,7 @@ public final class WriteQueue {
                 });
     }
 
-    /** Lets a write whose level the members understand go to that leader. */
+    /** Requeues a write whose level the members have confirmed for that leader. */
     private synchronized void goOn(PendingWrite write, Window to) {
         boolean isRaised = !to.isHere || write.level <= level.current();
         if (!isRaised || !to.equals(window) || !putBack(write)) {
@@ -429,8 +450,9 @@ public final class WriteQueue {
     }
 
     /**
-     * A forwarded write ends with its message: only the connection knows whether the leader is silent, or this node busy. A renewal lasts
-     * for as long as it has its leader, and what it renews can live.
+     * Extends a write's deadline where that is allowed. A write that was sent to another leader times out with its
+     * message: only the connection knows whether the leader is silent, or this node busy. A renewal lasts for as long
+     * as its leader leads, and its lease or lock may be alive.
      */
     private synchronized Deadline postpone(PendingWrite write) {
         Window to = write.sentTo;
@@ -453,9 +475,9 @@ public final class WriteQueue {
     }
 
     /**
-     * Tells a client that its time is over. A write that only waits for its turn keeps it, so that a slow disk does not cost
-     * the renewal of a lease or the release of a lock. Its outcome is then unknown, as that of a write in flight. A deferred
-     * write is refused, as its client's next one would pass it.
+     * Fails a write at its deadline. A write that only waits for its turn stays queued, so that a slow disk does not
+     * lose the renewal of a lease or the release of a lock. Its outcome is then unknown, like that of a write in
+     * flight. A deferred write is refused, as its client's next write would overtake it.
      */
     private void expire(PendingWrite write) {
         FailureException refusal;
@@ -476,9 +498,9 @@ public final class WriteQueue {
     }
 
     /**
-     * Takes writes out of the queue. The timer's thread tells their clients, as the caller holds the lock.
+     * Removes writes from the queue. They are failed on the timer's thread, as the caller holds the lock.
      *
-     * @param failure for those that have no refusal of their own
+     * @param failure used for the writes that have no refusal of their own
      */
     private void giveUp(Predicate<PendingWrite> which, FailureException failure) {
         List<PendingWrite> ended = remove(which);

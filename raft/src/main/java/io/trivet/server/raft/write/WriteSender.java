@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the batches of a {@link WriteQueue} to the leader's log: {@link RaftSender} in a node, and a simulated Raft in
- * {@code bin/simulate}. It sends a batch once. Thread-safe; no method blocks.
+ * Delivers the batches of a {@link WriteQueue} to the leader's log: {@link RaftSender} in a node, and a simulated Raft
+ * in {@code bin/simulate}. It sends a batch once. Thread-safe; no method blocks.
  *
  * <p>The future of a batch has the outcomes in the order of the writes. It fails with {@link Failure.Unavailable} only if
  * none of them was appended or ever will be, because the queue may then send them again.
@@ -33,7 +33,10 @@ public interface WriteSender extends Proposer {
      */
     CompletableFuture<List<Outcome>> append(List<Write> writes);
 
-    /** Has another member append writes, as one message. Completes soon after the deadline, which a connection that moves may postpone. */
+    /**
+     * Forwards writes to the leader, as one message. Completes soon after the deadline at the latest, which may be
+     * extended while the connection makes progress.
+     */
     CompletableFuture<List<Outcome>> forward(Address leader, List<Write> writes, Deadline deadline);
 
     @Override
