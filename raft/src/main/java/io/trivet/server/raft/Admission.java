@@ -19,8 +19,8 @@ import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 
 /**
- * A node that is part of a cluster, and of which no member knows that it has lost writes: the result of the fourth phase of its start. It
- * listens to the other members, and refuses all messages of Raft.
+ * The result of the fourth phase of a start: the node is part of a cluster, and no member has evidence that it has lost
+ * writes. It listens to the other members, but still refuses all Raft messages.
  */
 public record Admission(
         Store store,
@@ -29,7 +29,10 @@ public record Admission(
         MemberNetwork network,
         Members members,
         MarkExchange marks) {
-    /** The only voter of a cluster elects itself while JRaft starts. */
+    /**
+     * This node's state while it starts. The vote is read live, as the only voter of a cluster elects itself while
+     * JRaft starts.
+     */
     private record Starting(Position position, RaftStorage storage) implements MarkExchange.Self {
         @Override
         public boolean hasVoted() {
@@ -38,7 +41,8 @@ public record Admission(
     }
 
     /**
-     * With {@code cluster.rejoin}, replaces a directory that was removed. That comes before any other use of its files.
+     * With {@code cluster.rejoin}, replaces the data directory of a removed member. Must run before any other use of
+     * its files.
      *
      * @throws Refusal when the node knows that it was removed, and it was not added again
      */
@@ -54,7 +58,8 @@ public record Admission(
     }
 
     /**
-     * Joins or forms a cluster unless the node has one, which may take for ever. Then asks the members for its acknowledged position.
+     * Joins or forms a cluster unless the node has one, which may take forever. Then asks the members for its
+     * acknowledged position.
      *
      * @throws Refusal as {@link JoinRules} and {@link MarkExchange} decide
      */

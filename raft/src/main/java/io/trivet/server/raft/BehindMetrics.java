@@ -8,8 +8,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Keeps a gauge of {@link TimeBehind} for this node, and on the leader for each member. It removes the other gauges,
- * because NaN means that a figure is unknown, and raises an alert. Used by one thread at a time.
+ * Keeps a gauge of {@link TimeBehind} for this node, and on the leader for each member. Other gauges are removed and
+ * not left at NaN, which means that the lag is unknown and raises an alert. Used by one thread at a time.
  */
 final class BehindMetrics implements Runnable {
     private static final String NAME = "trivet.raft.behind.seconds";

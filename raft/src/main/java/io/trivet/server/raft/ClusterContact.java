@@ -4,17 +4,17 @@ import io.trivet.server.raft.election.Contact;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Whether this node hears its cluster. {@link RaftService} knows it, and tests play it. */
+/** Whether this node is in contact with its cluster. Implemented by {@link RaftService}, and faked in tests. */
 public interface ClusterContact {
-    /** As {@link ReplicatedLog#staleness}. The node has reads confirmed by itself whenever no client does. */
+    /** See {@link ReplicatedLog#staleness}. While no client reads, the node runs read-index rounds by itself. */
     @Nullable Duration staleness();
 
-    /** As {@link io.trivet.server.raft.storage.DiskHealth#hang}. */
+    /** See {@link io.trivet.server.raft.storage.DiskHealth#hang}. */
     String hang();
 
     /**
-     * Finds out whom a node reaches that gets no read confirmed. The call blocks until the leader responds or is silent, or for up to a
-     * second for each other voter.
+     * Finds out which members this node reaches, for use when its reads are not confirmed. Blocks until the leader
+     * responds or times out, or for up to a second for each other voter.
      */
     Contact contact();
 }

@@ -32,8 +32,8 @@ record ClusterLog(Scheduler scheduler, WriteQueue writes, Reads reads, ClusterCl
     }
 
     /**
-     * Tells a timed request what its write has waited for. On the leader that is the disk while the log is writing, and otherwise
-     * the other members.
+     * Records in a timed request what its write has waited for. On the leader that is the disk while the log is
+     * writing, and otherwise the other members.
      */
     private CompletableFuture<Outcome> timed(Executor thread, Supplier<CompletableFuture<Outcome>> write) {
         if (!(thread instanceof TimedRequest) || !isLeader()) {

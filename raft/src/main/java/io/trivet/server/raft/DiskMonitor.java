@@ -20,14 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a node whose disk fails out of the way. A leader applies nothing that its own log has not synced, and acknowledges nothing that its
- * own store has not applied. So all writes would wait for its disk, while the followers hear it and ask for no election. It hands over:
+ * Keeps a node with a failing disk from stalling the cluster. A leader applies nothing that its own log has not synced,
+ * and acknowledges nothing that its own store has not applied. So all writes would wait for its disk, while the
+ * followers still get its heartbeats and start no election. The leader hands over:
  *
  * <ul>
  *   <li>when its log has not synced what a quorum has, for an election timeout and ten times as long as it usually takes,
  *   <li>when its store has been in one call for two election timeouts, and another voter has applied more,
  *   <li>when its syncs have been slow for five seconds, and those of a quorum are ten times as fast,
- *   <li>when its data is damaged. Such a node exits once the others commit entries without it: its repair may take long, or fail.
+ *   <li>when its data is corrupt. Such a node exits once the others commit entries without it: its repair may take
+ *       long, or fail.
  * </ul>
  *
  * <p>Has a thread of its own, which never waits for the disk.
@@ -44,8 +46,9 @@ final class DiskMonitor {
             Duration.ofMinutes(1).toNanos();
 
     /**
-     * For so long the others must be a quorum before a damaged node exits. One of them may have decided to exit just before, on a response
-     * that was half a second old, and it responds for another half.
+     * How long the other voters must have been a quorum before a corrupt node exits. One of them may have decided to
+     * exit just before, based on a response that was half a second old, and it keeps responding for another half
+     * second.
      */
     private static final long DISPENSABLE_FOR_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -57,33 +60,35 @@ final class DiskMonitor {
         /** For how many nanoseconds this node's log has been writing entries that a quorum has synced meanwhile. */
         long heldUpNanos();
 
-        /** Completes within about half a second. */
+        /** Asks the voters for their status. Completes within about half a second. */
         CompletableFuture<Voters> ask();
 
         /**
          * Hands over the leadership.
          *
-         * @param to null for the best voter that answers
+         * @param to null for the best voter that responds
          * @param patience how long the entries in flight may take
          */
         void handOver(@Nullable MemberView to, Duration patience);
     }
 
     /**
-     * How the voters do.
+     * The state of the voters.
      *
-     * @param own this node
-     * @param sound the other voters that can acknowledge entries, and are not damaged
-     * @param answering how many other voters answer
-     * @param waiting those that can acknowledge entries and are damaged too; they exit only after this node, as their ids are greater
-     * @param quorum how many voters make one
+     * @param own this node's status
+     * @param sound the other voters that can acknowledge entries, and are not corrupt
+     * @param answering how many other voters respond
+     * @param waiting the voters that can acknowledge entries but are corrupt too; they exit only after this node, as
+     *     their ids are greater
+     * @param quorum the size of a quorum
      */
     record Voters(MemberStatus own, List<MemberView> sound, int answering, List<MemberView> waiting, int quorum) {}
 
     /**
      * Since when the others have been a quorum without this node.
      *
-     * @param committedIndex this node's at that time; they show that they acknowledge entries by reaching it
+     * @param committedIndex this node's commit index at that time; the others show that they acknowledge entries by
+     *     reaching it
      */
     private record Dispensable(long since, long committedIndex) {}
 
@@ -131,7 +136,10 @@ final class DiskMonitor {
         this.slowHandoverAt = quickAt - BETWEEN_SLOW_HANDOVERS_NANOS;
     }
 
-    /** Returns how long until it has to be called again: a disk that does nothing now cannot have hung for too long before. */
+    /**
+     * Checks the disk, and returns the delay until the next check. That is longer for an idle disk, which cannot reach
+     * the hang threshold sooner.
+     */
     Duration check() {
         long now = scheduler.nanoTime();
         if (health.syncTime().compareTo(DiskHealth.SLOW_SYNC) <= 0) {
@@ -170,7 +178,10 @@ final class DiskMonitor {
         return true;
     }
 
-    /** Where all disks are slow, the others often finish first. An election would then only add an outage, as votes are synced too. */
+    /**
+     * Whether the log is held up for long enough to hand over. Where all disks are slow, the others often finish first.
+     * An election would then only add an outage, as votes are synced too.
+     */
     private boolean isHang(long heldUpNanos) {
         return heldUpNanos > patience.toNanos() && DiskHealth.isSlow(Duration.ofNanos(heldUpNanos), health.syncTime());
     }
@@ -179,7 +190,10 @@ final class DiskMonitor {
         return health.apply().nanos() > 2 * patience.toNanos();
     }
 
-    /** An entry that takes long does so on all members. No response may arrive if this node's I/O threads wait for the store too. */
+    /**
+     * Hands over if this node's store is stuck and behind the others: an entry that is merely slow is slow on all
+     * members. No response may arrive at all if this node's I/O threads wait for the store too.
+     */
     private void leaveStuck(Voters voters) {
         MemberView best = best(voters.sound());
         boolean isBehind = best == null
@@ -219,7 +233,10 @@ final class DiskMonitor {
         }
     }
 
-    /** Must be called with each response, as the others have to be a quorum in all of them. */
+    /**
+     * Whether the cluster can do without this node. Must be called with each probe, as the others have to be a quorum
+     * in every one.
+     */
     private boolean isDispensable(List<MemberView> staying, Voters voters, long askedAt) {
         if (staying.size() < voters.quorum()) {
             dispensable = null;
@@ -235,14 +252,19 @@ final class DiskMonitor {
                         >= voters.quorum();
     }
 
-    /** A median that has not changed for lack of writes says nothing of the disk as it is now. */
+    /**
+     * Whether recent syncs have been slow. A median that has not changed for lack of writes says nothing about the
+     * disk's current state.
+     */
     private boolean isSlow(long now) {
         return syncedAt - quickAt >= SLOW_FOR_NANOS
                 && now - syncedAt < SLOW_FOR_NANOS
                 && now - slowHandoverAt >= BETWEEN_SLOW_HANDOVERS_NANOS;
     }
 
-    /** With fewer quick voters than a quorum, each write would still wait for a slow one. */
+    /**
+     * Hands over if a quorum has much faster disks. With fewer fast voters, each write would still wait for a slow one.
+     */
     private void leaveSlow(Voters voters) {
         Duration own = voters.own().syncTime();
         List<MemberView> quick = voters.sound().stream()

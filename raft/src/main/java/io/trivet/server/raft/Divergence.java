@@ -37,7 +37,7 @@ final class Divergence implements DivergenceCheck.Log {
 
     /**
      * @param node has started, and receives no message yet
-     * @param leaveRaft has this node take no further part in Raft, and serve no linearizable read
+     * @param leaveRaft stops this node from taking part in Raft, and from serving linearizable reads
      */
     Divergence(
             RaftNode node,
@@ -93,7 +93,10 @@ final class Divergence implements DivergenceCheck.Log {
         return storage.log().soundEntry(index);
     }
 
-    /** JRaft cannot take back its own entries either, but it forgets at a restart that it has applied them. */
+    /**
+     * Stops the node after a conflict. If only Raft's own entries conflict, a restart is enough: JRaft cannot roll them
+     * back either, but does not remember after a restart that it has applied them.
+     */
     private void conflictAt(long index) {
         if (index <= Math.max(store.appliedIndex(), noted.index())) {
             stopForGood();
@@ -111,7 +114,7 @@ final class Divergence implements DivergenceCheck.Log {
         try {
             NodeIdentity self = folder.identity();
             folder.leave(self.with(State.DIVERGED, self.origin()));
-        } catch (IOException e) { // it finds the same again after its next start
+        } catch (IOException e) { // the divergence is found again after the next start
             LOG.error("cannot note in {} that the node has diverged: {}", folder.root(), Disk.reason(e));
         }
         Refusal diverged = IdentityRules.diverged(folder.identity(), folder.root());

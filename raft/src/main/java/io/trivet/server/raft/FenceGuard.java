@@ -7,7 +7,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds JRaft to this node's {@link Fence}. Thread-safe. */
+/**
+ * Enforces this node's {@link Fence} on JRaft. Until its log has passed the fence, the node must not vote for itself,
+ * nor follow a leader that the fence excludes. Thread-safe.
+ */
 final class FenceGuard implements RaftMeta.Permit {
     private static final Logger LOG = LoggerFactory.getLogger(FenceGuard.class);
 
@@ -17,14 +20,14 @@ final class FenceGuard implements RaftMeta.Permit {
     private volatile Runnable stands = () -> {};
     private volatile boolean hasRefused;
 
-    /** @param lastIndex of the log or the snapshot; must not block */
+    /** @param lastIndex the last index of the log or the snapshot; must not block */
     FenceGuard(Fence fence, NodeConfig.Address self, LongSupplier lastIndex) {
         this.fence = fence;
         this.self = self.toString();
         this.lastIndex = lastIndex;
     }
 
-    /** @param listener runs each time that this node stands, before it asks for a vote */
+    /** @param listener runs each time that this node becomes a candidate, before it asks for a vote */
     void onCandidacy(Runnable listener) {
         stands = listener;
     }
@@ -33,12 +36,18 @@ final class FenceGuard implements RaftMeta.Permit {
         return fence.isPassedAt(lastIndex.getAsLong());
     }
 
-    /** Past the fence JRaft refuses an old leader itself, and tells it the term. */
+    /**
+     * Whether to accept a leader's messages. Past the fence, JRaft refuses an old leader itself, and sends it the
+     * current term.
+     */
     boolean admitsLeader(long term) {
         return fence.admitsLeader(term) || isPassed();
     }
 
-    /** A node whose address was once the only voter needs no pre-vote, and JRaft elects it while it starts. Only this stops it. */
+    /**
+     * Refuses this node's vote for itself until it has passed the fence. A node whose address was once the only voter
+     * needs no pre-vote, and JRaft elects it while it starts. Only this check prevents that.
+     */
     @Override
     public boolean allowsVote(String candidate) {
         if (!candidate.equals(self)) {
@@ -53,7 +62,7 @@ final class FenceGuard implements RaftMeta.Permit {
         return true;
     }
 
-    /** Whether JRaft must not try again. Each attempt raises the term, which deposes the leader. */
+    /** Whether elections are suspended after a refused vote. Each attempt raises the term, which deposes the leader. */
     boolean holdsElections() {
         return hasRefused && !isPassed();
     }

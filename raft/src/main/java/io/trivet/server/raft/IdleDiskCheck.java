@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the disk of an idle node something to do, so that {@link DiskHealth} notices if it hangs. It sets the time of a directory and syncs that. A
- * frozen file system blocks the first, and a hanging device the second. Neither takes space. Needs a thread of its own.
+ * Probes the disk of an idle node, so that {@link DiskHealth} notices if it hangs. It sets the modification time of a
+ * directory and syncs it. A frozen file system blocks the first, and a hanging device the second. Neither takes space.
+ * Needs a thread of its own.
  */
 final class IdleDiskCheck implements Runnable {
     static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -40,7 +41,7 @@ final class IdleDiskCheck implements Runnable {
         try {
             Files.setLastModifiedTime(directory, FileTime.from(Instant.now()));
             Disk.syncFolder(directory);
-        } catch (IOException e) { // no hang; the log's next write decides whether the node can go on
+        } catch (IOException e) { // not a hang; the log's next write decides whether the node can continue
             LOG.debug("the idle disk could not be tried", e);
         } finally {
             health.idle().stop();

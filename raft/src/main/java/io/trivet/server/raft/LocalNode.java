@@ -14,15 +14,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node has from the first phase of its start, and all later ones need.
+ * The result of the first phase of a node's start, which all later phases need.
  *
  * @param folder locked by this process
- * @param version of this software, which other members see
- * @param fatal ends the process
+ * @param version the version of this software, which other members see
+ * @param fatal exits the process
  * @param waiting receives what the node is waiting for, until it serves
  * @param clients the I/O threads that serve clients
- * @param tls for the connections between members; null for connections without
- * @param closer closes what it is given when the node stops or does not start, the last one first
+ * @param tls secures the connections between members; null for plaintext
+ * @param closer closes what it is given, in reverse order, when the node stops or fails to start
  */
 public record LocalNode(
         Scheduler scheduler,
@@ -36,7 +36,7 @@ public record LocalNode(
         IoThreads clients,
         @Nullable TlsConnections tls,
         Consumer<AutoCloseable> closer) {
-    /** Returns a part, which is closed with the node. */
+    /** Registers a part to be closed with the node, and returns it. */
     public <T extends AutoCloseable> T opened(T part) {
         closer.accept(part);
         return part;
@@ -46,7 +46,7 @@ public record LocalNode(
         return opened(scheduler.timer(name));
     }
 
-    /** It does not listen yet. */
+    /** Creates the member network, which does not listen yet. */
     MemberNetwork network(PeerService peers) {
         return new MemberNetwork(scheduler, config, folder::identity, clients, tls, peers);
     }

@@ -41,7 +41,7 @@ final class LostTime {
         }
     }
 
-    /** Those after the last other applied entry with a time, oldest first. */
+    /** The times of the compactions after the last other applied entry with a time, oldest first. */
     private static Deque<Time> ofLastCompactions(SegmentedLog log, Store store) throws IOException {
         Deque<Time> times = new ArrayDeque<>();
         long applied = store.appliedIndex();

@@ -17,15 +17,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Has the leader ask its members for their status, and gives the answer to all that depend on it: the cluster's space
- * and level, the members' lag, the snapshots, the checks, and the leader's placement. Runs on one thread, at its {@link #INTERVAL}.
+ * Polls the members' status on the leader, and passes it to all that depend on it: the cluster's space and level, the
+ * members' lag, the snapshots, the checks, and the leader's placement. Runs on one thread, every {@link #INTERVAL}.
  */
 final class MemberMonitor implements Runnable {
     static final Duration INTERVAL = Duration.ofMillis(500);
 
     /**
-     * The lag and the snapshots get one of this many answers. {@link LagMonitor} logs each change, and
-     * {@link SnapshotSchedule} stops waiting for a member as soon as one of its answers is missing.
+     * The lag and the snapshots are updated only once in this many runs. {@link LagMonitor} logs each change, and
+     * {@link SnapshotSchedule} stops waiting for a member as soon as one of its responses is missing.
      */
     private static final int RUNS_FOR_LAG = 4;
 
@@ -42,7 +42,7 @@ final class MemberMonitor implements Runnable {
 
     /**
      * @param tasks receives each status while this node is an established leader; must not block
-     * @param thread runs this, and continues with the answers for the lag
+     * @param thread runs this monitor, and the updates of the lag
      */
     MemberMonitor(
             RaftContext context,
@@ -91,7 +91,7 @@ final class MemberMonitor implements Runnable {
             answer.thenAcceptAsync(this::updateLag, thread);
         }
         if (!space.shortage().isEmpty()) {
-            // It changes nothing. Without a new entry no member could take a snapshot, and delete the last.
+            // A no-op entry. Without a new entry, no member could take a snapshot and delete the previous one.
             proposer.proposeHere(new Command.Compact(0), Deadline.after(INTERVAL, context.scheduler()));
         }
     }

@@ -14,6 +14,6 @@ public interface MemberReports {
     /** Asks a member of level 7 for its report; fails if none comes by the deadline. */
     CompletableFuture<byte[]> ask(Member member, Deadline deadline);
 
-    /** Sets what gives this node's report. It must not block. */
+    /** Sets the supplier of this node's report. It must not block. */
     void answerWith(Supplier<CompletableFuture<byte[]>> report);
 }

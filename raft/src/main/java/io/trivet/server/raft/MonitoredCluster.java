@@ -41,7 +41,7 @@ record MonitoredCluster(RaftContext context, ClusterAdmin admin, RaftStorage sto
         });
     }
 
-    /** @param all the voters, this node too if it is one */
+    /** @param all the voters, including this node if it is one */
     static DiskMonitor.Voters voters(String self, MemberStatus own, List<MemberView> all) {
         List<MemberView> answering = all.stream()
                 .filter(view -> !view.member().id().equals(self))

@@ -30,7 +30,7 @@ public final class OfflineLog {
      *
      * @param raft a node's {@code raft} directory, which this call does not change
      * @param store a copy of that node's store
-     * @throws IOException when the log cannot be read, is damaged, or begins later than the store ends
+     * @throws IOException when the log cannot be read, is corrupt, or begins later than the store ends
      * @throws StoreException when the store cannot be written, or when the snapshot or an entry is not valid
      */
     public static void replay(Path raft, Store store) throws IOException {
@@ -45,8 +45,8 @@ public final class OfflineLog {
     }
 
     /**
-     * The same for a log that may be corrupt or missing. It stops before the first entry that cannot be read, so acknowledged writes may be
-     * left out.
+     * Like {@link #replay}, for a log that may be corrupt or missing. It stops before the first entry that cannot be
+     * read, so acknowledged writes may be left out.
      */
     public static void salvage(Path raft, Store store) throws IOException {
         Path log = DataFiles.log(raft);
@@ -61,8 +61,8 @@ public final class OfflineLog {
     }
 
     /**
-     * Brings a store that a crash has set back to where it was, before its node starts; see {@link AppliedFile}. Applies nothing if
-     * the log does not have that entry.
+     * Reapplies the entries that a store has lost in a crash, before its node starts; see {@link AppliedFile}. Applies
+     * nothing if the log does not have that entry.
      *
      * @param raft the node's {@code raft} directory, which this call does not change
      * @param committed the last entry that the node has applied

@@ -42,7 +42,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers other members' requests. What only the leader can do is done here or refused. A forwarded request is not
+ * Handles other members' requests. What only the leader can do is done here or refused. A forwarded request is not
  * forwarded again; otherwise two nodes that disagree on the leader could send it back and forth.
  *
  * <p>Runs on threads of the transport and never blocks them.
@@ -60,7 +60,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     private volatile String group = "";
     private volatile @Nullable Parts parts;
 
-    /** What answers the requests once this node is part of the cluster. */
+    /** The parts that handle requests once this node is part of the cluster. */
     record Parts(
             WriteQueue writes,
             Reads reads,
@@ -82,7 +82,10 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                             .handle((confirmed, failure) -> introduction(failure == null && !isVoterLeaving()));
         }
 
-        /** A removed node ends when its removal is confirmed. Until its vote is taken, the quorum may need it. */
+        /**
+         * Whether a removed member still has its vote. A removed node exits when its removal is confirmed, but until it
+         * has lost its vote, the quorum may need it.
+         */
         private boolean isVoterLeaving() {
             return !context.node().appliedVoters().all().stream().allMatch(context.members()::has);
         }
@@ -103,17 +106,20 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         this.folder = folder;
     }
 
-    /** This node belongs to a Raft group. */
+    /** Sets the Raft group to which this node belongs. */
     void admitted(String ofGroup) {
         group = ofGroup;
     }
 
-    /** From now on this node answers all requests of its group. */
+    /** From now on this node handles all requests of its group. */
     void ready(Parts started) {
         parts = started;
     }
 
-    /** Answers one kind of request from now on, also before the node is {@link #ready}. The handler must not block. */
+    /**
+     * Registers the handler for one kind of request, which is used even before the node is {@link #ready}. The handler
+     * must not block.
+     */
     void answer(PeerRequest.Kind kind, UnaryOperator<byte[]> handler) {
         handlers.put(kind, body -> done(PeerResponse.ok(handler.apply(body))));
     }
@@ -222,7 +228,10 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                 .thenApply(outcomes -> PeerResponse.ok(encoded(outcomes, writes.maxBytes())));
     }
 
-    /** A member forwards few writes that return much. But a record may have grown since it looked, and hundreds may return that. */
+    /**
+     * Encodes the outcomes within a memory limit. A member forwards only a few writes with large outcomes at a time.
+     * But a record may have grown since the member looked at it, and hundreds of writes may return it.
+     */
     private static byte[] encoded(List<Outcome> outcomes, long maxBytes) {
         byte[] bytes = OutcomeCodec.encode(outcomes, maxBytes);
         if (bytes == null) {

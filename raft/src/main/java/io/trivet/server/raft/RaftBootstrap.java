@@ -18,8 +18,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Creates the raft folder of a node whose store was restored: a snapshot of the store, and an empty log that continues
- * after it. An empty member that is added later receives that snapshot.
+ * Creates the raft directory of a node whose store was restored: a snapshot of the store, and an empty log that
+ * continues after it. An empty member that is added later receives that snapshot.
  */
 public final class RaftBootstrap {
     /**
@@ -36,7 +36,7 @@ public final class RaftBootstrap {
      * @param voters the Raft addresses of the cluster's first members
      * @param raft must not exist; has to be on the store's file system, as the snapshot consists of hard links
      * @param store was {@linkplain RestoredStore#rebase rebased}
-     * @param version of this software, written into the snapshot
+     * @param version the version of this software, written into the snapshot
      * @param known the digests of the store's files that need not be read again
      */
     public static void make(List<Address> voters, Path raft, Store store, String version, KnownDigests known)

@@ -68,7 +68,7 @@ final class RaftMetrics {
         register(storage.space());
     }
 
-    /** etcd has its indexes under the names of counters. */
+    /** Registers an index twice: as a gauge, and under etcd's name, where it is a counter. */
     private void index(
             String name, String description, CachedRaftState status, ToDoubleFunction<CachedRaftState> index) {
         metrics.gauge("trivet.raft." + name + ".index", description, status, index);
@@ -99,7 +99,7 @@ final class RaftMetrics {
                 known -> known.shortage().isEmpty() ? 0 : 1);
     }
 
-    /** The size of the files in a folder; NaN when it cannot be determined. */
+    /** The size of the files in a directory; NaN when it cannot be determined. */
     private static double bytes(Path folder) {
         try (Stream<Path> files = Files.list(folder)) {
             return files.mapToLong(file -> file.toFile().length()).sum(); // 0 for a file that was just deleted
@@ -138,7 +138,7 @@ final class RaftMetrics {
         }
     }
 
-    /** Forgets the members' lag, as this node does not lead. */
+    /** Resets the members' lag to unknown, as this node does not lead. */
     void reset() {
         lags.replaceAll((member, lag) -> Double.NaN);
     }

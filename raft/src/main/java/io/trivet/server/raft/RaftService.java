@@ -78,7 +78,10 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     private static final Duration REMOVAL_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
-    /** These threads send snapshots, and each keeps a direct buffer of 1 MiB. Their number must not follow the processors. */
+    /**
+     * These threads send snapshots, and each keeps a direct buffer of 1 MiB. Their number must not grow with the number
+     * of processors.
+     */
     private static final int RPC_THREADS = 4;
 
     private final LocalNode local;
@@ -113,12 +116,13 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     private final PeerReports reports;
 
     /**
-     * Starts JRaft, and builds the paths of reads and writes. Until {@link #takePart}, the node neither votes, nor asks for a vote, nor
-     * acknowledges an entry; only a cluster's single voter elects itself. From now on only the apply thread writes the store.
+     * Starts JRaft, and builds the paths of reads and writes. Until {@link #takePart}, the node neither votes, nor asks
+     * for a vote, nor acknowledges an entry; only a cluster's single voter elects itself. From now on only the apply
+     * thread writes the store. The order matters: the fence must guard the vote before JRaft starts.
      *
      * @param restartCheck as in {@link Takeovers}
      * @param audit as in {@link Rejoins}
-     * @throws RuntimeException when the log or the vote cannot be used
+     * @throws RuntimeException when the log or the hard state cannot be used
      */
     public RaftService(LocalNode local, Admission admitted, Supplier<String> restartCheck, Predicate<String> audit) {
         this.local = local;
@@ -276,7 +280,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     private void listen() {
         fence.onCandidacy(() -> admitted.members().standsWith(ownLog.committedMembers()));
         node.onApplied(index -> {
-            if (index > store.appliedIndex()) { // an entry of Raft itself, of which the applier is not told
+            if (index > store.appliedIndex()) { // one of Raft's own entries, which the applier does not see
                 timer.execute(this::reportApplied);
             }
         });
@@ -289,8 +293,9 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     }
 
     /**
-     * Has a new leader append an entry with its clock, which changes nothing. Two leaders of one term would otherwise have equal logs
-     * until a client writes, and {@link DivergenceCheck} could not tell them apart. A cluster's first term has the entry with its level.
+     * Appends a no-op entry with a new leader's clock. Two leaders of one term would otherwise have equal logs until a
+     * client writes, and {@link DivergenceCheck} could not tell them apart. A cluster's first term has the entry with
+     * its level.
      */
     private void signTerm() {
         if (context.leadership().isEstablished() && store.appliedIndex() > 0) {
@@ -329,7 +334,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 check);
     }
 
-    /** The checks of each message, and of the files and replicas. */
+    /** The checks on each message, and on the files and replicas. */
     public record Guards(RaftGuards messages, ReplicaCheck replicas) {}
 
     /** From now on the node votes, asks for votes, acknowledges entries, and responds to all requests of members. */
@@ -365,7 +370,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         local.opened(this::stopWork);
     }
 
-    /** The outcome of writes that are proposed and not applied by now is unknown. */
+    /** Stops accepting writes. The outcome of those that are proposed but not applied by now is unknown. */
     private void stopWork() {
         writes.stop();
         timer.close();
@@ -375,7 +380,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         SnapshotSchedule schedule = new SnapshotSchedule(
                 scheduler, node::snapshot, store, snapshots.own(), storage, storage.space(), config.raft());
         timer.every(SNAPSHOT_CHECK_INTERVAL, () -> {
-            reportApplied(); // JRaft does not tell how far a received snapshot has brought it
+            reportApplied(); // JRaft does not report the index of a snapshot that it has received
             if (ownLog.beginsWithOldCluster()) {
                 schedule.request();
             }
@@ -440,7 +445,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         return reports;
     }
 
-    /** What makes the members that are left a cluster of their own. */
+    /** Turns the surviving members into a cluster of their own. */
     public Takeovers takeovers() {
         return takeovers;
     }
@@ -466,12 +471,12 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         return storage.health().hang();
     }
 
-    /** Says that a file of the store is damaged. See {@link DiskMonitor} for when the node exits. */
+    /** Reports a corrupt file of the store. See {@link DiskMonitor} for when the node exits. */
     public void damaged(DamagedException found) {
         storage.health().damaged(found);
     }
 
-    /** Those of the store's files, as the snapshots have computed them. */
+    /** The digests of the store's files, as the snapshots have computed them. */
     public KnownDigests digests() {
         return snapshots.own().digests();
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class RepairMetrics {
     private RepairMetrics() {}
 
-    /** From the start on, so also while the node repairs itself. */
+    /** Registers the metrics that exist from the start, and so also while the node repairs itself. */
     public static void register(Metrics metrics, DataFolder folder) {
         metrics.gauge(
                 "trivet.data.damaged",

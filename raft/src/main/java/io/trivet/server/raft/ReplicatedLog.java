@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ReplicatedLog {
     /**
-     * Has a write committed and applied: by this node if it leads, and by the leader otherwise.
+     * Proposes a write, to be committed and applied: by this node if it leads, and by the leader otherwise.
      *
      * @param outcomeBytes the length of the records that it returns, which counts against what may be in flight
-     * @param deadline is {@linkplain Deadline#postponedTo postponed} while the write waits behind others that complete
+     * @param deadline is {@linkplain Deadline#postponedTo postponed} while the write is queued after others that keep
+     *     completing
      * @param thread runs the task that sends the write. If it is the connection's thread, all writes that arrive
      *     before the task runs are sent together; {@code Runnable::run} sends at once
      * @return its outcome. Fails with {@link Failure.Unavailable} when the write was certainly not applied and never
@@ -37,7 +38,7 @@ public interface ReplicatedLog {
      * Proposes the renewal of a lease or lock. A timeout would only cost its client that lease or lock, so the deadline is also postponed for as
      * long as this node has the leader that the renewal waits for.
      *
-     * @param canLive whether a response is still of use; asked after the deadline, on any thread, and must not block
+     * @param canLive whether a response is still of use; called after the deadline, on any thread, and must not block
      */
     CompletableFuture<Outcome> renew(Write write, Deadline deadline, BooleanSupplier canLive, Executor thread);
 
@@ -45,7 +46,7 @@ public interface ReplicatedLog {
      * Completes once the store on this node holds every write that was acknowledged anywhere before this call. Fails
      * with {@link Failure.Unavailable} when that cannot be confirmed, or with {@link Failure.Late} at the deadline.
      *
-     * @param deadline is postponed, if it may be, while this node is only slow
+     * @param deadline if extendable, is extended while this node is only slow
      * @param thread runs the task that begins the round. If it is the connection's thread, all reads that arrive before
      *     the task runs share the round; {@code Runnable::run} begins at once
      */
@@ -58,8 +59,9 @@ public interface ReplicatedLog {
     CompletableFuture<Void> revisionReached(long revision, Deadline deadline);
 
     /**
-     * Completes with the revision of the store after all entries that this node's log has now: with those that were
-     * acknowledged through other nodes, as far as they have arrived here, and without those that are proposed from now on.
+     * Completes with the revision of the store after all entries that this node's log has now: including those that
+     * were acknowledged through other nodes, as far as they have arrived here, and excluding those that are proposed
+     * from now on.
      *
      * @param thread as in {@link #readBarrier}
      * @return fails as {@link #readBarrier} when that is not known by the deadline
@@ -69,7 +71,7 @@ public interface ReplicatedLog {
     /** An upper bound for how stale this node's store is; null when nothing was confirmed since the start. */
     @Nullable Duration staleness();
 
-    /** The cluster's time, by which records and leases end: milliseconds, as far as this node knows. */
+    /** The cluster time in milliseconds, as far as this node knows. Records and leases expire by it. */
     long clusterMillis();
 
     /** Whether this node leads the cluster, as far as it knows. */

@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The second phase of a start: repairs its data if that is damaged; see the package {@code repair}. Meanwhile it has a network of its
- * own, on which the node tells its status and gives what is left of its log. Used by the thread that starts the node, which it blocks.
+ * The second phase of a start: repairs the node's data if it is corrupt; see the package {@code repair}. Meanwhile it
+ * has a network of its own, on which the node reports its status and serves its salvaged log. Used by the thread that
+ * starts the node, which it blocks.
  */
 public final class SelfRepair {
     private static final Logger LOG = LoggerFactory.getLogger(SelfRepair.class);
@@ -45,7 +46,7 @@ public final class SelfRepair {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
 
-    /** After so long without progress, the operator learns what else can be done. */
+    /** How long a repair may make no progress before the operator is advised of alternatives. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final Scheduler scheduler;
@@ -56,7 +57,7 @@ public final class SelfRepair {
     private final Inspection files;
     private final KnownMembers known;
 
-    /** The first of the damages, which messages name. */
+    /** The first corruption found, which messages name. */
     private final Damage damage;
 
     private volatile String doing = "";
@@ -73,8 +74,8 @@ public final class SelfRepair {
     }
 
     /**
-     * Returns how far the node has come, once it may go on with its start. A file may still be corrupt then, if repairs are off, or it has
-     * no other member. It is left to the start and the scrub to refuse that.
+     * Repairs the node if needed, and returns its position once it may continue to start. A file may still be corrupt
+     * then, if repairs are off, or it has no other member. It is left to the start and the scrub to refuse that.
      *
      * @throws IOException when the disk fails
      * @throws Refusal when the node cannot repair itself, was removed, or a takeover has left it out
@@ -115,7 +116,7 @@ public final class SelfRepair {
         }
     }
 
-    /** Null when the node has no other member, and cannot repair itself alone. */
+    /** Rebuilds the node's data. Returns null if the node has no other member, and cannot repair itself alone. */
     private @Nullable Repair rebuild() throws IOException, InterruptedException {
         PeerService peers = new PeerService(config, folder);
         try (MemberNetwork members = local.network(peers)) {

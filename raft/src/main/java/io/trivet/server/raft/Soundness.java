@@ -35,7 +35,7 @@ final class Soundness {
     /**
      * Must be called before the node takes part in Raft.
      *
-     * @param isolate has this node take no further part in Raft, and serve no linearizable read
+     * @param isolate stops this node from taking part in Raft, and from serving linearizable reads
      */
     static ReplicaCheck start(
             LocalNode local,
@@ -56,7 +56,7 @@ final class Soundness {
             isolate.run();
             Threads.execute(threads, () -> {
                 storage.health().damaged(damage);
-                folder.damage().add(damage); // other damage may have come first
+                folder.damage().add(damage); // another corruption may have been reported first
                 local.fatal().halt(damage.detail() + "; start the node again, and it repairs itself", null);
             });
         };
@@ -100,7 +100,10 @@ final class Soundness {
 
     private record Running(RaftContext context, RaftStorage storage, Store store, RaftLog log)
             implements MarkExchange.Self {
-        /** The store has a snapshot of the leader before the log knows of it. The term is read last: a later one may cut the log. */
+        /**
+         * The store has a snapshot of the leader before the log knows of it. The term is read last: a later one may
+         * truncate the log.
+         */
         @Override
         public Position position() {
             long lastIndex = Math.max(log.lastIndex(), store.appliedIndex());

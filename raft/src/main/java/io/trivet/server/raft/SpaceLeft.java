@@ -1,6 +1,8 @@
 package io.trivet.server.raft;
 
-/** How much space there is for old revisions. {@link RaftService} knows it; tests and the simulation play it. */
+/**
+ * How much space there is for old revisions. Implemented by {@link RaftService}, and faked in tests and the simulation.
+ */
 public interface SpaceLeft {
     /** How much of its disk this node may still use. */
     long freeBytes();

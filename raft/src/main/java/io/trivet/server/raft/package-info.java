@@ -8,7 +8,7 @@
  *   <li>{@code membership}, {@code snapshot}, {@code storage}, {@code peer}, {@code identity} and {@code node}.
  * </ol>
  *
- * <p>Each of them knows only those after it. Nothing here knows HTTP.
+ * <p>Each package depends only on those listed after it. Nothing here depends on HTTP.
  */
 @NullMarked
 package io.trivet.server.raft;

@@ -9,11 +9,11 @@ import java.util.function.LongSupplier;
  * one thread.
  */
 final class CheckPace {
-    /** Each so many reads and writes per second add a step's duration to the pause. */
+    /** For every this many reads and writes per second, the pause grows by the duration of one step. */
     private static final double OPERATIONS_PER_SECOND = 10;
-    /** A check may always take one such part of all cores, and a tenth of a single one. */
+    /** A check may always use 1/PARTS_OF_MACHINE of all cores, and a tenth of a single one. */
     private static final double PARTS_OF_MACHINE = 20;
-    /** A step may have taken long because the disk or the process was stalled. */
+    /** Caps the pause: a step may have taken long only because the disk or the process was stalled. */
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
     /** @param operations counts the store's reads and writes */
@@ -35,7 +35,10 @@ final class CheckPace {
         this.counted = load.operations().getAsLong();
     }
 
-    /** A digest keeps deleted data on disk. So it does not yield while space is tight, or the store has grown by a quarter. */
+    /**
+     * The pause after a step of the digest. A running digest keeps deleted data on disk, so it does not yield while
+     * space is tight, or once the store has grown by a quarter.
+     */
     Duration pauseAfterDigesting(long stepNanos) {
         Duration pause = pauseAfter(stepNanos);
         return load.isSpaceTight().getAsBoolean() || load.storeBytes().getAsLong() > maxStoreBytes
@@ -43,7 +46,7 @@ final class CheckPace {
                 : pause;
     }
 
-    /** The pause after a step that has just ended, by the load since the previous one ended. */
+    /** The pause after a step that has just finished, based on the load since the previous step. */
     Duration pauseAfter(long stepNanos) {
         long now = nanoTime.getAsLong();
         long count = load.operations().getAsLong();

@@ -27,21 +27,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in one {@link Command.Check}: it computes its digest, scrubs its files if that is asked for, and compares the digest with
- * those that the voters tell in their status. Its steps run on one thread; any may ask for its {@link #state}.
+ * This node's part in one {@link Command.Check}: it computes its digest, scrubs its files if that is asked for, and
+ * compares the digest with those that the voters report in their status. Its steps run on one thread; any may ask for
+ * its {@link #state}.
  */
 final class CheckRun {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaCheck.class);
     private static final long STEP_BYTES = 1 << 20;
     private static final Duration POLL = Duration.ofMillis(200);
 
-    /** For a voter that responds, and has not applied the entry. */
+    /** How long to wait for a voter that responds, but has not applied the check's entry. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    /** A voter that is down or far behind may tell its digest much later. */
+    /** The poll interval for late digests: a voter that is down or far behind may report its digest much later. */
     private static final Duration LATE_POLL = Duration.ofSeconds(5);
 
-    /** It loses the time of a compaction in a restart. Two of its nodes that restart together then agree with each other, and are wrong. */
+    /**
+     * This release loses the time of a compaction in a restart. Two of its nodes that restart together then agree with
+     * each other, and are wrong.
+     */
     private static final String UNRELIABLE_RELEASE = "0.6.";
 
     private final ReplicaCheck.Replica replica;
@@ -83,7 +87,7 @@ final class CheckRun {
         return workNanos.get();
     }
 
-    /** Returns how long until the next step; null after the last. */
+    /** Runs one step. Returns the delay until the next; null after the last. */
     @Nullable Duration step() {
         try {
             if (digest.isEmpty()) {
@@ -94,7 +98,7 @@ final class CheckRun {
             return compare(replica.voters().get());
         } catch (IOException | StoreException e) {
             if (e instanceof DamagedException damage) {
-                replica.health().damaged(damage); // before the status says that the check has ended
+                replica.health().damaged(damage); // before the status shows the check as finished
             }
             state = new Check(index, scrubs, false, Loading.NONE, "", false, state.verdict());
             LOG.info("the check at index {} has ended without a result: {}", index, e.getMessage());
@@ -102,13 +106,13 @@ final class CheckRun {
         }
     }
 
-    /** Takes at most half of a core, unless an operator waits for it. */
+    /** Advances the digest, using at most half of a core unless an operator waits for it. */
     private Duration digestSome() {
         long begun = replica.scheduler().nanoTime();
         String found = content.advance(STEP_BYTES);
         long nanos = replica.scheduler().nanoTime() - begun;
         workNanos.addAndGet(nanos);
-        // The first pass only gives the size for the progress. Its files may be gone when the digest ends.
+        // The first pass only gives the size for the progress. Its files may be gone when the digest is complete.
         if (scrubs && (pass == null || found != null)) {
             pass = replica.scrubber().begin();
         }
@@ -126,7 +130,7 @@ final class CheckRun {
             showProgress();
             return pace.pauseAfter(replica.scheduler().nanoTime() - begun);
         } else if (pass != null && pass.hasGaps()) {
-            throw new IOException("a file was not scrubbed"); // without a digest, no member calls it sound
+            throw new IOException("a file was not scrubbed"); // without a digest, no member reports it as intact
         } else {
             state = new Check(
                     index,
@@ -141,7 +145,10 @@ final class CheckRun {
         return Duration.ZERO;
     }
 
-    /** The content is about as long as the files, which are compressed but have some of it twice. */
+    /**
+     * Updates the progress. The content's size is estimated by that of the files, which are compressed but hold some of
+     * it twice.
+     */
     private void showProgress() {
         Loading files = pass == null ? Loading.NONE : pass.progress();
         long total = digest.isEmpty() ? Math.max(content.bytes(), files.totalBytes()) : content.bytes();
@@ -206,7 +213,7 @@ final class CheckRun {
         state = new Check(index, scrubs, false, Loading.NONE, digest, isCopy, verdict);
     }
 
-    /** Gives back what the store keeps for it. */
+    /** Releases what the store keeps for this run. */
     void close() {
         content.close();
     }

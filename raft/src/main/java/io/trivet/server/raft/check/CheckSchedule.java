@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Decides on the leader when the replicas are compared: after a member has started or loaded a snapshot, and otherwise as often as a
- * hundredth of the time allows, if anything was applied since. Thread-safe; nothing blocks.
+ * Decides on the leader when the replicas are compared: after a member has started or loaded a snapshot, and otherwise
+ * as often as a budget of 1% of the time allows, if anything was applied since. Thread-safe; nothing blocks.
  */
 public final class CheckSchedule {
     private static final int PART_OF_TIME = 100;
@@ -38,7 +38,7 @@ public final class CheckSchedule {
         this.busyAt = scheduler.nanoTime();
     }
 
-    /** Takes what the members have told the leader. */
+    /** Starts a check if the members' status shows that one is due. */
     public synchronized void update(ClusterStatus cluster) {
         List<MemberStatus> members = cluster.members().stream()
                 .map(MemberView::status)
@@ -56,7 +56,7 @@ public final class CheckSchedule {
         }
     }
 
-    /** A member that has not reached the last check yet will take part in that one. */
+    /** Whether a check is due. A member that has not reached the last check yet will still take part in that one. */
     private boolean isDue(List<MemberStatus> members, Duration idle) {
         long last = members.stream()
                 .mapToLong(member -> member.check().index())

@@ -8,11 +8,11 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The digests of the voters at one log entry, and what they prove of one replica. Immutable.
+ * The digests of the voters at one log entry, and what they prove about one replica. Immutable.
  *
  * @param own the digest of that replica
- * @param voters how many there are
- * @param told by the ids of the voters that have told theirs, this node too if it votes
+ * @param voters the number of voters
+ * @param told the checks that voters have reported, by their ids; includes this node if it votes
  * @param self the id of this node
  * @param unreliable the ids of voters whose release can lose a part of its state in a restart
  */

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins a {@link CheckRun} for each {@link Command.Check} that the store applies, and ends the one before. These and the {@link Scrubber}
- * share a thread of their own. Thread-safe; nothing blocks.
+ * Starts a {@link CheckRun} for each {@link Command.Check} that the store applies, and aborts the previous one. These
+ * and the {@link Scrubber} share a thread of their own. Thread-safe; nothing blocks.
  */
 public final class ReplicaCheck implements ChangeListener, AutoCloseable {
     private static final Duration FIRST_SCRUB = Duration.ofSeconds(1);
@@ -30,8 +30,8 @@ public final class ReplicaCheck implements ChangeListener, AutoCloseable {
      *
      * @param self the id of this node
      * @param snapshots its {@code raft/snapshot}
-     * @param voters asks them for their status; blocks for half a second at most
-     * @param stop has the node stop serving, and exit
+     * @param voters asks the voters for their status; blocks for half a second at most
+     * @param stop makes the node stop serving, and exit
      */
     public record Replica(
             Scheduler scheduler,
@@ -101,7 +101,7 @@ public final class ReplicaCheck implements ChangeListener, AutoCloseable {
         }
     }
 
-    /** The last digest was of other content. */
+    /** Drops the last run, as its digest was of the store's previous content. */
     @Override
     public void replaced() {
         run = null;

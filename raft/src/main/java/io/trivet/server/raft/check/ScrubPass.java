@@ -26,13 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One reading of all files that a node has at its beginning, from the disk itself. A file that was deleted in the usual way since is passed
- * over. The order is random, so a node that restarts often reads all of them too. Used by one thread.
+ * One pass over all files that a node has when the pass begins, read from the disk itself. A file that was deleted in
+ * the usual way since is skipped. The order is random, so even a node that restarts often reads all of them. Used by
+ * one thread.
  */
 final class ScrubPass {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubPass.class);
 
-    /** Throws if a file is damaged. */
+    /** Reads a file, and throws if it is corrupt. */
     @FunctionalInterface
     private interface Reading {
         void run() throws IOException;
@@ -72,7 +73,7 @@ final class ScrubPass {
         }
     }
 
-    /** The snapshot shares most of its files with the store. */
+    /** Adds the snapshot's own files. It shares most of its files with the store. */
     private void addSnapshot() {
         try {
             whileNewest(DataFiles.newestSnapshot(snapshots()), () -> {
@@ -109,7 +110,10 @@ final class ScrubPass {
         }
     }
 
-    /** JRaft deletes a snapshot only after the next one has its name. */
+    /**
+     * Reads from a snapshot, and ignores a failure if it is no longer the newest. JRaft deletes a snapshot only after
+     * the next one has its name.
+     */
     private void whileNewest(long index, Reading reading) throws IOException {
         try {
             reading.run();
@@ -124,7 +128,10 @@ final class ScrubPass {
         return steps.isEmpty();
     }
 
-    /** Whether a file could not be read, for a reason that proves no damage. Such a pass does not show that the node is sound. */
+    /**
+     * Whether a file could not be read, for a reason that does not prove corruption. Such a pass does not show that the
+     * node is intact.
+     */
     boolean hasGaps() {
         return unread > 0;
     }
@@ -133,7 +140,10 @@ final class ScrubPass {
         return progress;
     }
 
-    /** Reads the next file. Returns its damage; null when it is sound, or leaves a {@linkplain #hasGaps gap}, of which the first is logged. */
+    /**
+     * Reads the next file, and returns its corruption. Returns null if the file is intact, or leaves a
+     * {@linkplain #hasGaps gap}; the first gap is logged.
+     */
     @Nullable Damage step() {
         Step step = steps.remove(steps.size() - 1);
         progress = progress.plus(step.bytes());
@@ -142,7 +152,7 @@ final class ScrubPass {
         } catch (IOException | StoreException e) {
             if (e instanceof DamagedException || e instanceof DamagedLogException || Disk.isUnreadable(e)) {
                 return Damage.of(step.kind(), e.getMessage());
-            } else if (unread++ == 0 && !Thread.currentThread().isInterrupted()) { // otherwise the node stops
+            } else if (unread++ == 0 && !Thread.currentThread().isInterrupted()) { // else the node stops
                 LOG.warn("a file of the {} was not scrubbed: {}", step.kind().apiName(), e.getMessage());
             }
         }

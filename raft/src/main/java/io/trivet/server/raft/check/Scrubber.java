@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a node's files again and again, so that damage is found while the other members have sound copies. A pass takes ten seconds, and
- * one more for each MiB after the first 32. It ends with the first damage. Used by one thread.
+ * Reads a node's files repeatedly, so that corruption is found while the other members have intact copies. A pass takes
+ * ten seconds, and one more for each MiB after the first 32. It stops at the first corruption. Used by one thread.
  */
 public final class Scrubber {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
@@ -26,14 +26,17 @@ public final class Scrubber {
     private static final long QUICK_BYTES = 32 << 20;
     private static final long BYTES_PER_SECOND = 1 << 20;
 
-    /** Files are read one after the other until they are worth such a pause. */
+    /** Files are read back to back until they have earned a pause of this length. */
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
 
     private final Supplier<ScrubPass> passes;
     private final DiskHealth health;
     private final DamageNote note;
 
-    /** What was found in files before this start, and not repaired. The first pass finds that again at once, or it is gone. */
+    /**
+     * The corruption that was found in files before this start, and not repaired. The first pass runs without pauses,
+     * and either finds it again or shows that it is gone.
+     */
     private List<Damage> noted;
 
     private @Nullable ScrubPass pass;
@@ -47,7 +50,7 @@ public final class Scrubber {
         this.noted = all.stream().allMatch(damage -> damage.kind().isOfFile()) ? all : List.of();
     }
 
-    /** Returns how long until it has to be called again. */
+    /** Reads the next files, and returns the delay until the next call. */
     public Duration step() {
         if (health.damage() != null) {
             return SHORTEST_PASS;
@@ -64,18 +67,18 @@ public final class Scrubber {
         return before.totalBytes() == 0 || (current.isDone() && current.hasGaps()) ? SHORTEST_PASS : pause;
     }
 
-    /** The share of a pass's time that some of its bytes have. */
+    /** The share of a pass's duration that corresponds to a number of bytes. */
     static Duration pause(long bytes, long totalBytes) {
         double seconds = SHORTEST_PASS.toSeconds() + (double) Math.max(0, totalBytes - QUICK_BYTES) / BYTES_PER_SECOND;
         return Duration.ofMillis(Math.round(1000 * seconds * (double) bytes / (double) Math.max(1, totalBytes)));
     }
 
-    /** A pass beside the one in the background, for {@link #step(ScrubPass)}. */
+    /** Begins a pass in addition to the background one, for {@link #step(ScrubPass)}. */
     ScrubPass begin() {
         return passes.get();
     }
 
-    /** Reads the next file of a pass. Returns false when the pass has ended. */
+    /** Reads the next file of a pass. Returns false when the pass is over. */
     boolean step(ScrubPass of) {
         if (of.isDone() || health.damage() != null || Thread.currentThread().isInterrupted()) {
             return false;
@@ -103,7 +106,7 @@ public final class Scrubber {
         }
     }
 
-    /** When a pass last read all files and found no damage, by the wall clock; 0 before the first. Any thread. */
+    /** When a pass last read all files and found no corruption, by the wall clock; 0 before the first. Thread-safe. */
     public long finishedMillis() {
         return finishedMillis;
     }

@@ -1,4 +1,7 @@
-/** Finds damage while a node runs: reads its files ({@link Scrubber}), and compares its replica with the others ({@link ReplicaCheck}). */
+/**
+ * Finds corruption while a node runs: reads its files ({@link Scrubber}), and compares its replica with the others
+ * ({@link ReplicaCheck}).
+ */
 @NullMarked
 package io.trivet.server.raft.check;
 

@@ -1,11 +1,13 @@
 package io.trivet.server.raft.election;
 
-/** How a node that gets no read confirmed stands with the other members. */
+/** The connectivity of a node whose reads are not confirmed. */
 public enum Contact {
-    /** The leader answers it, and it follows the leader's log. No other node would serve its clients better. */
+    /** The leader responds, and the node follows its log. No other node would serve its clients better. */
     LEADER,
-    /** The others may serve without it. They may as well have lost their power: it cannot tell. */
+    /**
+     * The node may be partitioned, and the others may serve without it. They may also have lost power: it cannot tell.
+     */
     CUT_OFF,
-    /** The processes of so many voters have ended that no leader can be elected. */
+    /** Too many voters' processes have exited for a leader to be elected. */
     NO_MAJORITY
 }

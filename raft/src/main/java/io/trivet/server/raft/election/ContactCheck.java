@@ -22,7 +22,7 @@ final class ContactCheck {
     private final Duration patience;
 
     /**
-     * @param deadlines those of a read round, so that a node which is only busy still reaches its leader
+     * @param deadlines the deadlines of a read round, so that a node which is only busy still reaches its leader
      * @param patience how long a node that is behind may apply nothing
      */
     ContactCheck(
@@ -38,7 +38,7 @@ final class ContactCheck {
         this.patience = patience;
     }
 
-    /** Blocks until the leader responds or is silent, or for up to a second for each other voter. */
+    /** Blocks until the leader responds or times out, or for up to a second for each other voter. */
     Contact check() {
         Address leader = voter.leader();
         if (leader == null) {
@@ -55,8 +55,8 @@ final class ContactCheck {
     }
 
     /**
-     * To hear the leader is not enough: this node's own messages may be lost, or it may apply nothing, because its disk hangs or it
-     * waits for a snapshot.
+     * Whether this node follows the leader's log. Receiving heartbeats is not enough: this node's own messages may be
+     * lost, or it may apply nothing, because its disk hangs or it waits for a snapshot.
      */
     static boolean follows(MemberStatus leader, long applied, boolean isApplying) {
         return leader.role() == Role.LEADER && (isApplying || applied >= leader.appliedIndex());

@@ -13,10 +13,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a leader elected before the election timeout has passed: when the old one's process has ended, and when members
+ * Elects a leader before the election timeout has passed: when the old leader's process has exited, and when members
  * start while there is no leader. This node asks the other voters whether they would vote for it (a pre-vote; Ongaro's
- * dissertation, 9.6), and begins an election when a majority would. Voters that hear a leader refuse, so a node that alone
- * has lost its connection, or was restarted alone, disturbs no leader.
+ * dissertation, 9.6), and begins an election when a quorum would. Voters that are in contact with a leader refuse, so a
+ * node that alone has lost its connection, or was restarted alone, disturbs no leader.
  *
  * <p>Raft is safe whenever an election begins, and the election itself is JRaft's. If none comes of this, the election
  * timeout decides. Everything but {@link #grants} runs on the timer's thread.
@@ -25,7 +25,7 @@ final class EarlyElection {
     private static final long FIRST_PAUSE = Duration.ofMillis(10).toNanos();
     private static final long LOOK_INTERVAL = Duration.ofMillis(20).toNanos();
 
-    /** Less than {@link SupportedCandidate#HOLD}, so that a voter that supports this node goes on with it. */
+    /** Less than {@link SupportedCandidate#HOLD}, so that a voter that supports this node keeps supporting it. */
     private static final long MAX_PAUSE = Duration.ofMillis(50).toNanos();
 
     /** The head start of each voter with a smaller address: enough for its pre-vote. */
@@ -37,17 +37,17 @@ final class EarlyElection {
         void after(long nanos, Runnable task);
     }
 
-    /** Whether the process of the leader of a term has ended. May block for a second. */
+    /** Whether the process of the leader of a term has exited. May block for a second. */
     @FunctionalInterface
     interface Check {
         boolean hasEnded(Address leader, long term);
     }
 
     /**
-     * The cluster has no leader.
+     * A period without a leader.
      *
-     * @param former the leader whose process has ended; null if this node knows of none
-     * @param term the one that this node was in
+     * @param former the leader whose process has exited; null if this node knows of none
+     * @param term the term that this node was in
      * @param since when it was noticed, by the monotonic clock
      */
     private record MissingLeader(@Nullable Address former, long term, long since) {}
@@ -74,12 +74,12 @@ final class EarlyElection {
         this.scheduler = scheduler;
     }
 
-    /** This node takes part in Raft from now on, or has found that there is no leader. */
+    /** Called when this node starts to take part in Raft, or finds that there is no leader. */
     void started() {
         begin(new MissingLeader(null, voter.term(), scheduler.nanoTime()));
     }
 
-    /** The connection from the leader was closed. */
+    /** Called when the connection from the leader was closed. */
     void connectionLost() {
         Address leader = voter.leader();
         if (leader != null && !leader.equals(voter.self())) {
@@ -88,8 +88,8 @@ final class EarlyElection {
     }
 
     /**
-     * Looks whether the leader's process has ended, until it is heard again. On a busy machine the kernel closes the socket at
-     * which it listens later than its connections.
+     * Polls whether the leader's process has exited, until a leader sends something again. On a busy machine the kernel
+     * closes the listening socket later than the connections.
      */
     private void look(MissingLeader suspected) {
         if (!isOpen(suspected)) {
@@ -164,14 +164,14 @@ final class EarlyElection {
     }
 
     /**
-     * Whether to grant another voter's pre-vote. JRaft refuses it if it has heard the leader within an election timeout,
-     * and otherwise supports any number of candidates.
+     * Whether to grant another voter's pre-vote. JRaft refuses it if it has had a message from the leader within an
+     * election timeout, and otherwise supports any number of candidates.
      *
-     * @param granted JRaft's answer
+     * @param granted JRaft's decision
      */
     boolean grants(PreVote request, boolean granted) {
         Address candidate = request.candidate();
-        if (isLeader()) { // it steps down by itself when it reaches no majority
+        if (isLeader()) { // a leader steps down by itself when it reaches no quorum
             voter.connect(candidate);
             return false;
         }

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a leader elected when this node starts, and when the connection from the leader tells that its process has
- * ended. Has a thread of its own, as JRaft's lock and connecting may block it.
+ * Starts an early election when this node starts, and when the connection from the leader shows that its process has
+ * exited. Has a thread of its own, as JRaft's lock and connecting may block it.
  */
 public final class Elections implements PreVoteRules, AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -53,12 +53,15 @@ public final class Elections implements PreVoteRules, AutoCloseable {
         thread.every(INTERVAL, this::standWhileLeaving);
     }
 
-    /** This node takes part in Raft from now on. */
+    /** Called when this node starts to take part in Raft. */
     public void started() {
         after(0, election::started);
     }
 
-    /** A closed timer would run the task here and now, and still runs those that it has. */
+    /**
+     * Schedules a task unless closed. A closed timer would run a new task on the caller's thread, and still runs those
+     * that it has.
+     */
     private void after(long nanos, Runnable task) {
         if (!isClosed) {
             thread.after(nanos, () -> {
@@ -77,7 +80,7 @@ public final class Elections implements PreVoteRules, AutoCloseable {
         return ended;
     }
 
-    /** Followers need no connections to each other until they ask for votes. */
+    /** Connects to the other voters in advance, as followers exchange nothing until they ask for votes. */
     private void connect() {
         if (voter.hearsLeader()) {
             voter.voters().all().stream()
@@ -107,7 +110,7 @@ public final class Elections implements PreVoteRules, AutoCloseable {
         return context.node().log().lastSynced();
     }
 
-    /** As {@link ContactCheck#check}. */
+    /** See {@link ContactCheck#check}. */
     public Contact contact() {
         return contact.check();
     }

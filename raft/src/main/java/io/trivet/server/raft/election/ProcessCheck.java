@@ -9,8 +9,8 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 
 /**
- * Finds out whether a member's process has ended: then its machine refuses connections. A process that hangs still has
- * them accepted by its kernel, and a machine that is down, or cut off, does not answer: neither counts as ended.
+ * Finds out whether a member's process has exited: its machine then refuses connections. The kernel still accepts them
+ * for a process that hangs, and a machine that is down or partitioned does not respond: neither counts as exited.
  */
 final class ProcessCheck {
     private static final int CONNECT_MILLIS = 200;
@@ -18,7 +18,7 @@ final class ProcessCheck {
     /** Within this time a proxy closes a connection if there is no node behind it. A member waits for what it is sent. */
     private static final int CLOSE_MILLIS = 50;
 
-    /** While a process ends, its kernel may accept a connection and then close it. */
+    /** While a process exits, its kernel may accept a connection and then close it. */
     private static final int ATTEMPTS = 3;
 
     private ProcessCheck() {}

@@ -7,15 +7,16 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one candidate that this node supports while there is no leader. If two candidates got pre-votes of a majority, the votes
- * could be split, and the next election would come only after a timeout. At first a node supports itself. It gives way
- * to the first candidate that has a longer log, or an equal one and a smaller address, and then supports no other while
- * that one goes on asking. A candidate that gives way asks no more, so all come to support the same one. Thread-safe.
+ * The one candidate that this node supports while there is no leader. If two candidates got pre-votes from a quorum,
+ * the votes could be split, and the next election would come only after a timeout. At first a node supports itself. It
+ * yields to the first candidate that has a longer log, or an equal one and a smaller address, and then supports no
+ * other while that one keeps asking. A candidate that yields stops asking, so all come to support the same one.
+ * Thread-safe.
  */
 final class SupportedCandidate {
     /**
-     * How long to support a candidate that asks no more: it may have a majority, and then its election has to reach the
-     * others, for which two disks have to sync its vote.
+     * How long to support a candidate that has stopped asking: it may have a quorum, and then its election has to reach
+     * the others, for which two disks have to sync its vote.
      */
     static final long HOLD = Duration.ofMillis(200).toNanos();
 
@@ -31,7 +32,7 @@ final class SupportedCandidate {
         this.scheduler = scheduler;
     }
 
-    /** A term begins in which there is no leader. */
+    /** Records that a term has no leader. */
     synchronized void begin(long inTerm) {
         if (inTerm != term) {
             term = inTerm;
@@ -39,7 +40,7 @@ final class SupportedCandidate {
         }
     }
 
-    /** Whether this node supports no candidate yet, and may stand itself. */
+    /** Whether this node supports no candidate yet, and may be a candidate itself. */
     synchronized boolean mayStand(long inTerm) {
         if (inTerm != term) { // the election that has led to this term may still have a winner
             decide(null, inTerm);
@@ -67,7 +68,7 @@ final class SupportedCandidate {
      * Whether to support another candidate.
      *
      * @param last the last entry of the candidate's log
-     * @param own that of this node's log
+     * @param own the last entry of this node's log
      */
     synchronized boolean supports(Address other, long inTerm, EntryId last, EntryId own) {
         int longer = last.compareTo(own);

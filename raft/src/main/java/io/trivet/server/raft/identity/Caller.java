@@ -6,11 +6,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node that has opened one connection to this one. A node before 0.8.0 does not greet, and keeps a wrong connection until the other side
- * closes it. So its requests have to show whom it means. Thread-safe.
+ * The node that has opened one connection to this one. A node before 0.8.0 sends no greeting, and keeps a wrong
+ * connection until the other side closes it. So its requests have to show which node it expects. Thread-safe.
  */
 public final class Caller {
-    /** Longer than a follower usually takes to learn of a new leader. */
+    /**
+     * How long a caller may ask for the read index in vain: longer than a follower usually takes to learn of a new
+     * leader.
+     */
     private static final Duration LEADER_CHANGE = Duration.ofSeconds(2);
 
     private final Scheduler scheduler;
@@ -28,13 +31,13 @@ public final class Caller {
         return isMisdirected;
     }
 
-    /** Returns the response, which also a misdirected caller gets. */
+    /** Checks the caller's greeting, and returns the response. A misdirected caller gets it too. */
     public Identity greets(Greeting greeting) {
         judged(check.accepts(greeting));
         return check.own();
     }
 
-    /** It has sent a message of Raft, which names a group and two addresses. */
+    /** Checks a Raft message from the caller, which names a group and two addresses. */
     public void addresses(String group, String from, String to) {
         if (!isVerified) {
             judged(check.accepts(group, from, to));
@@ -46,7 +49,10 @@ public final class Caller {
         isMisdirected = !isAccepted;
     }
 
-    /** It has asked for the read index, which names no recipient. One that keeps asking in vain takes this node for the leader. */
+    /**
+     * Records a request for the read index, which names no recipient. A caller that keeps asking in vain mistakes this
+     * node for the leader.
+     */
     public void askedAsFollower(boolean isServed) {
         if (isVerified) {
             return;

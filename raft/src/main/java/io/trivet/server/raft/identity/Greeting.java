@@ -13,8 +13,8 @@ public record Greeting(Identity sender, String raft, String id) {
     private static final int VERSION = 1;
 
     /**
-     * Whether a node is the one that is meant. Either its address or its id is enough: the sender may have missed a change of the members,
-     * and a configuration may spell an address in another way.
+     * Whether a node is the intended recipient. Either its address or its id is enough: the sender may have missed a
+     * change of the members, and a configuration may spell an address in another way.
      */
     boolean isFor(Identity node) {
         return sender.cluster().equals(node.cluster()) && (raft.equals(node.raft()) || id.equals(node.id()));

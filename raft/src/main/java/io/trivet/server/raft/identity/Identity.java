@@ -6,7 +6,7 @@ import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 
 /**
- * Who a node says that it is.
+ * The identity that a node claims.
  *
  * @param formation the id of its {@link Formation}; empty until it is part of one
  * @param raft its address in the list of members; empty if a node before 0.8.0 does not list itself

@@ -25,7 +25,7 @@ public final class IdentityCheck {
     private final Supplier<NodeIdentity> directory;
     private volatile Supplier<Membership> members = () -> Membership.NONE;
 
-    /** The lines that the log has, each with the address that was meant. */
+    /** The lines that were logged, each with the intended address. */
     private final Map<String, String> logged = new ConcurrentHashMap<>();
 
     /** @param directory the current identity of this node's data directory */
@@ -34,7 +34,7 @@ public final class IdentityCheck {
         this.directory = directory;
     }
 
-    /** From now on the cluster's list of members precedes that of the configuration. */
+    /** From now on the cluster's list of members takes precedence over that of the configuration. */
     public void admitted(Supplier<Membership> known) {
         members = known;
     }
@@ -56,10 +56,10 @@ public final class IdentityCheck {
     }
 
     /**
-     * Returns whether the node that has responded is of this node's formation. Others must be reachable too, to form or join a cluster and
-     * to learn of a takeover. They refuse all other requests.
+     * Returns whether the node that has responded belongs to this node's cluster incarnation. Others must be reachable
+     * too, to form or join a cluster and to learn of a takeover. They refuse all other requests.
      *
-     * @throws WrongPeerException when it is not the one that is meant
+     * @throws WrongPeerException when it is not the intended node
      */
     public boolean verify(Greeting sent, Identity found) {
         Identity own = own();
@@ -102,7 +102,10 @@ public final class IdentityCheck {
 
     // The side that listens
 
-    /** Whether the sender means this node. It need not be a member: it may want to join, or to learn of its removal. */
+    /**
+     * Whether a greeting is intended for this node. The sender need not be a member: it may want to join, or to learn
+     * of its removal.
+     */
     public boolean accepts(Greeting greeting) {
         Identity own = own();
         Identity sender = greeting.sender();
@@ -119,7 +122,7 @@ public final class IdentityCheck {
         return false;
     }
 
-    /** The same for a message of Raft from a node before 0.8.0, which sends no greeting. */
+    /** Whether a Raft message is intended for this node. Used for nodes before 0.8.0, which send no greeting. */
     public boolean accepts(String group, String from, String to) {
         Formation formation = directory.get().formation();
         if (!to.equals(config.self().raft().toString())) {

@@ -67,7 +67,10 @@ public final class AdminRouter {
                 .whenComplete((done, failure) -> hold(member));
     }
 
-    /** Asks a member for a transfer to itself. That has no other effect than its hold, and none unless the member leads. */
+    /**
+     * Asks a member to transfer the leadership to itself. That only starts its hold, and has no effect unless the
+     * member leads.
+     */
     private void hold(Member member) {
         Deadline deadline = Deadline.after(LeaderPlacement.FIRST_PROBATION, context.scheduler());
         send(member.raft(), AdminRequest.of(Kind.TRANSFER, TokenVersion.ROOT, member.id()), deadline);
@@ -93,26 +96,29 @@ public final class AdminRouter {
                 deadline);
     }
 
-    /** Has a member observe from now on, or vote. Completes when it does; otherwise as {@link #addMember}. */
+    /** Makes a member an observer, or a voter. Completes when it is one; otherwise like {@link #addMember}. */
     public CompletableFuture<Void> observe(
             String id, boolean observes, @Nullable TokenVersion token, Deadline deadline) {
         Kind kind = observes ? Kind.DEMOTE_MEMBER : Kind.PROMOTE_MEMBER;
         return change(AdminRequest.of(kind, token, id), Level.THIRD_RELEASE, deadline);
     }
 
-    /** Gives a member another address for clients; otherwise as {@link #addMember}. */
+    /** Changes a member's client address; otherwise like {@link #addMember}. */
     public CompletableFuture<Void> updateMember(
             String id, Address http, @Nullable TokenVersion token, Deadline deadline) {
         byte[] updated = PeerCodec.encode(new io.trivet.statemachine.command.Member(id, "", "", http.toString()));
         return change(new AdminRequest(Kind.UPDATE_MEMBER, token, updated), Level.NINTH_RELEASE, deadline);
     }
 
-    /** Removes a member for ever. Completes when it does not vote any more; otherwise as {@link #addMember}. */
+    /** Removes a member permanently. Completes when it no longer votes; otherwise like {@link #addMember}. */
     public CompletableFuture<Void> removeMember(String id, @Nullable TokenVersion token, Deadline deadline) {
         return change(AdminRequest.of(Kind.REMOVE_MEMBER, token, id), Level.OLDEST, deadline);
     }
 
-    /** @param needed the level; a leader of an older build would add an observer as a voter, so it is not asked without that */
+    /**
+     * @param needed the level that all members must support first; a leader of an older build would add an observer as
+     *     a voter
+     */
     private CompletableFuture<Void> change(AdminRequest request, int needed, Deadline deadline) {
         return level.require(needed, deadline)
                 .thenCompose(understood -> deadline.bound(
@@ -137,7 +143,10 @@ public final class AdminRouter {
                 : context.transport().ask(to, request.kind(), request.body(), deadline);
     }
 
-    /** Carries out a request that names no token. While older members may run, the sender's check of the client has to do. */
+    /**
+     * Carries out a request that names no token. While older members may run, the sender's check of the client must
+     * suffice.
+     */
     public CompletableFuture<Void> executeBare(Kind kind, byte[] body, Deadline deadline) {
         TokenVersion token = level.current() < Level.NINTH_RELEASE ? TokenVersion.ROOT : null;
         return execute(new AdminRequest(kind, token, body), deadline);
@@ -171,7 +180,10 @@ public final class AdminRouter {
         }
     }
 
-    /** The node that has checked the client may be behind. An established leader's store has each change that was acknowledged. */
+    /**
+     * Checks the token again, as the node that has checked the client may lag. An established leader's store has every
+     * acknowledged change.
+     */
     private void requireToken(@Nullable TokenVersion token) {
         if (TokenVersion.ROOT.equals(token)) {
             return;

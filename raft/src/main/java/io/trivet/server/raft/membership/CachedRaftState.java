@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; nothing blocks.
  */
 public final class CachedRaftState {
-    /** In a node, writes may go to a leader that was replaced for as long, and reads ask it. */
+    /**
+     * The maximum age of the copy in a node. For this long, writes and reads may still go to a leader that was
+     * replaced.
+     */
     public static final Duration MAX_AGE = Duration.ofMillis(10);
 
     private final Scheduler scheduler;
@@ -22,7 +25,7 @@ public final class CachedRaftState {
     private volatile RaftNode.State state = new RaftNode.State(null, 0, 0);
     private volatile long updatedAt;
 
-    /** @param maxAge of the copy, for a caller that can update it */
+    /** @param maxAge the age at which a caller tries to update the copy */
     public CachedRaftState(Scheduler scheduler, RaftNode node, Duration maxAge) {
         this.scheduler = scheduler;
         this.node = node;
@@ -37,7 +40,7 @@ public final class CachedRaftState {
         return state;
     }
 
-    /** Called with the lock, or the copy of a slower thread could replace a newer one. */
+    /** Must be called with Raft's lock held, or a slower thread's copy could replace a newer one. */
     private void update(RaftNode.@Nullable State now) {
         updatedAt = scheduler.nanoTime();
         RaftNode.State before = state;

@@ -34,7 +34,7 @@ public final class ClusterAdmin {
     private final ClusterLevel level;
     private final AdminRouter router;
 
-    /** @param thread for calls that JRaft may block */
+    /** @param thread runs the calls that JRaft may block */
     public ClusterAdmin(RaftContext context, ClusterLevel level, Store store, Proposer proposer, TimerThread thread) {
         this.context = context;
         this.members = context.members();
@@ -52,7 +52,10 @@ public final class ClusterAdmin {
         router = new AdminRouter(context, level, store, changes, transfer);
     }
 
-    /** Keeps the voters as the members say, on the leader. Has to run at intervals, on the thread given to the constructor. */
+    /**
+     * Keeps the voters in line with the members, on the leader. Must run periodically, on the thread given to the
+     * constructor.
+     */
     public VoterReconciler voters() {
         return voters;
     }
@@ -67,7 +70,7 @@ public final class ClusterAdmin {
         return context.leadership().term();
     }
 
-    /** What this node says of itself. */
+    /** This node's own status. */
     public MemberStatus own() {
         return context.status().brief();
     }
@@ -106,7 +109,7 @@ public final class ClusterAdmin {
         return isNewest && members.current().index() > 0;
     }
 
-    /** Why other members did not answer this node's last requests; empty when they did. */
+    /** Why other members did not respond to this node's last requests; empty when they did. */
     public String troubles() {
         return context.transport().troubles(members.others(context.self()));
     }
@@ -168,9 +171,9 @@ public final class ClusterAdmin {
     }
 
     /**
-     * Transfers the leadership of a node that cannot do its work, also while the voters change.
+     * Transfers the leadership of a node that cannot do its work, even while the voters change.
      *
-     * @param to null for the best voter that answers
+     * @param to null for the best voter that responds
      */
     public CompletableFuture<Void> abdicate(@Nullable Member to, Duration patience, Deadline deadline) {
         long term = term();
@@ -186,8 +189,8 @@ public final class ClusterAdmin {
     }
 
     /**
-     * JRaft would choose by the log alone, and while nothing is written a member that has stopped has as much as the others. It still
-     * does for null, where no voter has responded in time.
+     * Chooses a successor. JRaft would choose by the log alone, and while nothing is written, a stopped member's log is
+     * as long as the others'. Returns null if no voter has responded in time, and JRaft then chooses after all.
      */
     static @Nullable Address successor(ClusterStatus status) {
         MemberView best = Fitness.successor(status);
@@ -199,7 +202,7 @@ public final class ClusterAdmin {
         return changes;
     }
 
-    /** Takes the requests of operators. */
+    /** Handles the requests of operators. */
     public AdminRouter router() {
         return router;
     }

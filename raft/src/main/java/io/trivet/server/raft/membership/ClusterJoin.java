@@ -34,7 +34,10 @@ public final class ClusterJoin {
 
     private ClusterJoin() {}
 
-    /** How a node introduces itself while it is not part of a cluster. No release forms one with a node that lists no members. */
+    /**
+     * How a node introduces itself while it is not part of a cluster. No release forms a cluster with a node that lists
+     * no members.
+     */
     public static Introduction newcomer(NodeConfig config, NodeIdentity identity) {
         List<Member> members = identity.formation() != null || JoinRules.mayForm(config, identity)
                 ? config.members().stream().map(Members::unjoined).toList()
@@ -43,9 +46,9 @@ public final class ClusterJoin {
     }
 
     /**
-     * Waits until this node is part of a cluster, and returns the members. By then it is on disk how the cluster was formed.
+     * Waits until this node is part of a cluster, and returns the members. By then the cluster incarnation is on disk.
      *
-     * @param waiting receives what the node is waiting for, after each look at the others
+     * @param waiting receives what the node is waiting for, after each poll of the others
      * @throws Refusal when it must not take part in the cluster as it is
      */
     public static Members join(

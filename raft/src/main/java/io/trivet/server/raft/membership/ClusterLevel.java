@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterLevel {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterLevel.class);
 
-    /** A raise ends sooner when this node stops leading. */
+    /** The timeout of a raise. It fails sooner if this node stops leading. */
     private static final Duration RAISE_TIMEOUT = Duration.ofMinutes(1);
 
     /** Asks all members for their status: {@link ClusterProbe} in a node. Never fails. */
@@ -57,7 +57,7 @@ public final class ClusterLevel {
         return store.level();
     }
 
-    /** Raises the level if this node leads and all members have told it that they understand a higher one. */
+    /** Raises the level if this node leads and all members have reported that they understand a higher one. */
     public synchronized void update(ClusterStatus found) {
         if (current() < Level.NEWEST && running.isDone()) {
             running = raise(found);

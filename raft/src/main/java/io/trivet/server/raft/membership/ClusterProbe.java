@@ -21,8 +21,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks every member for its status, all at the same time and with a short deadline. So any node can report on the whole
- * cluster.
+ * Asks every member for its status, in parallel and with a short deadline. So any node can report on the whole cluster.
  */
 public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
@@ -53,7 +52,7 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
         this.placement = placement;
     }
 
-    /** The status of all members. Never fails: a member that does not answer within half a second is unreachable. */
+    /** The status of all members. Never fails: a member that does not respond within half a second is unreachable. */
     @Override
     public CompletableFuture<ClusterStatus> ask() {
         MemberStatus own = ownStatus.get();
@@ -87,7 +86,7 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
         return status(Members.raft(member), Deadline.after(TIMEOUT, scheduler)).join();
     }
 
-    /** Measures the member when its own answer arrives, as the slowest answer may take half a second longer. */
+    /** Measures a member's lag when its own response arrives, as the slowest response may take half a second longer. */
     private CompletableFuture<MemberStatus> measure(Member member, Deadline deadline) {
         return status(member.raft(), deadline).thenApply(status -> {
             behind.answered(member.id(), status);
@@ -118,9 +117,8 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     }
 
     /**
-     * The leader that was reported with the latest term: a leader that was cut off believes for a while that it still
-     * leads. Null when that member itself answers that it does not lead: its followers notice only after an election
-     * timeout.
+     * The leader that was reported with the latest term: a partitioned leader believes for a while that it still leads.
+     * Null when that member itself reports that it does not lead: its followers notice only after an election timeout.
      */
     private static @Nullable String leader(List<MemberView> views) {
         MemberStatus latest = views.stream()

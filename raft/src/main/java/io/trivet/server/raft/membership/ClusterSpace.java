@@ -6,9 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether every member that answers has space for more data. The leader asks before data enters the log: what is in the
- * log, all replicas apply. Observers do not count, nor do members that wait for space for a snapshot. Thread-safe;
- * nothing blocks.
+ * Whether every member that responds has space for more data. The leader checks this before data enters the log, as all
+ * replicas must apply what is in the log. Observers do not count, nor do members that wait for space for a snapshot.
+ * Thread-safe; nothing blocks.
  */
 public final class ClusterSpace {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSpace.class);
@@ -39,17 +39,17 @@ public final class ClusterSpace {
         return here.isEmpty() ? others : told(self, here);
     }
 
-    /** As {@link OwnCondition#compactionFreesSpace}. */
+    /** See {@link OwnCondition#compactionFreesSpace}. */
     public boolean compactionFreesSpace() {
         return own.compactionFreesSpace();
     }
 
-    /** Forgets what the others have said, as this node does not lead. */
+    /** Discards the other members' reports, as this node does not lead. */
     public void reset() {
         others = "";
     }
 
-    /** Takes what the members have told the leader. */
+    /** Updates the shortage from the members' status. */
     public void update(ClusterStatus cluster) {
         String found = cluster.members().stream()
                 .filter(view -> !view.member().id().equals(self) && !view.observer())

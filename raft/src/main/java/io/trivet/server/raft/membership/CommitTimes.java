@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * hundred cover years. Not thread-safe.
  */
 final class CommitTimes {
-    /** Thinning leaves no gap that is longer than one part in this many of its age. */
+    /** Thinning leaves no gap that is longer than 1/PRECISION of its age. */
     private static final int PRECISION = 16;
 
     private record Sample(long at, long index) {}
 
-    /** The oldest is first. */
+    /** The samples, oldest first. */
     private final List<Sample> samples = new ArrayList<>();
 
     /** @param now by the monotonic clock, in nanoseconds */

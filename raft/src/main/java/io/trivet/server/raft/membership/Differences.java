@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class Differences {
     private Differences() {}
 
-    /** The differences in one text for people, empty when there are none. The order of the lists does not matter. */
+    /** The differences as readable text, empty when there are none. The order of the lists does not matter. */
     static String between(List<Member> here, List<Member> there) {
         List<String> differences = new ArrayList<>();
         for (Member member : here) {

@@ -17,7 +17,7 @@ final class Fitness {
 
     private Fitness() {}
 
-    /** Why a member should not lead, as words that follow its name; empty if it is fit. */
+    /** Why a member should not lead, as a phrase to follow its name; empty if it is fit. */
     static String objection(ClusterStatus cluster, MemberView member) {
         MemberStatus status = member.status();
         MemberView leader = cluster.member(cluster.leader());
@@ -44,14 +44,14 @@ final class Fitness {
     }
 
     /**
-     * The follower for a leader that has to go: one that can acknowledge entries and has an intact disk, then a fit one with the highest
-     * priority, then the one that has applied the most. Null if none has responded.
+     * The best successor for a leader that has to step down: one that can acknowledge entries and has an intact disk,
+     * then a fit one with the highest priority, then the one that has applied the most. Null if none has responded.
      */
     static @Nullable MemberView successor(ClusterStatus cluster) {
         return successor(cluster, member -> true);
     }
 
-    /** Chooses as {@link #successor(ClusterStatus)} among some members. */
+    /** Like {@link #successor(ClusterStatus)}, but only among the eligible members. */
     static @Nullable MemberView successor(ClusterStatus cluster, Predicate<MemberView> isEligible) {
         return cluster.members().stream()
                 .filter(member -> member.status().role() == Role.FOLLOWER && isEligible.test(member))

@@ -47,7 +47,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
      * @param admitted its identity as part of a cluster; null while it has to ask again
      * @param accepters the members that it asks to accept it
      * @param rejoins as in {@link io.trivet.server.raft.peer.Newcomer}
-     * @param doing as words that follow its name; empty when there is nothing to say
+     * @param doing what the node is doing, as a phrase to follow its name; may be empty
      */
     public record Step(@Nullable NodeIdentity admitted, List<Address> accepters, boolean rejoins, String doing) {
         static Step waiting(String doing) {
@@ -61,7 +61,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
 
     /**
      * @param others the introductions of the other members in the configuration
-     * @param freshId for the formation, if this node forms the cluster
+     * @param freshId the id of the new cluster incarnation, if this node forms the cluster
      */
     public Step next(Responses<NodeConfig.Member, Introduction> others, String freshId) {
         return others.received().entrySet().stream()
@@ -79,7 +79,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
             return Step.waiting("waits for " + source.id());
         }
         Member known = introduction.member(self.nodeId());
-        // For a rejoin, the leader raises the level.
+        // A rejoin makes the leader raise the level.
         boolean rejoins = config.cluster().rejoins()
                 && (!config.raft().holdLevel() || introduction.level() >= Level.EIGHTH_RELEASE);
         if (introduction.hasRemoved(self.instance())) {
@@ -130,8 +130,8 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
     }
 
     /**
-     * Whether a member is this node, with this data directory. When a cluster has just been formed, only its formation has
-     * the data directories of its members.
+     * Whether a member is this node, with this data directory. When a cluster has just been formed, only the record of
+     * its incarnation has the data directories of its members.
      */
     private boolean isThis(@Nullable Member member) {
         return member != null
@@ -152,7 +152,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 + " follows an earlier process of " + self.nodeId() + ". If this lasts, stop that process";
     }
 
-    /** No member can be replaced then. */
+    /** The message while there is no quorum, without which no member can be replaced. */
     private String withoutQuorum(NodeConfig.Member source) {
         return "waits for a quorum: its data directory is empty, and " + source.id()
                 + " knows it as a member that has data. Start the"
@@ -161,7 +161,9 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 + " (" + Installation.file("docs/takeover.md") + ")";
     }
 
-    /** For the tools; a cluster uses TLS for its clients on all nodes alike. */
+    /**
+     * The {@code --endpoint} flag for a suggested command. Either all nodes of a cluster use TLS for clients, or none.
+     */
     private String endpoint(NodeConfig.Member source) {
         return " --endpoint " + (config.http().tls() == null ? "http://" : "https://") + source.http();
     }
@@ -276,7 +278,8 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
     // ------------------------------------------------------------------ being a member
 
     /**
-     * Refuses a member that has moved. A node whose store has its removal starts, as its vote may still be needed. {@link RemovalMonitor} ends it.
+     * Refuses a member that has moved. A node whose store has its removal starts, as its vote may still be needed.
+     * {@link RemovalMonitor} stops it later.
      *
      * @param members as this node's store has them
      */
@@ -292,8 +295,8 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
     }
 
     /**
-     * A member gets another address only when a majority replaces it. So a majority must still be where the cluster
-     * knows it.
+     * A member gets another address only when a quorum replaces it. So a quorum must still be at the addresses that the
+     * cluster knows.
      */
     private void requireAddress(NodeConfig.Address known, List<NodeConfig.Member> members) {
         NodeConfig.Member own = config.self();

@@ -26,7 +26,7 @@ public final class LagMonitor {
 
     /**
      * @param lagWarning how many log entries a member may lag before that is logged
-     * @param transport knows why a member does not answer
+     * @param transport knows why a member does not respond
      */
     public LagMonitor(long lagWarning, PeerTransport transport) {
         this.lagWarning = lagWarning;
@@ -42,7 +42,7 @@ public final class LagMonitor {
         cluster.members().forEach(this::update);
     }
 
-    /** Forgets everything: another node leads now, and watches the members. */
+    /** Clears all state: another node leads now, and watches the members. */
     public synchronized void reset() {
         states.clear();
     }

@@ -22,7 +22,10 @@ public final class LeaderAccess {
 
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
 
-    /** A follower asks for the members' status twice a second while it is cut off. Its report may be as old as that, and the wait for it. */
+    /**
+     * A follower that cannot connect to its leader asks for the members' status twice a second. Its report may be as
+     * old as that interval plus the probe's timeout.
+     */
     private static final Duration AGE_OF_REPORT = Duration.ofSeconds(1);
 
     private final Scheduler scheduler;
@@ -75,7 +78,10 @@ public final class LeaderAccess {
         return successor;
     }
 
-    /** The voter takes this node's place in the count, so it needs as many others. */
+    /**
+     * Whether a voter reaches a quorum. It takes this node's place in the count, so it needs as many other voters as
+     * this node does.
+     */
     private boolean reachesQuorum(MemberView voter, List<MemberView> following, Electorate electorate) {
         Candidacy said = voter.status().candidacy();
         long others = following.stream()

@@ -11,9 +11,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Has a leader finish its entries before it steps down on purpose. JRaft gives up on every entry that is not applied by then, and
- * the clients would be told that the outcome is unknown. New entries are refused meanwhile, so their writes wait for the next
- * leader. Thread-safe; nothing blocks, and no future completes while the lock is held.
+ * Lets a leader finish its entries before it steps down on purpose. JRaft gives up on every entry that is not applied
+ * by then, and the clients would get an unknown outcome. New entries are refused meanwhile, so their writes wait for
+ * the next leader. Thread-safe; nothing blocks, and no future completes while the lock is held.
  */
 public final class LeaderDrain {
     private final Scheduler scheduler;
@@ -66,10 +66,11 @@ public final class LeaderDrain {
     }
 
     /**
-     * Steps down once no entry is in flight. Entries are refused from now until the step has ended, however it ends.
+     * Steps down once no entry is in flight. Entries are refused from now until the step has completed or failed.
      *
-     * @param patience after which the step begins all the same, as an entry may hang
-     * @param thread runs the step. It has to call this too, so that no write is refused while it does other work
+     * @param patience how long to wait before the step begins anyway, as an entry may hang
+     * @param thread runs the step. This method must be called on it too, so that no write is refused while it does
+     *     other work
      */
     CompletableFuture<Void> stepDown(Duration patience, Executor thread, Supplier<CompletableFuture<Void>> step) {
         CompletableFuture<Void> drained = refuseEntries();
@@ -80,7 +81,7 @@ public final class LeaderDrain {
                 .whenComplete((done, failure) -> stepEnded());
     }
 
-    /** The future completes when the entries in flight have ended. */
+    /** Refuses new entries. The future completes when none is in flight any more. */
     private synchronized CompletableFuture<Void> refuseEntries() {
         pendingStepDowns++;
         if (entriesInFlight == 0) {

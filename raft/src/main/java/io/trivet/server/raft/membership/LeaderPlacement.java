@@ -30,11 +30,14 @@ public final class LeaderPlacement {
 
     static final Duration FIRST_PROBATION = Duration.ofSeconds(10);
 
-    /** By the number of recent losses. The first one costs nothing, as it may be a restart. */
+    /** The probations, indexed by the number of recent losses. The first loss costs nothing, as it may be a restart. */
     private static final List<Duration> PROBATIONS = List.of(
             FIRST_PROBATION, FIRST_PROBATION, Duration.ofMinutes(1), Duration.ofMinutes(10), Duration.ofHours(1));
 
-    /** Long enough that a member which fails after each of the longest probations keeps that one. */
+    /**
+     * How long a loss counts: long enough that a member which fails after each longest probation stays at that
+     * probation.
+     */
     private static final Duration RECENT = Duration.ofHours(6);
 
     private static final int MAX_CHANGES = 1000;
@@ -60,12 +63,12 @@ public final class LeaderPlacement {
         this.heldUntil = scheduler.nanoTime();
     }
 
-    /** For this node's status. Takes no lock. */
+    /** The candidacy for this node's status. Takes no lock. */
     Candidacy candidacy(boolean isCutOff) {
         return new Candidacy(priority, unreachable, deferral, isCutOff);
     }
 
-    /** This node has asked all members for their status. */
+    /** Called when this node has asked all members for their status. */
     synchronized void probed(ClusterStatus cluster) {
         unreachable = cluster.members().stream()
                 .filter(member -> member.status().role() == Role.UNREACHABLE)
@@ -83,7 +86,7 @@ public final class LeaderPlacement {
         return mayOutrank;
     }
 
-    /** A member has begun to lead; null if this node does not know its id. */
+    /** Records a new leader; null if this node does not know its id. */
     synchronized void ledBy(@Nullable String next) {
         if (leader != null && next != null && !next.equals(leader)) {
             record(leader, next);
@@ -97,17 +100,17 @@ public final class LeaderPlacement {
         deferral = "";
     }
 
-    /** An operator has made this node the leader. Ends early if another one leads. */
+    /** Starts the hold after an operator has made this node the leader. It is cancelled when another node leads. */
     synchronized void hold() {
         heldUntil = scheduler.nanoTime() + HOLD.toNanos();
     }
 
-    /** This node is stopping. It reports the lowest priority from now on, so that no leader prefers it. */
+    /** Called when this node is stopping. It reports the lowest priority from now on, so that no leader prefers it. */
     public void withdraw() {
         priority = 0;
     }
 
-    /** A member has not taken over. The attempt has delayed writes. */
+    /** Records a loss for a member that has failed to take over, as the attempt has delayed writes. */
     synchronized void failed(String member) {
         record(member, self);
     }
@@ -165,7 +168,10 @@ public final class LeaderPlacement {
                 + (losses > 1 ? ", as it has lost the leadership " + losses + " times" : "");
     }
 
-    /** A successor that does not respond may have had a higher priority, so it does not count. */
+    /**
+     * Counts a member's recent losses. A successor that does not respond may have had a higher priority, so it does not
+     * count.
+     */
     private int losses(ClusterStatus cluster, MemberView member) {
         long now = scheduler.nanoTime();
         return (int) changes.stream()

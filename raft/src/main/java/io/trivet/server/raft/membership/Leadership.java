@@ -20,17 +20,17 @@ public final class Leadership {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
     private static final long NOT_LEADING = -1;
 
-    /** How the leadership of this node has ended. */
+    /** Why this node has stopped leading. */
     public enum End {
         TRANSFER,
         STOP,
         LOSS
     }
 
-    /** Names the members. {@link Members} does; a test or a simulation has no store for that. */
+    /** Maps addresses to node ids. Implemented by {@link Members}; tests and the simulation have no store for that. */
     @FunctionalInterface
     public interface NodeIds {
-        /** Null when the peer is not a member. */
+        /** The node id of a peer; null if it is not a member. */
         @Nullable String nodeId(Address peer);
     }
 
@@ -53,7 +53,7 @@ public final class Leadership {
     private long stoppedAt;
 
     /**
-     * Of a node without a network and without metrics.
+     * Creates the leadership of a node without a network and without metrics.
      *
      * @param self the id of this node
      */
@@ -62,7 +62,7 @@ public final class Leadership {
     }
 
     /**
-     * @param connection knows when this node last heard a leader
+     * @param connection knows when this node last had a message from a leader
      * @param leaderless receives for how many nanoseconds there was no leader, each time that this node becomes leader
      */
     public Leadership(
@@ -128,7 +128,7 @@ public final class Leadership {
                 loss);
     }
 
-    /** The process of the leader of a term has ended. May be called by any thread. */
+    /** Records that the process of a term's leader has exited. May be called by any thread. */
     public void leaderEnded(long ofTerm) {
         endedTerm = ofTerm;
     }

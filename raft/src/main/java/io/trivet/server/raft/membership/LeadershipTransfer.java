@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Transfers this node's leadership to another member (Ongaro's dissertation, 3.10) and waits until another node leads.
- * JRaft does not report how a transfer ended, so this polls every few milliseconds.
+ * JRaft does not report the result of a transfer, so this polls every few milliseconds.
  */
 final class LeadershipTransfer {
     private static final long POLL_MILLIS = 10;
 
-    /** For how long there may be no majority. A member whose connection was lost for a moment can still take over. */
+    /** How many polls may find no quorum. A member whose connection was lost for a moment can still take over. */
     private static final int MAX_POLLS_ALONE = 40;
 
     private final RaftNode node;
@@ -30,7 +30,7 @@ final class LeadershipTransfer {
     private final LeaderDrain drain;
     private final TimerThread thread;
 
-    /** @param thread one that JRaft may block */
+    /** @param thread a thread that JRaft may block */
     LeadershipTransfer(RaftNode node, CachedRaftState raftState, LeaderDrain drain, TimerThread thread) {
         this.node = node;
         this.raftState = raftState;
@@ -51,8 +51,8 @@ final class LeadershipTransfer {
     }
 
     /**
-     * As {@link #start}, for a transfer that can wait. It fails if an entry is still in flight, whose outcome would be unknown. While
-     * JRaft is busy, it completes with false.
+     * Like {@link #start}, for a transfer that can wait. It fails if an entry is still in flight, whose outcome would
+     * be unknown. While JRaft is busy, it completes with false.
      */
     CompletableFuture<Boolean> offer(Address to, Duration patience, Deadline deadline) {
         AtomicBoolean hasBegun = new AtomicBoolean();
@@ -67,10 +67,11 @@ final class LeadershipTransfer {
     }
 
     /**
-     * As {@link #start}, for a leader that cannot work. JRaft begins no transfer while it gives a member a vote, which may never end with
-     * this leader. The other voter is told to begin an election then, and the future completes when it has.
+     * Like {@link #start}, for a leader that cannot work. JRaft begins no transfer while it adds a voter, which may
+     * never finish under this leader. The other voter is then asked to start an election, and the future completes when
+     * it has.
      *
-     * @param term the one that this node leads
+     * @param term the term that this node leads
      */
     CompletableFuture<Void> force(@Nullable Address to, long term, Duration patience, Deadline deadline) {
         return start(to, patience, deadline, () -> {
@@ -115,16 +116,16 @@ final class LeadershipTransfer {
         return FailureException.unknown("the deadline passed before another member led");
     }
 
-    /** Whether there are connections to a majority, without which no member can take over. */
+    /** Whether there are connections to a quorum, without which no member can take over. */
     private boolean hasMajority() {
         return node.voters().areQuorum(voter -> voter.equals(node.self()) || node.isConnected(voter));
     }
 
-    /** @param alone for how many polls there has been no majority */
+    /** @param alone for how many polls there has been no quorum */
     private void poll(CompletableFuture<Void> done, int[] alone) {
         Address leader = raftState.leader();
         if (node.isLeader()) {
-            // JRaft gives up after an election timeout, and this node goes on as leader.
+            // JRaft gives up after an election timeout, and this node stays the leader.
             done.completeExceptionally(FailureException.unavailable(
                     Cause.TRANSFER_FAILED, "the member did not take over in time; this node leads on"));
         } else if (leader != null) {

@@ -39,7 +39,7 @@ public final class MemberChanges {
     private final Executor thread;
     private String lastRefusal = "";
 
-    /** @param thread the reconciler's, which JRaft may block */
+    /** @param thread the reconciler's thread, which JRaft may block */
     public MemberChanges(
             Members members,
             ClusterLevel level,
@@ -105,7 +105,7 @@ public final class MemberChanges {
     }
 
     /**
-     * Gives a member another address for clients. No vote changes, so this needs no other change to have ended.
+     * Changes a member's client address. No vote changes, so this need not wait for other changes.
      *
      * @return as {@link #add}
      */
@@ -127,7 +127,7 @@ public final class MemberChanges {
     }
 
     /**
-     * Removes a member for ever; its data folder cannot come back.
+     * Removes a member permanently; its data directory cannot come back.
      *
      * @return completes when it does not vote any more; fails as {@link #add}
      */
@@ -151,9 +151,9 @@ public final class MemberChanges {
     }
 
     /**
-     * Removes a member's instance for ever, and keeps the member for the next one that {@linkplain #join joins}.
+     * Removes a member's instance permanently, and keeps the member for the next one that {@linkplain #join joins}.
      *
-     * @param lost nothing changes if the member differs by now
+     * @param lost the member as the caller saw it; nothing changes if it differs by now
      * @param decided runs after all checks and before the entry is proposed; may still refuse
      * @return as {@link #add}
      */
@@ -175,9 +175,9 @@ public final class MemberChanges {
     }
 
     /**
-     * Has a member observe from now on, or vote.
+     * Makes a member an observer, or a voter.
      *
-     * @return completes when it does; fails as {@link #add}
+     * @return completes when it is one; fails as {@link #add}
      */
     public CompletableFuture<Void> observe(String id, boolean observes, Deadline deadline) {
         return decide(now -> {
@@ -202,7 +202,7 @@ public final class MemberChanges {
     }
 
     /**
-     * Accepts a node with an empty data folder as the member with its id. Does nothing if that has already happened.
+     * Accepts a node with an empty data directory as the member with its id. Does nothing if that has already happened.
      */
     public CompletableFuture<Void> join(Newcomer asking, Deadline deadline) {
         NodeIdentity newcomer = asking.identity();
@@ -223,7 +223,10 @@ public final class MemberChanges {
         });
     }
 
-    /** Also logs the refusal here, once, because a node of the first release ignores the answer. */
+    /**
+     * Refuses a newcomer that is too old. Also logs that here, once, because a node of the first release ignores the
+     * response.
+     */
     private void requireLevel(Newcomer asking) {
         int needed = level.current();
         if (asking.level() >= needed) {
@@ -277,7 +280,7 @@ public final class MemberChanges {
      * Refuses a change that would cost the cluster its quorum: a quorum of the future voters must be able to acknowledge entries now.
      *
      * @param voting those that vote now and will still do so
-     * @param added how many new voters there will be; they need not answer yet
+     * @param added how many new voters there will be; they need not respond yet
      */
     private CompletableFuture<Void> requireQuorum(Set<Address> voting, int added) {
         return probe.ask().thenAccept(status -> {

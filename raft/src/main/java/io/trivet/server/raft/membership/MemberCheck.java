@@ -11,7 +11,7 @@ final class MemberCheck {
 
     private MemberCheck() {}
 
-    /** Warns if the configuration lists other members than the cluster, whose list counts. */
+    /** Warns if the configuration lists other members than the cluster, whose list takes precedence. */
     static void compareLists(NodeConfig config, Members members) {
         // Configurations need not list observers: there may be more than fit.
         List<NodeConfig.Member> there = members.list().stream()

@@ -4,7 +4,9 @@ import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 
-/** The members and how they do, for {@link VoterReconciler}. {@link ClusterProbe} knows it, and tests play it. */
+/**
+ * The members and their status, for {@link VoterReconciler}. Implemented by {@link ClusterProbe}, and faked in tests.
+ */
 public interface MemberSource {
     /** The members in the log or, while it has none, those that formed the cluster. */
     Membership current();

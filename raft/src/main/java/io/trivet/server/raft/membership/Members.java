@@ -25,7 +25,7 @@ public final class Members implements Leadership.NodeIds {
     private volatile Membership committed = Membership.NONE;
     private volatile boolean hasData;
 
-    /** @param instance identifies this node's data folder */
+    /** @param instance identifies this node's data directory */
     public Members(Store store, Formation formation, String instance, NodeConfig config) {
         this.store = store;
         this.formation = formation;
@@ -39,17 +39,20 @@ public final class Members implements Leadership.NodeIds {
         this.last = Addressed.of(first);
     }
 
-    /** How the cluster was formed. */
+    /** The cluster incarnation: how the cluster was formed. */
     public Formation formation() {
         return formation;
     }
 
-    /** Identifies this node's data folder. */
+    /** Identifies this node's data directory. */
     public String instance() {
         return instance;
     }
 
-    /** Until the store has applied a takeover, its members are those of the old cluster, and do not count. */
+    /**
+     * The current members. Until the store has applied a takeover, its members are those of the old cluster, and do not
+     * count.
+     */
     public Membership current() {
         boolean isOfFormation = store.appliedTerm() >= formation.firstTerm();
         Membership stored = store.membership();
@@ -57,8 +60,8 @@ public final class Members implements Leadership.NodeIds {
     }
 
     /**
-     * Whether the store has reached the entry that made this node a member. Before that it is empty, or has a past that the cluster had
-     * left when this node came.
+     * Whether the store has reached the entry that made this node a member. Before that it is empty, or has a state
+     * that was already outdated when this node joined.
      */
     public boolean hasData() {
         if (!hasData && store.membership().knows(instance)) {
@@ -72,7 +75,7 @@ public final class Members implements Leadership.NodeIds {
         return store.appliedTerm();
     }
 
-    /** This node is about to ask for votes, and its log shows that these members are committed. */
+    /** Called before this node asks for votes, with the members that its log shows as committed. */
     public void standsWith(Membership inLog) {
         committed = inLog;
     }
@@ -110,7 +113,7 @@ public final class Members implements Leadership.NodeIds {
         return nodeId(peer) != null;
     }
 
-    /** The raft addresses of all members that vote, or will, but one. */
+    /** The Raft addresses of all members that vote, or will, except the given one. */
     public List<Address> otherVoters(String id) {
         return list().stream()
                 .filter(member -> !member.id().equals(id) && !isObserver(member.id()))
@@ -118,7 +121,7 @@ public final class Members implements Leadership.NodeIds {
                 .toList();
     }
 
-    /** The Raft addresses of all members but one. */
+    /** The Raft addresses of all members except the given one. */
     public List<Address> others(String id) {
         return list().stream()
                 .filter(member -> !member.id().equals(id))
@@ -132,7 +135,7 @@ public final class Members implements Leadership.NodeIds {
         return member != null && member.observer();
     }
 
-    /** Every forwarded write needs this, so the last one is kept. */
+    /** The current members with parsed addresses. Cached, as every forwarded write needs them. */
     private Addressed addressed() {
         Membership now = current();
         Addressed known = last;
@@ -158,7 +161,7 @@ public final class Members implements Leadership.NodeIds {
         return new NodeConfig.Member(member.id(), Address.parse(member.raft()), Address.parse(member.http()));
     }
 
-    /** A member from a configuration file; its data folder is not known yet. */
+    /** A member from a configuration file; its data directory is not known yet. */
     static Member unjoined(NodeConfig.Member member) {
         return new Member(
                 member.id(), "", member.raft().toString(), member.http().toString());

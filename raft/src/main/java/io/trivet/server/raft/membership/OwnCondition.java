@@ -1,8 +1,8 @@
 package io.trivet.server.raft.membership;
 
 /**
- * The parts of this node's status that the leader reads before each entry. {@link OwnStatus} knows them, and tests play
- * them. Thread-safe; nothing blocks.
+ * The parts of this node's status that the leader reads before each entry. Implemented by {@link OwnStatus}, and faked
+ * in tests. Thread-safe; nothing blocks.
  */
 public interface OwnCondition {
     /** Why this node has no space for more data; empty when it has. */

@@ -36,8 +36,8 @@ public final class OwnStatus implements OwnCondition {
 
     /**
      * @param founder whether this node was one of those that formed the cluster
-     * @param holdsLevel whether this node understands no higher level than the cluster has, as far as others know. So no leader
-     *     raises it
+     * @param holdsLevel whether this node reports the cluster's level as the highest that it supports, so that no
+     *     leader raises it
      */
     OwnStatus(
             RaftNode node,
@@ -91,7 +91,7 @@ public final class OwnStatus implements OwnCondition {
         return status(behind.known());
     }
 
-    /** The status without {@link TimeBehind}, which takes a lock. It is for the answers to clients' requests. */
+    /** The status without {@link TimeBehind}, which takes a lock. Used in responses to clients. */
     MemberStatus brief() {
         return status(Map.of());
     }
@@ -109,7 +109,7 @@ public final class OwnStatus implements OwnCondition {
                 version,
                 holdsLevel && store.revision() > 0
                         ? store.level()
-                        : Level.NEWEST, // a new cluster has nothing to go back to
+                        : Level.NEWEST, // a new cluster has no release to roll back to
                 clusterLevel(),
                 shortage(),
                 snapshots.loading(),

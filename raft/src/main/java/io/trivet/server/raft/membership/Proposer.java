@@ -6,7 +6,7 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.concurrent.CompletableFuture;
 
-/** Appends the commands that the leader gives itself, such as a change of the members. Never blocks. */
+/** Appends the leader's own commands, such as a change of the members. Never blocks. */
 public interface Proposer {
     /**
      * Appends a command as an entry of its own, at any level of the cluster.

@@ -17,10 +17,10 @@ import java.util.concurrent.CompletableFuture;
  * @param self the id of this node
  * @param node this node's part in the Raft group
  * @param transport sends requests to the members
- * @param status this node's, as it reports it to the others
+ * @param status this node's status, as it reports it to the others
  * @param drain lets this node finish its entries before it steps down
  * @param space whether every member has space for more data
- * @param behind how far this node and the others are behind in time
+ * @param behind the lag in time of this node and the others
  * @param placement decides when a voter with a higher priority is to lead
  */
 public record RaftContext(
@@ -38,8 +38,8 @@ public record RaftContext(
         TimeBehind behind,
         LeaderPlacement placement) {
     /**
-     * @param node runs already
-     * @param version of this software, which other members see
+     * @param node must already run
+     * @param version the version of this software, which other members see
      */
     public static RaftContext open(
             Scheduler scheduler,

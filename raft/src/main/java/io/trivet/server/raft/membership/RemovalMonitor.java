@@ -20,11 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends this node once it was removed from the cluster, and its vote is taken. The others send nothing to a removed member, so it
- * may never find its removal in its own log. When this node has known no leader for a while, it asks the others, and
- * logs which of them do not answer. It also asks while it waits for space for a snapshot: a leader that is giving it a
- * vote changes no other voter until it has caught up or ended. Only its own formation can remove it: one that
- * has taken over lists the nodes that it has left out as removed too, and these may have the only copy of some writes. Runs on the timer.
+ * Stops this node once it was removed from the cluster. It must not exit before it has lost its vote, as a quorum may
+ * need it until then. Runs on the timer.
+ *
+ * <p>The others send nothing to a removed member, so it may never find its removal in its own log. When this node has
+ * known no leader for a while, it asks the others, and logs which of them do not respond. It also asks while it waits
+ * for space for a snapshot: a leader that is making it a voter changes no other voter until it has caught up or exited.
+ *
+ * <p>Only the node's own cluster incarnation can remove it. An incarnation that has taken over also lists the nodes
+ * that it has left out as removed, and these may have the only copy of some writes.
  */
 public final class RemovalMonitor implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalMonitor.class);
@@ -41,9 +45,9 @@ public final class RemovalMonitor implements Runnable {
     private RepeatFilter log = new RepeatFilter();
 
     /**
-     * @param folder where the removal is noted
+     * @param folder where the removal is recorded
      * @param thread may write to the disk
-     * @param fatal ends the node then
+     * @param fatal stops the node afterwards
      */
     public RemovalMonitor(RaftContext context, DataFolder folder, Executor thread, FatalErrorHandler fatal) {
         this.context = context;
@@ -71,14 +75,17 @@ public final class RemovalMonitor implements Runnable {
         }
     }
 
-    /** The others may need this node to commit the configuration without it. After a start, Raft has applied less than the store. */
+    /**
+     * Whether the configuration without this node is applied. The others may need this node to commit it. After a
+     * start, Raft has applied less than the store.
+     */
     private boolean hasNoVoteAfter(long removalIndex) {
         RaftNode node = context.node();
         return node.appliedIndex() >= removalIndex
                 && !node.appliedVoters().all().contains(node.self());
     }
 
-    /** Logs why the last requests were not answered, each reason once. */
+    /** Logs why the last requests got no response, each reason once. */
     private void logTroubles() {
         String troubles = context.transport()
                 .troubles(members.list().stream().map(NodeConfig.Member::raft).toList());
@@ -118,9 +125,9 @@ public final class RemovalMonitor implements Runnable {
     }
 
     /**
-     * Notes the removal in the data directory, so that the node does not start again.
+     * Records the removal in the data directory, so that the node does not start again.
      *
-     * @return false when the node has left the cluster for another reason before, which stays noted
+     * @return false when the node has left the cluster for another reason before, which stays recorded
      */
     private boolean noteRemoved() {
         try {

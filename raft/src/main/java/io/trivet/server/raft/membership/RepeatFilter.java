@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Keeps a log from repeating itself. A member that does not answer may have several reasons, which take turns: each is logged
+ * Suppresses repeated log lines. A member that does not respond may alternate between several reasons: each is logged
  * once. Used by one thread.
  */
 final class RepeatFilter {

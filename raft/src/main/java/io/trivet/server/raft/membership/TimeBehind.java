@@ -13,16 +13,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far members are behind in time: the age of the oldest committed entry that a member lacks, or may lack.
+ * The members' lag in time: the age of the oldest committed entry that a member lacks, or may lack.
  *
- * <p>The leader measures it for the others whenever they tell their status. Each node also has an upper bound for
+ * <p>The leader measures it for the others whenever they report their status. Each node also has an upper bound for
  * itself, which needs no leader. Both grow with the time for which there is no contact, and both use only this node's
  * monotonic clock. Thread-safe.
  */
 public final class TimeBehind {
     /**
-     * A figure begins to grow when the next one is missing for so long. Otherwise it would rise and fall with each
-     * question. The leader asks twice a second, and waits half a second for the answer.
+     * A member's lag begins to grow once its next status is missing for this long. Otherwise it would rise and fall
+     * with each poll. The leader polls twice a second, and waits half a second for the response.
      */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
@@ -81,12 +81,12 @@ public final class TimeBehind {
         }
     }
 
-    /** Forgets the members that were removed. */
+    /** Drops the members that were removed. */
     synchronized void retain(Collection<String> members) {
         others.keySet().retainAll(members);
     }
 
-    /** By node id: this node, and on the leader the others. A member is missing if its figure is unknown. */
+    /** The lag by node id: of this node, and on the leader of the others. A member is missing if its lag is unknown. */
     public synchronized Map<String, Duration> known() {
         forgetEarlierTerm();
         long now = scheduler.nanoTime();

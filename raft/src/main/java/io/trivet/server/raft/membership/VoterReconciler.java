@@ -23,15 +23,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Brings JRaft's configuration in line with the members in the log. The leader adds or removes one voter at a time, so
  * that any two quorums overlap (Ongaro's dissertation, 4.1). A new member receives the log without a vote until it has
- * caught up (4.2.1); JRaft takes care of that. If a leader dies half way, the next one does the rest. A member
- * without an instance has no place in the configuration.
+ * caught up (4.2.1); JRaft takes care of that. If a leader dies halfway, the next one does the rest. A member without
+ * an instance has no place in the configuration.
  *
  * <p>Observers are JRaft's learners. One that gets a vote, or loses it, is first removed and then added again: if both
- * happened in one step, JRaft would end the replication to it.
+ * happened in one step, JRaft would stop the replication to it.
  *
  * <p>Works on a thread of its own: JRaft takes its lock for every call made here, and holds it while it connects to a
- * new voter, for a second if nothing answers. All writes and reads wait for that lock too, so a member is added as a
- * voter only if it has just answered.
+ * new voter, for a second if nothing responds. All writes and reads wait for that lock too, so a member is added as a
+ * voter only if it has just responded.
  */
 public final class VoterReconciler implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterReconciler.class);
@@ -39,7 +39,7 @@ public final class VoterReconciler implements Runnable {
     private static final Duration DRAIN = Duration.ofSeconds(2);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(5);
 
-    /** How many entries a new voter may lack: at most this many, and this part of the log. */
+    /** A new voter may lack at most this many entries, and at most 1/MARGIN_PART of the log. */
     private static final int MAX_MARGIN = 1_000;
 
     private static final int MARGIN_PART = 10;
@@ -149,9 +149,10 @@ public final class VoterReconciler implements Runnable {
     }
 
     /**
-     * Appends an entry that changes nothing if a new voter has the whole log and no vote yet. JRaft looks whether it has
-     * caught up when it answers for entries, and misses the answer that comes before JRaft waits for it. In a quiet
-     * cluster no other would follow. One that lacks entries will answer for those, and more would get the log cut under it.
+     * Appends a no-op entry if a new voter has the whole log but no vote yet. JRaft checks whether it has caught up
+     * when it acknowledges entries, and misses an acknowledgement that arrives before JRaft waits for it. In an idle
+     * cluster no other would follow. A voter that lacks entries will acknowledge those, and more entries could get the
+     * log compacted under it.
      */
     private void remind() {
         if (newVoter != null && reminder.isDone() && source.statusOf(newVoter).appliedIndex() >= node.lastIndex()) {
@@ -198,7 +199,7 @@ public final class VoterReconciler implements Runnable {
     }
 
     /**
-     * Gives a vote to a peer that is to have one.
+     * Makes sure that a peer which the log lists as a voter gets its vote.
      *
      * @return completes when that is committed; fails with {@link Failure.Unknown} when it has not happened yet
      */
@@ -290,7 +291,7 @@ public final class VoterReconciler implements Runnable {
         return logged("adding the observer " + member.id(), node.addObserver(Members.raft(member)));
     }
 
-    /** A leader steps down as soon as its own vote is taken. */
+    /** Removes a voter. A leader that removes itself drains its entries first, as it steps down at once. */
     private CompletableFuture<Void> removeVoter(Address peer) {
         return peer.equals(node.self()) ? drain.stepDown(DRAIN, thread, () -> takeVote(peer)) : takeVote(peer);
     }

@@ -33,11 +33,18 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides on the leader whether a newcomer replaces a member's earlier instance. Thread-safe; nothing blocks. */
+/**
+ * Decides on the leader whether a newcomer replaces a member's earlier instance. The leader must itself find the
+ * newcomer at the member's address, and the earlier instance must stay silent, before it is removed. Thread-safe;
+ * nothing blocks.
+ */
 public final class Rejoins {
     private static final Logger LOG = LoggerFactory.getLogger(Rejoins.class);
 
-    /** For so many election timeouts the earlier instance must be silent. Safety does not depend on it; it protects a member that still runs. */
+    /**
+     * For how many election timeouts the earlier instance must be silent. Safety does not depend on it; it protects a
+     * member that still runs.
+     */
     private static final int SILENT_TIMEOUTS = 3;
 
     private static final Duration DAY = Duration.ofDays(1);
@@ -51,7 +58,7 @@ public final class Rejoins {
     /**
      * The time since which this leader has found only a newcomer in the place of an instance.
      *
-     * @param level what the newcomer understands
+     * @param level the level that the newcomer supports
      */
     private record Sighting(String newcomer, int level, long term, long since) {}
 
@@ -88,7 +95,7 @@ public final class Rejoins {
         this.audit = audit;
     }
 
-    /** That of a running node. */
+    /** Creates the instance for a running node. */
     public static Rejoins of(
             NodeConfig config,
             RaftContext context,
@@ -112,7 +119,7 @@ public final class Rejoins {
                 context.scheduler(), config, context.members(), context.leadership(), level, changes, peers, audit);
     }
 
-    /** An instance has sent a request. Each follower does so at its freshness probe. */
+    /** Records that an instance is alive, as it has sent a request. Each follower does so at its freshness probe. */
     public void heard(String instance) {
         sightings.remove(instance);
     }
@@ -156,7 +163,7 @@ public final class Rejoins {
                     "the cluster has level " + level.current() + "; upgrade " + lost.id());
         } else if (!isSilent(sighted(lost, asking))) {
             throw MemberRefusal.MEMBER_EXISTS.because("the leader waits until the earlier instance is silent");
-        } else if (level.current() < Level.EIGHTH_RELEASE) { // an older leader would not take the vote
+        } else if (level.current() < Level.EIGHTH_RELEASE) { // an older leader would not remove the vote
             return peers.ask().thenAccept(status -> {
                 level.update(withNewcomers(status));
                 throw MemberRefusal.NODE_TOO_OLD.because("the cluster has level " + status.level());
@@ -200,7 +207,7 @@ public final class Rejoins {
         return new MemberView(view.member(), view.observer(), status, 0);
     }
 
-    /** Once for each instance, however often its entry is proposed. */
+    /** Enforces the daily limit and audits a rejoin, once for each instance, however often its entry is proposed. */
     private synchronized void record(Member lost) {
         long now = scheduler.nanoTime();
         recent.removeIf(rejoin -> now - rejoin.at() >= DAY.toNanos());

@@ -81,8 +81,9 @@ public final class RemovedDirectory {
     }
 
     /**
-     * Whether a node's own formation has removed it, and a quorum lists its name and address without an instance. Never for one that has diverged
-     * or that a takeover has left out: it may have the only copy of some writes.
+     * Whether a node's own cluster incarnation has removed it, and a quorum lists its name and address without an
+     * instance. Always false for a node that has diverged or that a takeover has left out: it may have the only copy of
+     * some writes.
      */
     public static boolean isAddedAgain(NodeIdentity self, Address raft, Introduction other) {
         Formation own = self.formation();

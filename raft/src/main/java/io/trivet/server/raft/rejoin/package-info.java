@@ -6,7 +6,7 @@
  *   <li>The empty node, a <i>newcomer</i>, asks to join. It refuses all messages of Raft.
  *   <li>The leader finds it at the member's address, and receives nothing from the earlier instance: {@link io.trivet.server.raft.rejoin.Rejoins}.
  *   <li>One entry removes that instance, and keeps the member without one: {@code MemberChanges.vacate}.
- *   <li>The leader takes the vote of that address: {@code VoterReconciler}.
+ *   <li>The leader removes the vote of that address: {@code VoterReconciler}.
  *   <li>A later entry makes the newcomer the member's instance: {@code MemberChanges.join}.
  *   <li>The newcomer stores its {@link io.trivet.server.folder.Fence}, catches up, and gets the vote.
  * </ol>
