@@ -32,7 +32,7 @@ public final class Donor {
     private final Callable<@Nullable String> snapshot;
 
     /**
-     * @param report for the member with an instance
+     * @param report builds the report for the member with a given instance
      * @param snapshot as {@link RaftSnapshots#offer}
      */
     private Donor(Function<String, DonorReport> report, RecordSource log, Callable<@Nullable String> snapshot) {
@@ -41,7 +41,7 @@ public final class Donor {
         this.snapshot = snapshot;
     }
 
-    /** Of a node that takes part in Raft. */
+    /** The donor of a node that takes part in Raft. */
     public static Donor of(
             RaftContext context,
             RaftStorage storage,
@@ -55,7 +55,7 @@ public final class Donor {
                 snapshots::offer);
     }
 
-    /** Of a node that repairs itself. */
+    /** The donor of a node that is repairing itself. */
     static Donor of(String id, Remains remains) {
         DonorReport report = new DonorReport(
                 id,
@@ -69,7 +69,7 @@ public final class Donor {
         return new Donor(instance -> report, remains.log(), () -> null);
     }
 
-    /** The term is read last, so it is no lower than that of any entry in the report. */
+    /** Builds the report. The term must be read last, so that it is no lower than that of any entry in the report. */
     private static DonorReport report(RaftContext context, RaftStorage storage, Store store, Mark mark, Fence fence) {
         MemberStatus own = context.status().get();
         RaftLog log = context.node().log();
@@ -90,7 +90,7 @@ public final class Donor {
                 mark);
     }
 
-    /** @param kind one that {@link Kind#isOfRepair} */
+    /** @param kind a kind for which {@link Kind#isOfRepair} holds */
     public PeerResponse answer(Kind kind, byte[] body) {
         try {
             return PeerResponse.ok(

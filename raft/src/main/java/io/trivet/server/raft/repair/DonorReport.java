@@ -8,15 +8,15 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What a member has for the repair of another.
+ * What a member can offer for the repair of another.
  *
- * @param id its name
- * @param term the one that it is in
+ * @param id the member's name
+ * @param term its current term
  * @param last the last entry of its log, which it may not have synced yet
  * @param applied the last entry that its store has applied
- * @param committedIndex up to here it knows its entries to be committed
- * @param voters those of its log's last configuration, the old ones too while they change
- * @param mark how far it knows the member that asks to have come
+ * @param committedIndex the index up to which it knows its entries to be committed
+ * @param voters the voters of its log's last configuration, including the old ones during a change
+ * @param mark the position that it knows the asking member to have acknowledged
  */
 public record DonorReport(
         String id,
@@ -29,11 +29,14 @@ public record DonorReport(
         Mark mark) {
     private static final int VERSION = 1;
 
-    /** The names are sent to other members. */
+    /** The donor's condition. The names are sent to other members. */
     public enum State {
-        /** It repairs itself too, or has not reached its fence. It only has entries to give; the rest of its report counts for nothing. */
+        /**
+         * It is repairing itself too, or has not reached its fence. It only has entries to offer; the rest of its
+         * report is ignored.
+         */
         IN_REPAIR,
-        /** It takes part in Raft, but has found damage, or differs from another replica. */
+        /** It takes part in Raft, but has found corruption, or differs from another replica. */
         SUSPECT,
         SOUND
     }

@@ -42,7 +42,7 @@ final class Donors {
         known.addAll(members.all());
     }
 
-    /** The reports of those that respond. */
+    /** The reports of the members that respond. */
     Map<Address, DonorReport> survey() {
         Map<Address, DonorReport> reports = askAll(known, report);
         reports.values().stream()
@@ -52,7 +52,7 @@ final class Donors {
         return reports;
     }
 
-    /** The statuses of those of these members that respond. */
+    /** The status of each of these members that responds. */
     List<MemberStatus> statuses(List<Address> members) {
         return List.copyOf(askAll(members, Question.STATUS).values());
     }
@@ -64,7 +64,7 @@ final class Donors {
                 .received();
     }
 
-    /** As {@link RecordSource#read(long, int)}; empty when the member does not respond. */
+    /** Reads a member's log like {@link RecordSource#read(long, int)}; empty if the member does not respond. */
     List<byte[]> readLog(Address of, long from) {
         byte[] index = ByteBuffer.allocate(Long.BYTES).putLong(from).array();
         return ask(of, new Question<>(Kind.READ_LOG, index, Donors::records), List.of());

@@ -22,10 +22,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node's files say, at each of its starts. {@link #of} reads the log, and of the snapshot only what describes it. The rest is pure.
+ * The state of a node's files, inspected at each start. {@link #of} reads the log, and of the snapshot only its
+ * metadata. The other methods are pure.
  *
  * @param corrupt the files that a checksum, or the lack of a file, shows to be wrong
- * @param noted the damage that an earlier run has found
+ * @param noted the corruption that an earlier run has found
  * @param snapshotIndex 0 without a snapshot
  * @param log null when it is corrupt or lost
  * @param term null when the vote is missing or corrupt
@@ -41,12 +42,12 @@ public record Inspection(
     /** The indexes of a log. An empty one ends before it begins. */
     public record Log(long first, long last) {}
 
-    /** All that is wrong with the data; first what was noted. */
+    /** All corruption of the data, starting with what an earlier run has recorded. */
     public List<Damage> damages() {
         return Stream.concat(noted.damages().stream(), found().stream()).toList();
     }
 
-    /** What the files show now, alone or because they contradict each other. */
+    /** The corruption that the files show now, alone or because they contradict each other. */
     public List<Damage> found() {
         List<Damage> found = new ArrayList<>(corrupt);
         if (log == null) {
@@ -67,7 +68,7 @@ public record Inspection(
         return found;
     }
 
-    /** Null when nothing shows that the log had a later entry. */
+    /** The evidence that the log had a later entry; null if there is none. */
     private @Nullable String proofOfLoss(long last) {
         long reached = noted.lastIndex();
         if (applied > last) {
@@ -82,7 +83,7 @@ public record Inspection(
         return corrupt.stream().anyMatch(damage -> damage.kind() == Kind.VOTE);
     }
 
-    /** {@link Position#UNKNOWN} if a file does not tell. */
+    /** The node's position; {@link Position#UNKNOWN} if a file that it depends on is missing or corrupt. */
     public Position position() {
         if (log == null) {
             return Position.UNKNOWN;
@@ -94,7 +95,9 @@ public record Inspection(
         return new Position(term, last);
     }
 
-    /** @throws IOException when a file cannot be read for another reason than damage. No node starts then */
+    /**
+     * @throws IOException when a file cannot be read for a reason other than corruption. The node does not start then
+     */
     public static Inspection of(DataFolder folder) throws IOException {
         List<Damage> corrupt = new ArrayList<>();
         String identity = folder.identityDamage();

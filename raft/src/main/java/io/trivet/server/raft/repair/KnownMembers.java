@@ -11,11 +11,12 @@ import java.util.stream.Stream;
 /**
  * The Raft addresses of the other members, as far as a node knows them without its store.
  *
- * @param all those of its last run, or else the founders; and those of its configuration, which may have been removed
- * @param ofLastRun the same as {@code all} if its files do not tell them
+ * @param all the members of its last run, or else the founders; and the members in its configuration, which may have
+ *     been removed
+ * @param ofLastRun the members of its last run; equal to {@code all} if its files do not record them
  */
 public record KnownMembers(List<Address> all, List<Address> ofLastRun) {
-    /** Empty for a node that is not part of a cluster yet. */
+    /** Reads the members. The lists are empty for a node that is not part of a cluster yet. */
     public static KnownMembers of(NodeConfig config, DataFolder folder) throws IOException {
         Formation formation = folder.identity().formation();
         if (formation == null) {

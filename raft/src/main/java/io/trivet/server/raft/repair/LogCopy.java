@@ -17,15 +17,15 @@ import java.util.TreeSet;
  * the copy is right if it arrives at the planned entry. Used by one thread, which it blocks.
  */
 final class LogCopy {
-    /** Gives records of a log, as {@link RecordSource#read(long, int)}. */
+    /** Reads records of a log, like {@link RecordSource#read(long, int)}. */
     @FunctionalInterface
     interface Reader {
         List<byte[]> read(long from) throws IOException;
     }
 
     /**
-     * @param id of the member whose log it is
-     * @param committedIndex up to here the log is known to have the committed entries
+     * @param id the id of the member whose log it is
+     * @param committedIndex the index up to which the log is known to have the committed entries
      */
     record Source(String id, Reader log, long committedIndex) {}
 
@@ -67,7 +67,7 @@ final class LogCopy {
         }
     }
 
-    /** The ids of the sources that have given entries for the last copy. */
+    /** The ids of the sources that have supplied entries for the last copy. */
     Set<String> used() {
         return used;
     }
@@ -89,7 +89,7 @@ final class LogCopy {
         return List.of();
     }
 
-    /** Up to the last entry, or to before the first that cannot be right. */
+    /** Decodes records up to the planned last entry, and stops before the first that cannot be right. */
     private List<Copy> decode(List<byte[]> records, long from) {
         List<Copy> entries = new ArrayList<>();
         for (byte[] record : records) {

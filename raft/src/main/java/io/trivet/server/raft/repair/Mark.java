@@ -6,27 +6,27 @@ import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 
 /**
- * How far a member is known to have come. A sound node is never behind its mark.
+ * The position that a member is known to have acknowledged. An intact node is never behind it.
  *
- * @param term it has stored this term
+ * @param term the member has stored this term
  * @param index its log has reached this index in that term. Only a leader of a later term can make it shorter
  * @param applied it has applied this index, so its log or its snapshot has that for good
  */
 public record Mark(long term, long index, long applied) {
     public static final Mark NONE = new Mark(0, 0, 0);
 
-    /** What both together say. */
+    /** Merges two positions into the furthest that they prove. */
     Mark and(Mark other) {
         Mark later = other.term > term || (other.term == term && other.index > index) ? other : this;
         return new Mark(later.term, later.index, Math.max(applied, other.applied));
     }
 
-    /** Whether a node at this position has forgotten something. */
+    /** Whether a node at the given position has lost something that it had acknowledged. */
     boolean exceeds(Position node) {
         return applied > node.lastIndex() || term > node.term() || (term == node.term() && index > node.lastIndex());
     }
 
-    /** The refusal of a node that is behind this mark, which a witness has. */
+    /** The refusal of a node that is behind this position, as reported by a witness. */
     public Refusal lostBy(Position node, String witness) {
         return Reason.LOST_WRITES.because("this node has forgotten what it acknowledged: it is at term " + node.term()
                 + " and index " + node.lastIndex() + ", but " + witness + " knows that it had reached term " + term

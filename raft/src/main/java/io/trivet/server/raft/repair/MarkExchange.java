@@ -34,11 +34,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link Mark} of each other member, and finds out from theirs that this node has forgotten something.
+ * Keeps the {@link Mark} of each other member, and detects from their records that this node has lost writes.
  *
- * <p>A leader marks what its followers acknowledge, and tells them its marks twice a second while these change. A node that starts
- * exchanges marks with each member that it reaches, at the latest before it votes for that member or asks for its vote. Once it has voted, marks no longer stop
- * it: the cluster may have gone on without what it forgot, and then the member that still has that must exit.
+ * <p>A leader records what its followers acknowledge, and sends them these positions twice a second while they change.
+ * A node that starts exchanges positions with each member that it reaches. It must do so before it votes for that
+ * member or asks for its vote. Once it has voted, the positions no longer stop it: the cluster may have continued
+ * without the lost writes, and then the member that still has them must exit.
  *
  * <p>Thread-safe. Has a thread of its own, which writes the {@link MarksFile}.
  */
@@ -47,7 +48,7 @@ public final class MarkExchange implements AutoCloseable {
     private static final int VERSION = 1;
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
-    /** A response that comes later than this node waits still counts. */
+    /** The timeout of an exchange. It is longer than this node blocks, as a late response still counts. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration START_PATIENCE = Duration.ofSeconds(1);
@@ -80,7 +81,7 @@ public final class MarkExchange implements AutoCloseable {
     private final CompletableFuture<Refusal> forgotten = new CompletableFuture<>();
     private volatile Self self;
 
-    /** @param starting this node until {@link #start} */
+    /** @param starting this node's state until {@link #start} */
     public MarkExchange(
             Scheduler scheduler,
             NodeConfig config,
@@ -105,7 +106,7 @@ public final class MarkExchange implements AutoCloseable {
     /**
      * Asks all members, before Raft starts. Blocks for up to a second while one is silent and no leader has responded.
      *
-     * @throws Refusal when one knows that this node had come further
+     * @throws Refusal when a member knows that this node had acknowledged more than it has
      */
     public void requireNothingForgotten() {
         await(
@@ -116,7 +117,7 @@ public final class MarkExchange implements AutoCloseable {
         }
     }
 
-    /** Returns whether it has completed in time. */
+    /** Waits for a future, and returns whether it has completed in time. */
     private boolean await(CompletableFuture<?> asked, Duration patience) {
         return Deadline.after(patience, scheduler)
                 .bound(asked, () -> FailureException.late("a member is silent"))
@@ -124,19 +125,25 @@ public final class MarkExchange implements AutoCloseable {
                 .join();
     }
 
-    /** @param stop receives what this node has forgotten, on any thread; must not block */
+    /** @param stop receives a description of the lost writes, on any thread; must not block */
     public void start(Self running, Consumer<String> stop) {
         self = running;
         forgotten.thenAccept(proof -> stop.accept(String.valueOf(proof.getMessage())));
         schedule();
     }
 
-    /** Asks a candidate that this node has not heard since its start. Blocks for a moment then. */
+    /**
+     * Whether this node may vote for a candidate. If they have not exchanged positions since this node's start, does
+     * that first, and blocks for a moment.
+     */
     public boolean mayVoteFor(Address candidate) {
         return (!isUnheard(candidate) || await(exchange(candidate), VOTE_PATIENCE)) && !forgotten.isDone();
     }
 
-    /** A voter that this node has not heard since its start is asked now, and for its vote in the next election. Does not block. */
+    /**
+     * Whether this node may ask a voter for its vote. If they have not exchanged positions since this node's start,
+     * starts that and returns false; the voter is then asked in the next election. Does not block.
+     */
     public boolean mayAskForVote(Address voter) {
         if (isUnheard(voter)) {
             exchange(voter);
@@ -149,7 +156,7 @@ public final class MarkExchange implements AutoCloseable {
         return !self.hasVoted() && !heard.contains(member);
     }
 
-    /** A member has stored a term, and synced the entries of that term's leader up to an index. */
+    /** Records that a member has stored a term, and synced the entries of that term's leader up to an index. */
     public void acknowledged(Address peer, long term, long index) {
         String id = members.nodeId(peer);
         Member member = id == null ? null : members.current().member(id);
@@ -211,7 +218,10 @@ public final class MarkExchange implements AutoCloseable {
         }
     }
 
-    /** Completes with whether the member leads; never fails. A member that refuses is of an earlier release, or asks itself when it has started. */
+    /**
+     * Exchanges positions with a member. Completes with whether it leads; never fails. A member that refuses runs an
+     * earlier release, or will start the exchange itself once it has started.
+     */
     private CompletableFuture<Boolean> exchange(Address other) {
         return exchange(other, Deadline.after(TIMEOUT, scheduler));
     }
@@ -232,13 +242,16 @@ public final class MarkExchange implements AutoCloseable {
                 });
     }
 
-    /** The response to another member's marks. */
+    /** Receives another member's positions, and responds with this node's. */
     public byte[] answer(byte[] request) {
         receive(request);
         return message();
     }
 
-    /** The log has synced what the store has applied, and the term was stored before that. */
+    /**
+     * Encodes all positions, including this node's own. That one is durable: the log has synced what the store has
+     * applied, and the term was stored before that.
+     */
     private byte[] message() {
         Map<String, Mark> all = new HashMap<>(marks);
         all.put(members.instance(), new Mark(store.appliedTerm(), 0, store.appliedIndex()));
@@ -251,7 +264,7 @@ public final class MarkExchange implements AutoCloseable {
         return MarksFile.writeMarks(all, out).toBytes();
     }
 
-    /** Returns whether the sender leads, by its own word. */
+    /** Checks and merges a member's positions. Returns whether the sender claims to lead. */
     private boolean receive(byte[] message) {
         ByteReader in = new ByteReader(ByteBuffer.wrap(message), "a member's marks");
         in.version(VERSION);
@@ -261,7 +274,8 @@ public final class MarkExchange implements AutoCloseable {
         boolean leads = in.bool();
         Map<String, Mark> told = MarksFile.readMarks(in);
         check(id, told.getOrDefault(members.instance(), Mark.NONE));
-        // Any other member may have writes that the cluster has lost, and its marks would stop those that have gone on.
+        // Only the leader is trusted about third members. Any other may have writes that the cluster has lost, and its
+        // positions would stop the members that have continued.
         told.keySet().removeIf(about -> !about.equals(instance) && !id.equals(self.leader()));
         told.forEach(this::add);
         heard.add(from);

@@ -20,14 +20,14 @@ import java.util.zip.CRC32C;
  * The file {@code raft/meta/marks}. It is not synced: with an old file, or a torn one, this node only knows less. Releases up to 0.5.0
  * ignore it.
  *
- * @param formation the id of the one in which it was written
- * @param members the Raft addresses of all members; a repair needs them when the store cannot tell
- * @param marks by the members' instances
+ * @param formation the id of the cluster incarnation in which it was written
+ * @param members the Raft addresses of all members; a repair needs them when the store is unreadable
+ * @param marks the acknowledged positions, by the members' instances
  */
 record MarksFile(String formation, List<Address> members, Map<String, Mark> marks) {
     private static final int VERSION = 1;
 
-    /** Without members and marks if there is no intact file of that formation. */
+    /** Reads the file. The result is empty if there is no intact file of that cluster incarnation. */
     static MarksFile read(Path raft, String formation) throws IOException {
         MarksFile found =
                 SmallFile.read(DataFiles.marks(raft), MarksFile::decode).content();
@@ -47,7 +47,7 @@ record MarksFile(String formation, List<Address> members, Map<String, Mark> mark
         return new MarksFile(in.text(), in.list(Integer.BYTES, one -> Address.parse(one.text())), readMarks(in));
     }
 
-    /** Writes over the file: to replace it would have the next sync of the log wait for the file system's journal. */
+    /** Overwrites the file in place: replacing it would make the log's next sync wait for the file system's journal. */
     void write(Path raft) throws IOException {
         ByteWriter out = new ByteWriter(1 << 10)
                 .unsignedByte(VERSION)

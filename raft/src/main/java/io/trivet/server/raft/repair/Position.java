@@ -1,12 +1,12 @@
 package io.trivet.server.raft.repair;
 
 /**
- * How far a node has come.
+ * A node's current term and last index.
  *
- * @param term the one that it has stored
- * @param lastIndex that of its log, or of its snapshot if that is higher
+ * @param term the term that it has stored
+ * @param lastIndex the last index of its log, or of its snapshot if that is higher
  */
 public record Position(long term, long lastIndex) {
-    /** Is behind no mark. */
+    /** An unknown position, which is never behind an acknowledged one. */
     public static final Position UNKNOWN = new Position(Long.MAX_VALUE, Long.MAX_VALUE);
 }

@@ -34,14 +34,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a node's {@code raft} directory anew, in steps that are repeated until one succeeds. Used by one thread, which it blocks; any may ask
- * for its {@link #loading}.
+ * Rebuilds a node's {@code raft} directory, in steps that are retried until one succeeds. Used by one thread, which it
+ * blocks; any thread may call {@link #loading}.
  */
 public final class Rebuild implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(Rebuild.class);
     private static final int BATCH_BYTES = 1 << 20;
 
-    /** An offer ends after a minute. A copy that fails much earlier is tried with another member. */
+    /** An offer expires after a minute. A copy that fails in less than this time is retried with another member. */
     private static final Duration SHORTEST_OFFER = Duration.ofSeconds(30);
 
     private final Scheduler scheduler;
@@ -56,7 +56,7 @@ public final class Rebuild implements Closeable {
     private final SnapshotCopy copy;
     private final RepairSpace space;
 
-    /** Null once it was deleted to make space. */
+    /** This node's own snapshot; null if it has no usable one, or that was deleted to make space. */
     private @Nullable StoredSnapshot own;
 
     private @Nullable StoredSnapshot received;
@@ -65,11 +65,15 @@ public final class Rebuild implements Closeable {
     private String waitsFor = "";
     private int stepsInVain;
 
-    /** The first that all voters have proved. It stays safe, and a later one may always be ahead of the copy. */
+    /**
+     * The first plan that the reports of all voters have proved. It stays safe, whereas later plans may always be ahead
+     * of the copy.
+     */
     private @Nullable RepairPlan proved;
 
     /**
-     * A new directory that is complete. It stays right however long it waits, as the node promises nothing meanwhile.
+     * A new directory that is complete. It stays valid however long it waits, as the node neither votes nor
+     * acknowledges entries meanwhile.
      *
      * @param action what was done
      * @param base its snapshot; null without one
@@ -78,7 +82,7 @@ public final class Rebuild implements Closeable {
 
     private @Nullable Prepared prepared;
 
-    /** Reads what is left of the node's data. */
+    /** Reads what can be salvaged of the node's data. */
     public Rebuild(
             Scheduler scheduler,
             NodeConfig config,
@@ -102,7 +106,7 @@ public final class Rebuild implements Closeable {
                 repair, config.limits(), donors, remains.promises().committedIndex());
     }
 
-    /** For the other members that repair themselves meanwhile. */
+    /** Serves the salvaged log to other members that are repairing themselves too. */
     public Donor donor() {
         return Donor.of(config.nodeId(), remains);
     }
@@ -111,7 +115,7 @@ public final class Rebuild implements Closeable {
         return copy.loading();
     }
 
-    /** Why the last step has not succeeded, as words that follow "waits"; empty if it has come further. */
+    /** Why the last step has not succeeded, as a phrase to follow "waits"; empty if it has made progress. */
     public String waitsFor() {
         return waitsFor;
     }
@@ -154,7 +158,7 @@ public final class Rebuild implements Closeable {
         }
     }
 
-    /** Null until the new directory is complete. */
+    /** Tries to complete the new directory. Returns null if it is not complete yet. */
     private @Nullable Prepared prepare(Map<Address, DonorReport> reports)
             throws IOException, InterruptedException, NotYetException {
         for (RepairPlan plan : plans(reports)) {
@@ -185,14 +189,17 @@ public final class Rebuild implements Closeable {
                 .toList();
     }
 
-    /** A log that has replaced entries may lead the copy astray, so each comes first in turn. */
+    /**
+     * The logs to copy from. One with entries that were replaced may lead the copy into a dead end, so the order must
+     * rotate after each failed step.
+     */
     private List<LogCopy.Source> sources(RepairPlan plan, Map<Address, DonorReport> reports) {
         List<LogCopy.Source> sources = new ArrayList<>(List.of(new LogCopy.Source(
                 config.nodeId(),
                 from -> remains.log().read(from, BATCH_BYTES),
                 remains.promises().committedIndex())));
         reports.entrySet().stream()
-                .sorted(Comparator.comparing(report -> report.getValue().runs())) // the one that runs may be far behind
+                .sorted(Comparator.comparing(report -> report.getValue().runs())) // it may be far behind
                 .forEach(report -> sources.add(
                         report.getKey().equals(plan.source()) ? 0 : sources.size(),
                         new LogCopy.Source(
@@ -203,7 +210,7 @@ public final class Rebuild implements Closeable {
         return sources;
     }
 
-    /** The last sender of a snapshot comes first: it has the files that have arrived. */
+    /** The intact members. The last sender of a snapshot comes first, as it has the files that have already arrived. */
     private List<Address> sound(Map<Address, DonorReport> reports) {
         Comparator<DonorReport> preferred = Comparator.comparing(
                         (DonorReport report) -> report.id().equals(sender))
@@ -302,7 +309,7 @@ public final class Rebuild implements Closeable {
         directory.finish(vote.term(), vote.candidate(), plan.applied());
     }
 
-    /** Deletes what it has made, as the node goes on with its old data. */
+    /** Deletes the new directory, as the node continues with its old data. */
     public void abandon() throws IOException {
         Disk.deleteTree(repair.part());
     }

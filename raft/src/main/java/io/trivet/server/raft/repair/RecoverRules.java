@@ -24,7 +24,7 @@ public final class RecoverRules {
     /**
      * Releases up to 0.5.0 let a leader replace entries that the store had applied.
      *
-     * @param loggedTerm that of the log's entry at the applied index; 0 when it cannot be read
+     * @param loggedTerm the term of the log's entry at the applied index; 0 when it cannot be read
      */
     public static void requireSameEntry(EntryId applied, long loggedTerm, NodeIdentity identity, Path root) {
         if (loggedTerm == 0) {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * What can still be read of a node's data. It changes no file.
  *
- * @param snapshot its newest, if all its files are sound and the replica was not outvoted; null otherwise
+ * @param snapshot the newest snapshot, if all its files are intact and the replica was not outvoted; null otherwise
  */
 record Remains(Promises promises, SalvagedLog log, @Nullable StoredSnapshot snapshot) implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(Remains.class);
@@ -66,7 +66,10 @@ record Remains(Promises promises, SalvagedLog log, @Nullable StoredSnapshot snap
         }
     }
 
-    /** A snapshot of the leader replaces the log only after it is on disk, so either may be the later one. */
+    /**
+     * The last entry of the log or the snapshot; null if it is unknown. A leader's snapshot replaces the log only after
+     * it is on disk, so either may be the later one.
+     */
     private static @Nullable EntryId last(SalvagedLog log, @Nullable StoredSnapshot snapshot) throws IOException {
         RaftEntry entry = EntryCodec.decode(log.read(log.lastIndex()));
         EntryId covered = snapshot == null ? EntryId.NONE : snapshot.id();

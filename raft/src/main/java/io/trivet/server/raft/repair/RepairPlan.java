@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a repaired node must have, so that it breaks no promise. Decision 0031 has the proof.
+ * What a repaired node must have, so that it goes back on no vote and no acknowledgement. Decision 0031 has the proof.
  *
  * <ul>
  *   <li>If it knows its vote and its last entry, it keeps the vote. Its new log ends with that entry, or is another member's log that is
@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @param last the entry with which the new log ends
  * @param source the member that has reported that entry; null if it is this node's own
  * @param applied an entry up to that one which is committed
- * @param term the lowest that the node may be in
+ * @param term the lowest term that the node may be in
  * @param keepsVote whether its vote holds, if it stays in the term of that vote
  */
 public record RepairPlan(EntryId last, @Nullable Address source, EntryId applied, long term, boolean keepsVote) {
     /**
      * Returns the plans that are safe, the one with the shortest log first.
      *
-     * @param reports of the other members, all made after this node's last message in Raft
-     * @throws NotYetException when they do not prove what this node may have promised
+     * @param reports the reports of the other members, all made after this node's last message in Raft
+     * @throws NotYetException when they do not prove what this node may have voted for or acknowledged
      */
     public static List<RepairPlan> make(Promises own, Map<Address, DonorReport> reports, Address self)
             throws NotYetException {
@@ -66,7 +66,7 @@ public record RepairPlan(EntryId last, @Nullable Address source, EntryId applied
     /**
      * The term and the vote of the repaired node. A vote for itself keeps it from voting for another in a term in which it may have voted.
      *
-     * @param snapshotTerm that of the new directory's snapshot; 0 without one
+     * @param snapshotTerm the term of the new directory's snapshot; 0 without one
      */
     public RaftMeta.Vote hardState(Promises own, long snapshotTerm, Address self) {
         long newTerm = Math.max(term, Math.max(last.term(), snapshotTerm));
@@ -77,7 +77,10 @@ public record RepairPlan(EntryId last, @Nullable Address source, EntryId applied
                 null);
     }
 
-    /** The newest log has the newest voters. A member that has responded at two of their addresses counts for neither. */
+    /**
+     * The voters without a usable report, by the newest log's configuration. A member that has responded at two of
+     * their addresses counts for neither.
+     */
     private static List<Address> silentVoters(DonorReport best, Map<Address, DonorReport> reports, Address self) {
         List<String> ids = best.voters().stream()
                 .distinct()
@@ -103,8 +106,8 @@ public record RepairPlan(EntryId last, @Nullable Address source, EntryId applied
         if (lastIndex < committed) {
             throw new NotYetException("for a member that has index " + committed + ", which it had applied");
         }
-        // A leader may have sent this node entries that it never synced itself. That mark does not hold in a later
-        // term.
+        // A leader may have sent this node entries that it never synced itself. That acknowledged position does not
+        // hold in a later term.
         long least = mark.exceeds(new Position(term, lastIndex)) ? Math.max(term, mark.term()) + 1 : term;
         EntryId applied = source.applied().index() > own.applied().index() ? source.applied() : own.applied();
         return new RepairPlan(source.last(), best.getKey(), applied, least, keepsVote);

@@ -13,7 +13,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Decides what a node does about damage: the second phase of a start. Pure functions. {@link RepairPlan} decides what a repair must copy.
+ * Decides what a node does about corruption: the second phase of a start. Pure functions. {@link RepairPlan} decides
+ * what a repair must copy.
  *
  * @param root the data directory, for messages
  * @param isAlone whether the node knows no other member
@@ -28,7 +29,7 @@ public record RepairRules(NodeIdentity identity, NodeConfig.Storage settings, Pa
     }
 
     /**
-     * @param history the node's earlier repairs. One counts also if the clock was set back since
+     * @param history the node's earlier repairs. A repair counts even if the clock was set back since
      * @throws Refusal when the node must stay down
      */
     public Decision decide(List<Damage> damages, List<Repair> history, Instant now) {
@@ -52,7 +53,10 @@ public record RepairRules(NodeIdentity identity, NodeConfig.Storage settings, Pa
         return Decision.REPAIR;
     }
 
-    /** No checksum shows such damage, so the node would pass for intact. A refused start leaves the proof as it is, for the next one. */
+    /**
+     * Refuses to start if a corruption that no checksum shows cannot be repaired, as the node would pass for intact. A
+     * refused start leaves the evidence for the next one.
+     */
     private void requireRepairable(Damage damage) {
         if (isAlone) {
             throw Reason.NOT_REPAIRED.because(damage.detail() + ". " + identity.nodeId()
@@ -80,7 +84,10 @@ public record RepairRules(NodeIdentity identity, NodeConfig.Storage settings, Pa
                 + " If no other is intact, stop all nodes, " + salvage();
     }
 
-    /** No file tells how many revisions were lost, so a restore cannot check its default against them. */
+    /**
+     * The advice to salvage the data. It names a revision bump: no file shows how many revisions were lost, so a
+     * restore cannot check its default against them.
+     */
     public String salvage() {
         return "save what is left with " + Installation.command("snapshot save FILE --salvage --data-dir ") + root
                 + ", and restore that or a newer backup, as the node's user: "

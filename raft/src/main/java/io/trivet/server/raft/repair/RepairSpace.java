@@ -25,7 +25,7 @@ final class RepairSpace {
     /** The highest commit index of any member when space was last lacking; 0 before that. */
     private long committedBefore;
 
-    /** @param ownCommitted up to here this node knows its entries to be committed */
+    /** @param ownCommitted the index up to which this node knows its entries to be committed */
     RepairSpace(RepairFolder repair, NodeConfig.Limits limits, Donors donors, long ownCommitted) {
         this.repair = repair;
         this.limits = limits;
@@ -48,7 +48,8 @@ final class RepairSpace {
     }
 
     /**
-     * As {@link RepairFolder#makeSpace}, but only while the others are a quorum without this node, and have what was committed a moment ago.
+     * Like {@link RepairFolder#makeSpace}, but only while the others are a quorum without this node, and have what was
+     * committed a moment ago.
      *
      * @return what was deleted; null when nothing was
      */
@@ -61,9 +62,9 @@ final class RepairSpace {
         return ask(reports).areQuorum(due) ? repair.makeSpace(keepsSnapshots) : null;
     }
 
-    /** @param voters how many the cluster has */
+    /** @param voters the number of voters in the cluster */
     private record IntactVoters(List<MemberStatus> statuses, int voters) {
-        /** Whether a quorum can acknowledge entries, and has all up to an index. */
+        /** Whether a quorum can acknowledge entries, and has all entries up to an index. */
         boolean areQuorum(long index) {
             return statuses.stream()
                             .filter(status -> status.hasCaughtUpTo(index))
@@ -77,7 +78,7 @@ final class RepairSpace {
         }
     }
 
-    /** The newest log has the newest voters. */
+    /** Asks the intact voters for their status. The voters are those of the newest log. */
     private IntactVoters ask(Map<Address, DonorReport> reports) {
         List<Address> voters = reports.values().stream()
                 .filter(DonorReport::runs)

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class SecondCopies {
     private SecondCopies() {}
 
-    /** Returns null, and changes nothing, when there is other damage, or both copies of the vote are lost. */
+    /** Returns null, and changes nothing, when there is other corruption, or both copies of the vote are lost. */
     public static @Nullable Repair repair(DataFolder folder, List<Damage> damages) throws IOException {
         if (!damages.stream().allMatch(damage -> damage.kind() == Kind.IDENTITY || damage.kind() == Kind.VOTE)) {
             return null;

@@ -2,12 +2,14 @@
  * Repairs a node's data directory before the node takes part in Raft. Decision 0031 says why that is safe.
  *
  * <ol>
- *   <li>Damage is noted in the directory, and the node restarts. {@link Inspection} finds some at each start, {@link MarkExchange} finds
- *       that the node has forgotten something, and the package {@code check} finds the rest.
+ *   <li>Corruption is recorded in the directory, and the node restarts. {@link Inspection} finds some at each start,
+ *       {@link MarkExchange} finds that the node has lost writes, and the package {@code check} finds the rest.
  *   <li>{@link Remains} is what can still be read. The other members report what they have ({@link Donor}).
  *   <li>{@link RepairPlan} decides at which entry the new log must end, and which term the node is in.
- *   <li>{@link Rebuild} makes a new {@code raft} directory beside the old one: a snapshot, and the log after it ({@link LogCopy}).
- *   <li>The new directory takes the place of the old one. The store is moved aside too, and the node makes it anew as it starts.
+ *   <li>{@link Rebuild} builds a new {@code raft} directory beside the old one: a snapshot, and the log after it
+ *       ({@link LogCopy}).
+ *   <li>The new directory takes the place of the old one. The store is moved aside too, and the node recreates it as it
+ *       starts.
  * </ol>
  */
 @NullMarked

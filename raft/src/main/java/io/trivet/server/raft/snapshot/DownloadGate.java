@@ -32,7 +32,7 @@ final class DownloadGate {
      * Why a download waits.
      *
      * @param loading how much of it has arrived
-     * @param appliedIndex of this node, when the download was refused
+     * @param appliedIndex this node's applied index when the download was refused
      */
     record Refusal(String shortage, Loading loading, long appliedIndex) {
         static final Refusal NONE = new Refusal("", Loading.NONE, -1);
@@ -48,9 +48,9 @@ final class DownloadGate {
     }
 
     /**
-     * Returns if the rest of a snapshot fits.
+     * Throws unless the rest of a snapshot fits.
      *
-     * @param files how many of its files have not arrived as a whole
+     * @param files how many of its files have not arrived completely
      */
     void requireSpace(Loading loading, int files) throws NoSpaceException {
         String shortage = space.downloadShortage(loading, files);
@@ -69,7 +69,7 @@ final class DownloadGate {
         throw new NoSpaceException(shortage);
     }
 
-    /** {@link Refusal#NONE} unless a download waits for space. */
+    /** The current refusal; {@link Refusal#NONE} unless a download waits for space. */
     Refusal refusal() {
         Refusal known = last;
         return known.appliedIndex() == appliedIndex.getAsLong() ? known : Refusal.NONE;

@@ -34,12 +34,12 @@ final class LeaderSnapshot {
     private static final int SMALLEST_PART = 64 << 10;
 
     /**
-     * A part that takes the line for longer is followed by a smaller one. The leader's heartbeats wait behind it, and
-     * this node would take the leader for dead.
+     * A part that occupies the link for longer is followed by a smaller one. The leader's heartbeats are queued after
+     * it, and this node would take the leader for dead.
      */
     private static final long LONGEST_TRANSFER = Duration.ofMillis(500).toNanos();
 
-    /** Learns the length of each part that is written, and may end the copy with an exception. */
+    /** Receives the length of each part that is written, and may abort the copy with an exception. */
     @FunctionalInterface
     interface Progress {
         void arrived(long bytes) throws IOException;
@@ -64,7 +64,7 @@ final class LeaderSnapshot {
         this.readerId = Long.parseLong(uri.substring(uri.lastIndexOf('/') + 1));
     }
 
-    /** The same through JRaft's client, at the address in the URI. */
+    /** Reads a snapshot through JRaft's client, from the address in the URI. */
     static LeaderSnapshot of(Scheduler scheduler, String uri, RaftClientService members) {
         int host = Snapshot.REMOTE_SNAPSHOT_URI_SCHEME.length();
         int port = uri.lastIndexOf(':') + 1;
@@ -74,7 +74,7 @@ final class LeaderSnapshot {
                 scheduler, uri, (request, timeout) -> members.getFile(leader, request, timeout, null));
     }
 
-    /** What JRaft has to know of the snapshot. */
+    /** JRaft's metadata of the snapshot. */
     SnapshotMeta meta() throws IOException, RemotingException, InterruptedException {
         GetFileResponse whole = read(Snapshot.JRAFT_SNAPSHOT_META_FILE, 0, Integer.MAX_VALUE);
         return LocalSnapshotPbMeta.parseFrom(whole.getData()).getMeta();
@@ -94,7 +94,7 @@ final class LeaderSnapshot {
     /**
      * Appends to a file what it lacks of one of the snapshot's files.
      *
-     * @param name in the checkpoint's folder
+     * @param name the file's name in the checkpoint's directory
      * @throws RemotingException when the leader does not send the rest
      * @throws IOException when the file cannot be written
      */

@@ -11,9 +11,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of this node's snapshots, which a member can copy for another minute after JRaft has closed it. JRaft closes it as soon as
- * the member does not answer for a moment, or this node no longer leads, and the member may be in the middle of the copy.
- * Meanwhile its files stay on disk. JRaft closes each reader once.
+ * One of this node's snapshots, which a member can copy for another minute after JRaft has closed it. JRaft closes it
+ * as soon as the member does not respond for a moment, or this node no longer leads, and the member may be in the
+ * middle of the copy. Meanwhile its files stay on disk. JRaft closes each reader once.
  */
 final class OfferedSnapshot extends SnapshotReader {
     private static final long MORE_NANOS = Duration.ofMinutes(1).toNanos();

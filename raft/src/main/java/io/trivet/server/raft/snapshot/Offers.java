@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The snapshots that other members may copy from this node. A file is verified before it is sent, so damage stays here. Thread-safe. */
+/**
+ * The snapshots that other members may copy from this node. A file is verified before it is sent, so corruption does
+ * not spread. Thread-safe.
+ */
 public final class Offers {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.raft.storage.Offers");
@@ -39,8 +42,8 @@ public final class Offers {
     }
 
     /**
-     * Reads a file whole when a member asks for its beginning. A member that receives a wrong digest asks for the beginning again. So this
-     * also finds damage that came later.
+     * Whether a part of a file may be sent. Verifies the whole file when a member asks for its beginning. A member that
+     * finds a wrong digest asks for the beginning again, so this also finds later corruption.
      */
     public boolean maySend(GetFileRequest request) {
         Offer offer = byReaderId.get(request.getReaderId());

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 record OwnSnapshot(Map<String, Path> byDigest) {
     private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.raft.storage.OwnSnapshot");
 
-    /** Of a node that has none. */
+    /** The value for a node without a snapshot. */
     static final OwnSnapshot NONE = new OwnSnapshot(Map.of());
 
     /** Reads the manifest of a checkpoint; {@link #NONE} if that fails. */
@@ -35,7 +35,7 @@ record OwnSnapshot(Map<String, Path> byDigest) {
     }
 
     /**
-     * Makes a hard link to the file with a part's content. Reads the file first: if the disk has damaged it, the node
+     * Makes a hard link to the file with a part's content. Reads the file first: if the disk has corrupted it, the node
      * could not load the new snapshot, and JRaft has deleted the old one by then.
      *
      * @return false when there is no such file, or no link can be made

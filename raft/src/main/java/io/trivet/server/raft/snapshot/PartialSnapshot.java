@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What has arrived of a leader's snapshot, in a folder of its own. It stays there when the copy is interrupted or the node
- * ends, and the next copy continues behind it.
+ * What has arrived of a leader's snapshot, in a directory of its own. It stays there when the copy is interrupted or
+ * the node exits, and the next copy resumes from it.
  *
  * <p>The next snapshot may be another one. So each file has its digest in its name, and counts only where the manifest has the
  * same digest. The snapshots of one node share most of their table files; those of two nodes hardly any.
@@ -57,20 +57,21 @@ final class PartialSnapshot {
         return now.equals(Loading.NONE) ? gate.refusal().loading() : now;
     }
 
-    /** Nothing is being received now. */
+    /** Records that nothing is being received now. */
     void pause() {
         loading = Loading.NONE;
     }
 
     /**
-     * Receives what is missing of a snapshot, and deletes what belongs to others. Writes no byte unless the rest fits.
+     * Receives what is missing of a snapshot, and deletes what belongs to other snapshots. Writes no byte unless the
+     * rest fits.
      *
      * @param meta the leader's description of it
      * @param own has files that need not be sent
      * @return the directory of the complete snapshot, which has no name yet
      * @throws NoSpaceException when the rest does not fit on the disk
      * @throws RemotingException when the leader does not send the rest
-     * @throws DamagedException when what it sends is damaged
+     * @throws DamagedException when what it sends is corrupt
      */
     Path receive(LeaderSnapshot leader, SnapshotMeta meta, OwnSnapshot own)
             throws IOException, RemotingException, InterruptedException {
@@ -130,8 +131,9 @@ final class PartialSnapshot {
     }
 
     /**
-     * Receives what is missing of a file, and keeps it only if it is right. A wrong one is asked for again from its beginning, at which the
-     * leader verifies its own. If it arrived in several attempts, its beginning may also have been lost in a power failure.
+     * Receives what is missing of a file, and keeps it only if its digest matches. Otherwise it is requested again from
+     * its beginning, which makes the leader verify its own copy. If it arrived in several attempts, its beginning may
+     * also have been lost in a power failure.
      *
      * @throws DamagedException when it is wrong again
      */

@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Opens this package for a running node. Thread-safe. */
+/** The entry point of this package for a running node. Thread-safe. */
 public final class RaftSnapshots {
     private final Scheduler scheduler;
     private final StorageSpace space;
@@ -23,7 +23,7 @@ public final class RaftSnapshots {
     private final PartialSnapshot partial;
     private volatile @Nullable SnapshotFolders folders;
 
-    /** @param version of this software, written into snapshots */
+    /** @param version the version of this software, written into snapshots */
     public RaftSnapshots(Scheduler scheduler, RaftStorage storage, Store store, String version, Metrics metrics) {
         this.scheduler = scheduler;
         this.space = storage.space();
@@ -32,7 +32,7 @@ public final class RaftSnapshots {
         this.partial = new PartialSnapshot(scheduler, DataFiles.download(DataFiles.snapshots(storage.folder())), gate);
     }
 
-    /** For JRaft, as it starts. */
+    /** Opens the snapshot storage. Called by JRaft as it starts. */
     public SnapshotStorage open(NodeOptions options) {
         SnapshotFolders opened = new SnapshotFolders(scheduler, options, partial, own, space.reclaimer());
         folders = opened;

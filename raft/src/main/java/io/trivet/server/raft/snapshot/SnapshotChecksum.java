@@ -10,8 +10,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checksum for what JRaft says of a snapshot: its last entry and its voters. With a wrong index, a node would skip entries. It is a field
- * that JRaft's message does not know, so releases up to 0.5.0 ignore it. Stateless.
+ * A checksum for JRaft's metadata of a snapshot: its last entry and its voters. With a wrong index, a node would skip
+ * entries. It is a field that JRaft's message does not know, so releases up to 0.5.0 ignore it. Stateless.
  */
 final class SnapshotChecksum {
 

@@ -19,11 +19,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies another member's snapshot for a node whose Raft does not run. An attempt continues where the last one has ended, also after a
- * restart. Used by one thread, which it blocks; any may ask for its {@link #loading}.
+ * Copies another member's snapshot for a node whose Raft does not run. An attempt resumes where the last one stopped,
+ * even after a restart. Used by one thread, which it blocks; any thread may call {@link #loading}.
  */
 public final class SnapshotCopy {
-    /** The copy may continue with another offer. */
+    /** The copy was aborted, and may resume with another offer. */
     public static final class BrokenOffException extends Exception {
         BrokenOffException(Exception cause) {
             super(cause);

@@ -20,17 +20,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt to copy the leader's snapshot, on a thread of its own. It ends with the first part that the leader does not send,
- * or as soon as the rest does not fit on the disk. The leader then offers its snapshot again, which may be a newer and
- * smaller one, and the next attempt continues with the same {@link PartialSnapshot}.
+ * One attempt to copy the leader's snapshot, on a thread of its own. It stops at the first part that the leader does
+ * not send, or as soon as the rest does not fit on the disk. The leader then offers its snapshot again, which may be a
+ * newer and smaller one, and the next attempt continues with the same {@link PartialSnapshot}.
  *
- * <p>JRaft's own copier begins again each time. It also seems to have ended while it still writes, and then the next one works
- * in the same folder.
+ * <p>JRaft's own copier starts over each time. It also appears finished while it still writes, and then the next one
+ * works in the same directory.
  */
 final class SnapshotDownload extends SnapshotCopier {
     private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.raft.storage.SnapshotDownload");
 
-    /** An attempt that finds no space, or damage, takes this long. The leader begins the next one with its next heartbeat. */
+    /**
+     * The minimum duration of an attempt that finds no space, or corruption. The leader starts the next one with its
+     * next heartbeat.
+     */
     private static final Duration SHORTEST_IN_VAIN = Duration.ofSeconds(1);
 
     private final Scheduler scheduler;
@@ -56,16 +59,16 @@ final class SnapshotDownload extends SnapshotCopier {
     }
 
     /**
-     * Does nothing. JRaft cancels a copy also when this node has not heard its leader for a moment. The member that offered the
-     * snapshot sends it on, as long as it runs and has it; and the snapshot is of use under any leader, as its entries are
-     * committed. When this node stops, its connections are closed, and the copy ends with them.
+     * Does nothing. JRaft cancels a copy even when its leader is only silent for a moment. The member that offered the
+     * snapshot keeps sending it, as long as it runs and has it; and the snapshot is of use under any leader, as its
+     * entries are committed. When this node stops, its connections are closed, and the copy fails with them.
      */
     @Override
     public void cancel() {}
 
     /**
-     * Returns once nothing more is written, or another thread calls this. JRaft has a thread wait for each time that the leader offers
-     * the same snapshot, and only the last one goes on with it.
+     * Returns once nothing more is written, or another thread calls this. JRaft blocks one thread here each time that
+     * the leader offers the same snapshot, and only the last one continues with it.
      */
     @Override
     public void join() throws InterruptedException {
@@ -90,7 +93,7 @@ final class SnapshotDownload extends SnapshotCopier {
             receive();
         } catch (RemotingException | InterruptedException e) {
             setError(RaftError.ECANCELED, "the copy was interrupted: %s", e.getMessage());
-        } catch (DamagedException e) { // a leader of 0.5.0 or older sends it all the same
+        } catch (DamagedException e) { // a leader of 0.5.0 or older sends it anyway
             LOG.error("the leader sends a damaged snapshot, so have another member lead: {}", e.getMessage());
             setError(RaftError.ECANCELED, "the snapshot is damaged: %s", e.getMessage());
             mayRetry.join();
@@ -110,7 +113,7 @@ final class SnapshotDownload extends SnapshotCopier {
         }
     }
 
-    /** Otherwise the leader would send the snapshot again and again. */
+    /** Makes JRaft halt the node. Otherwise the leader would resend the snapshot forever. */
     private void endNode() {
         setError(RaftError.EIO, "the snapshot cannot be written");
     }

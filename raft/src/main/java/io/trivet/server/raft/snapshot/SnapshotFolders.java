@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's snapshot folders. A {@link SnapshotDownload} copies the leader's snapshots into them. JRaft's throttle and
- * filter are left out, as they are not used.
+ * JRaft's snapshot directories. A {@link SnapshotDownload} copies the leader's snapshots into them. JRaft's throttle
+ * and filter are left out, as they are not used.
  */
 final class SnapshotFolders extends LocalSnapshotStorage {
     private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.raft.storage.SnapshotFolders");
@@ -73,7 +73,7 @@ final class SnapshotFolders extends LocalSnapshotStorage {
                 };
     }
 
-    /** Has JRaft name the snapshot that has arrived, and delete the previous one. */
+    /** Makes JRaft name the snapshot that has arrived, and delete the previous one. */
     void nameReceived() throws IOException {
         SnapshotWriter described = super.create(false);
         if (described == null) {

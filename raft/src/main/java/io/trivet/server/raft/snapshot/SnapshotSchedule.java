@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * one, or when enough time has passed and anything was applied. Each member decides for itself. Used by one thread.
  *
  * <p>A leader postpones its snapshot while a member catches up. A member that has received a snapshot needs the log
- * after it; if that has been truncated in the meantime, it needs the next snapshot, and so on for ever. (etcd does not
+ * after it; if that has been truncated in the meantime, it needs the next snapshot, and so on forever. (etcd does not
  * compact its log while it sends a snapshot, for the same reason.)
  */
 public final class SnapshotSchedule implements Runnable {
@@ -33,7 +33,10 @@ public final class SnapshotSchedule implements Runnable {
     /** By which factor the log may exceed its limits while a member catches up. */
     private static final int CATCHING_UP_FACTOR = 10;
 
-    /** The last snapshot keeps the tables that the store has merged since, and a new member would download each of them. */
+    /**
+     * A snapshot is due after this many merged tables. The last snapshot keeps the tables that the store has merged
+     * since, and a new member would download each of them.
+     */
     private static final int MANY_TABLES = 500;
 
     private final Scheduler scheduler;
@@ -55,7 +58,7 @@ public final class SnapshotSchedule implements Runnable {
     /**
      * Takes no snapshot until it is run.
      *
-     * @param take has Raft take one
+     * @param take makes Raft take a snapshot
      */
     public SnapshotSchedule(
             Scheduler scheduler,
@@ -78,7 +81,7 @@ public final class SnapshotSchedule implements Runnable {
         this.retryAt = lastStart;
     }
 
-    /** Makes a snapshot due at the next run, also without a new entry. The second one cuts the log. */
+    /** Makes a snapshot due at the next run, even without a new entry. The second snapshot compacts the log. */
     public void request() {
         isRequested = true;
     }
@@ -95,10 +98,11 @@ public final class SnapshotSchedule implements Runnable {
                 || now - lastStart >= everyNanos
                 || space.mergedTables() - mergedAtStart >= MANY_TABLES;
         boolean postponed = catchingUp
-                && space.shortage().isEmpty() // or writes are refused, and hardly anything comes behind the snapshot
+                && space.shortage().isEmpty() // else writes are refused, and few entries follow the snapshot
                 && writes < CATCHING_UP_FACTOR * everyEntries
                 && bytes < CATCHING_UP_FACTOR * everyBytes;
-        // Without a new entry JRaft takes none, but cuts the log up to the last one, and not to the one before.
+        // Without a new entry JRaft takes no snapshot, but compacts the log up to the last one, instead of the one
+        // before.
         boolean wanted = isRequested || (due && entries > 0) || space.needsSnapshot(log.bytesAfter(0));
         isRequested = false;
         if (!wanted || postponed || running || now - retryAt < 0 || (space.isTight() && !space.canFlush())) {
@@ -110,7 +114,10 @@ public final class SnapshotSchedule implements Runnable {
         snapshots.flushAndThen(() -> take.accept(this::ended));
     }
 
-    /** Called on the leader: checks whether a member that answers, and has space, has not yet reached the last snapshot. */
+    /**
+     * Called on the leader: checks whether a member that responds, and has space, has not yet reached the last
+     * snapshot.
+     */
     public void update(ClusterStatus cluster) {
         catchingUp = cluster.members().stream()
                 .map(MemberView::status)

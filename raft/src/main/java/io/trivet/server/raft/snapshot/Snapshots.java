@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raft snapshots of the store: a checkpoint in a subfolder of JRaft's snapshot folder, with a manifest of digests.
+ * Raft snapshots of the store: a checkpoint in a subdirectory of JRaft's snapshot directory, with a manifest of
+ * digests.
  *
  * <p>JRaft calls {@link #save} and {@link #load} on its apply thread. Only the checkpoint is made there; it flushes,
  * which is short as most was flushed before, and makes hard links. Syncing and hashing run on a thread of their own.
@@ -82,7 +83,7 @@ public final class Snapshots {
         return lastRevision;
     }
 
-    /** Those of the store's files, for other checkpoints too. */
+    /** The digests of the store's files, which other checkpoints use too. */
     public KnownDigests digests() {
         return digests;
     }
@@ -130,12 +131,12 @@ public final class Snapshots {
     }
 
     /**
-     * Gives up the snapshot that is being made, so that a stop need not wait until a large store has been read. JRaft
-     * gets a failure and removes the snapshot. No more are made after this.
+     * Aborts the snapshot in progress, so that a stop need not wait until a large store has been read. JRaft gets a
+     * failure and removes the snapshot. No more are made after this.
      */
     public void stop() {
         stopping = true;
-        background.shutdownNow().forEach(Runnable::run); // JRaft waits for each of them to end, with or without success
+        background.shutdownNow().forEach(Runnable::run); // JRaft waits for each of them to complete or fail
     }
 
     private void finish(SnapshotWriter writer, Path folder, long applied, long begun, Closure done) {
@@ -157,7 +158,7 @@ public final class Snapshots {
         }
     }
 
-    /** Tells JRaft the files of a checkpoint that is in its place. */
+    /** Registers the files of a checkpoint with JRaft. The checkpoint must be in its place. */
     static void addFiles(SnapshotWriter writer, Path folder) throws IOException {
         for (Path file : Disk.list(folder)) {
             if (!writer.addFile(DataFiles.STORE + "/" + file.getFileName())) {
@@ -166,7 +167,10 @@ public final class Snapshots {
         }
     }
 
-    /** Not EIO: JRaft would end the node for that, and a snapshot can be tried again. */
+    /**
+     * Logs a failure, and returns its status. That is never EIO: JRaft would halt the node, although a snapshot can be
+     * retried.
+     */
     private Status failed(Throwable cause) {
         if (stopping) {
             LOG.info("gave up a snapshot, as the node is stopping");

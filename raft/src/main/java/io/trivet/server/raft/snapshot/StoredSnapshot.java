@@ -37,11 +37,11 @@ public record StoredSnapshot(Path folder, EntryId id, CheckpointManifest manifes
     private static final byte[] TYPE = "jraft.LocalSnapshotPbMeta".getBytes(StandardCharsets.US_ASCII);
 
     /**
-     * Reads what describes the newest snapshot, and looks whether its files are there.
+     * Reads the metadata of the newest snapshot, and checks that its files exist.
      *
      * @param snapshots a node's {@code raft/snapshot}; need not exist
      * @return null when there is none
-     * @throws DamagedException when that is damaged, or a file is missing or cut short
+     * @throws DamagedException when the metadata is corrupt, or a file is missing or truncated
      */
     public static @Nullable StoredSnapshot newestIn(Path snapshots) throws IOException {
         long index = DataFiles.newestSnapshot(snapshots);
@@ -76,7 +76,10 @@ public record StoredSnapshot(Path folder, EntryId id, CheckpointManifest manifes
         return new StoredSnapshot(folder, new EntryId(index, table.getMeta().getLastIncludedTerm()), manifest);
     }
 
-    /** Null when the bytes are malformed. JRaft's own reader would allocate any length that they name. */
+    /**
+     * Parses JRaft's metadata file; null if it is malformed. JRaft's own reader would allocate any length that the file
+     * names.
+     */
     private static @Nullable LocalSnapshotPbMeta decode(byte[] file) {
         int start = TYPE.length + 2 * Integer.BYTES;
         if (file.length < start
@@ -116,7 +119,7 @@ public record StoredSnapshot(Path folder, EntryId id, CheckpointManifest manifes
         return e;
     }
 
-    /** Makes a directory with a checkpoint the snapshot with which a cluster begins. */
+    /** Turns a directory with a checkpoint into the first snapshot of a cluster. */
     public static void describe(Path unnamed, long term, List<Address> voters, CheckpointManifest manifest)
             throws IOException {
         SnapshotMeta.Builder meta =
@@ -125,7 +128,7 @@ public record StoredSnapshot(Path folder, EntryId id, CheckpointManifest manifes
         describe(unnamed, meta.build(), manifest);
     }
 
-    /** Makes a directory with a checkpoint a snapshot, which lacks only its name. */
+    /** Turns a directory with a checkpoint into a snapshot, which lacks only its name. */
     static void describe(Path unnamed, SnapshotMeta meta, CheckpointManifest manifest) throws IOException {
         LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
         table.setMeta(SnapshotChecksum.addTo(meta));
@@ -142,7 +145,7 @@ public record StoredSnapshot(Path folder, EntryId id, CheckpointManifest manifes
     /**
      * Reads one of its files from the disk.
      *
-     * @throws DamagedException when it is damaged or missing
+     * @throws DamagedException when it is corrupt or missing
      */
     public void scrub(Part part) throws IOException {
         try {

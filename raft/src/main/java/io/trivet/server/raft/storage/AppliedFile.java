@@ -21,13 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code raft/meta/applied}, with the index and the term of the last entry that this node has applied. A crash sets the store
- * back to its last flush, and Raft does not store what is committed. With this file a node applies the same entries again before it does
- * anything else. So it has not forgotten a member, a revoked token or a revision.
+ * The file {@code raft/meta/applied}, with the index and the term of the last entry that this node has applied. A crash
+ * sets the store back to its last flush, and Raft does not store what is committed. With this file a node applies the
+ * same entries again before it does anything else. So it does not lose a member, a revoked token or a revision.
  *
- * <p>The file is written before each batch of entries, which outlasts kill -9, and synced a second later. Any entry that was ever
- * written is committed, so a file that is old, torn, unreadable or missing does no harm. Releases up to 0.5.0 ignore it. Written by the apply
- * thread.
+ * <p>The file is written before each batch of entries, which survives kill -9, and synced a second later. Any entry
+ * that was ever written is committed, so a file that is old, torn, unreadable or missing does no harm. Releases up to
+ * 0.5.0 ignore it. Written by the apply thread.
  */
 public final class AppliedFile implements AutoCloseable {
 
@@ -50,7 +50,10 @@ public final class AppliedFile implements AutoCloseable {
         this.syncer = scheduler.timer("trivet-applied");
     }
 
-    /** The entry in the file; index 0 when there is none. Such a file is deleted, as a write into a bad sector would fail too. */
+    /**
+     * Reads the entry in the file; index 0 if there is none. A file without an entry is deleted, as a write into a bad
+     * sector would fail too.
+     */
     public static EntryId readAtStart(Path raft) throws IOException {
         EntryId entry = read(raft);
         try {
@@ -63,12 +66,12 @@ public final class AppliedFile implements AutoCloseable {
         return entry;
     }
 
-    /** The same, and changes nothing. */
+    /** Like {@link #readAtStart}, but deletes nothing. */
     public static EntryId read(Path raft) throws IOException {
         return SmallFile.read(DataFiles.applied(raft), AppliedFile::decode).orElse(EntryId.NONE);
     }
 
-    /** Makes the file for a node that does not run. */
+    /** Writes the file for a node that does not run. */
     public static void write(Path raft, EntryId entry) throws IOException {
         Disk.replace(
                 DataFiles.applied(raft),
@@ -94,7 +97,7 @@ public final class AppliedFile implements AutoCloseable {
         return (int) sum.getValue();
     }
 
-    /** Notes an entry that is committed, and that this node's log has synced. */
+    /** Records an entry that is committed, and that this node's log has synced. */
     public void write(long entryIndex, long term) {
         index = entryIndex;
         try {
@@ -108,7 +111,7 @@ public final class AppliedFile implements AutoCloseable {
         }
     }
 
-    /** The last index that was noted since the start; 0 before the first. Any thread. */
+    /** The last index that was recorded since the start; 0 before the first. Thread-safe. */
     public long index() {
         return index;
     }
@@ -122,7 +125,7 @@ public final class AppliedFile implements AutoCloseable {
         return open;
     }
 
-    /** The file's name is synced with the next vote, or by the kernel. */
+    /** Syncs the file's content. Its name is synced with the next vote, or by the kernel. */
     private void sync(FileChannel open) {
         isSyncDue.set(false);
         try {

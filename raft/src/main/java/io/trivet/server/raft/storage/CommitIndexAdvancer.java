@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * not arrived yet, or is not on disk, the commit index stays where it is: nothing is applied that this node could still
  * lose.
  *
- * <p>Thread-safe. Called by the one thread that appends to the log, and by the threads that receive answers.
+ * <p>Thread-safe. Called by the one thread that appends to the log, and by the threads that receive responses.
  */
 public final class CommitIndexAdvancer {
     private static final long NEVER = -1;
@@ -36,7 +36,10 @@ public final class CommitIndexAdvancer {
         raiseCommitIndex = raise;
     }
 
-    /** The next entries of the log are on disk. Those from {@code first} to {@code last} are the ones of the newest term. */
+    /**
+     * Called when the next entries of the log are on disk. Those from {@code first} to {@code last} are the ones of the
+     * newest term.
+     */
     void synced(long first, long last, long term) {
         Synced before = synced;
         synced = new Synced(term == before.term() ? before.first() : first, last, term);
@@ -48,12 +51,12 @@ public final class CommitIndexAdvancer {
         return synced.last();
     }
 
-    /** Entries at the end of the log were removed. */
+    /** Called when entries at the end of the log were removed. */
     void truncated() {
         synced = NOTHING;
     }
 
-    /** The leader has sent a read index. */
+    /** Called when the leader has sent a read index. */
     public void committed(ReadIndex readIndex) {
         if (readIndex.term() != ReadIndex.UNKNOWN) {
             committed = readIndex;

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether this node's disk hangs, is slow, or has damaged a file. Thread-safe; only {@link #damaged} and {@link #reread} wait for the disk. */
+/**
+ * Whether this node's disk hangs, is slow, or has corrupted a file. Thread-safe; only {@link #damaged} and
+ * {@link #reread} wait for the disk.
+ */
 public final class DiskHealth {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskHealth.class);
@@ -28,13 +31,13 @@ public final class DiskHealth {
     /** A call that takes longer is reported as hanging. */
     private static final long HANG_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** Only a longer sync can be slow. */
+    /** A sync of up to this duration never counts as slow. */
     public static final Duration SLOW_SYNC = Duration.ofMillis(100);
 
-    /** How many times as long as another member's a slow sync takes. */
+    /** A sync is slow if it takes more than this many times as long as another member's. */
     public static final int SLOWER = 10;
 
-    /** So many of the last syncs count. One or two slow ones are no slow disk. */
+    /** The number of recent syncs in the median. One or two slow ones do not make a slow disk. */
     private static final int SYNCS = 5;
 
     private final Scheduler scheduler;
@@ -72,12 +75,12 @@ public final class DiskHealth {
         return apply;
     }
 
-    /** Runs while the disk is tried because the log has nothing to write. */
+    /** Runs while the disk is probed because the log has nothing to write. */
     public Stopwatch idle() {
         return idle;
     }
 
-    /** Repeats a read of the log until a shortage has passed. That counts as a call that hangs. */
+    /** Retries a read of the log until a shortage of memory has passed. The wait counts as a hanging call. */
     byte @Nullable [] reread(RecordSource records, long index) throws IOException {
         Stopwatch waiting = new Stopwatch(scheduler);
         waiting.start();
@@ -94,12 +97,12 @@ public final class DiskHealth {
         return !rereads.isEmpty();
     }
 
-    /** The log has written and synced entries in this time. */
+    /** Records how long the log took to write and sync entries. */
     public void synced(long nanos) {
         syncNanos.set((int) (syncs.getAndIncrement() % SYNCS), nanos);
     }
 
-    /** How often the log has done so. */
+    /** The number of syncs of the log. */
     public long syncs() {
         return syncs.get();
     }
@@ -112,17 +115,17 @@ public final class DiskHealth {
         return Duration.ofNanos(last[SYNCS / 2]);
     }
 
-    /** Whether a disk with one {@link #syncTime} is slow beside a disk with another. */
+    /** Whether a disk with one {@link #syncTime} is slow compared with a disk with another. */
     public static boolean isSlow(Duration syncTime, Duration other) {
         return syncTime.compareTo(SLOW_SYNC) > 0 && syncTime.compareTo(other.multipliedBy(SLOWER)) > 0;
     }
 
-    /** A file of the store is damaged. */
+    /** Reports a corrupt file of the store. */
     public void damaged(DamagedException found) {
         damaged(Damage.of(Damage.Kind.STORE, found.getMessage()));
     }
 
-    /** A file is damaged. It was found before any request needed it. */
+    /** Reports a corrupt file that was found before any request needed it. */
     public void damaged(Damage found) {
         if (damage.get() == null) {
             listener.accept(found); // before the node may exit for it
@@ -132,17 +135,17 @@ public final class DiskHealth {
         }
     }
 
-    /** @param noted runs on the thread that finds the first damage, which has just read the disk */
+    /** @param noted runs on the thread that finds the first corruption, which has just read the disk */
     public void whenDamaged(Consumer<Damage> noted) {
         listener = noted;
     }
 
-    /** The first that was found; null without any. */
+    /** The first corruption that was found; null if there is none. */
     public @Nullable Damage damage() {
         return damage.get();
     }
 
-    /** What hangs, as words that follow a node's name and a colon; empty when nothing does. */
+    /** What hangs, as a phrase to follow a node's name and a colon; empty when nothing does. */
     public String hang() {
         long disk = Math.max(Math.max(log.nanos(), vote.nanos()), idle.nanos());
         long store = apply.nanos();

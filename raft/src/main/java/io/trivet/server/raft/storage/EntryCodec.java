@@ -32,7 +32,7 @@ public final class EntryCodec {
     /** An entry, and its record for another log. */
     public record Copy(EntryId id, LogRecord record) {}
 
-    /** Null when the data is corrupt. */
+    /** Decodes a record for copying; null if the data is corrupt. */
     public static @Nullable Copy copy(byte[] data) {
         LogEntry entry = parse(data);
         return entry == null || entry.isCorrupted() ? null : new Copy(id(entry.getId()), record(entry));
@@ -63,12 +63,12 @@ public final class EntryCodec {
         return new LogRecord(entry.getId().getIndex(), entry.getType().getNumber(), ENCODER.encode(entry));
     }
 
-    /** Null when the data is missing, or no entry. The checksum is not verified. */
+    /** Parses a record without verifying its checksum; null if the data is missing, or is not an entry. */
     static @Nullable LogEntry parse(byte @Nullable [] data) {
         return DECODER.decode(data);
     }
 
-    /** Null for null. */
+    /** Converts one of JRaft's entries; null for null. */
     public static @Nullable RaftEntry view(@Nullable LogEntry entry) {
         return entry == null
                 ? null

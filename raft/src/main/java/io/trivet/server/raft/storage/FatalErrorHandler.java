@@ -2,7 +2,9 @@ package io.trivet.server.raft.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/** Ends the process, or stops an embedded node. A replica that cannot store or apply what was committed must not serve. */
+/**
+ * Exits the process, or stops an embedded node. A replica that cannot store or apply what was committed must not serve.
+ */
 @FunctionalInterface
 public interface FatalErrorHandler {
 

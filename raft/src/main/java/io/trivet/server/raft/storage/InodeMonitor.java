@@ -15,7 +15,7 @@ public final class InodeMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(InodeMonitor.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** The same while there are so many that no program can take them in that time. */
+    /** The interval while so many inodes are free that no program could use them up in that time. */
     private static final Duration LONG_INTERVAL = Duration.ofSeconds(10);
 
     private static final long MOST_IN_LONG_INTERVAL = 1_000_000;
@@ -32,7 +32,7 @@ public final class InodeMonitor {
         this.dueAt = scheduler.nanoTime();
     }
 
-    /** The last count. Any thread. */
+    /** The last count. Thread-safe. */
     Inodes last() {
         return last;
     }

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * JRaft's log storage on a {@link SegmentedLog}, with metrics. It keeps the newest entry in memory: JRaft drops applied
  * entries from its own memory, and would then read the last one from disk at each append, only to learn its term.
  *
- * <p>Entries are appended by one thread and read by any. When a call reports a failure, JRaft ends the node.
+ * <p>Entries are appended by one thread and read by any. When a call reports a failure, JRaft halts the node.
  */
 public final class JRaftLogStorage implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftLogStorage.class);
@@ -47,7 +47,7 @@ public final class JRaftLogStorage implements LogStorage {
      */
     private static final int IDLE_SECONDS = 3;
 
-    /** For so long, at least, the entries that JRaft cuts off can still be read. */
+    /** How long, at least, entries can still be read after JRaft has compacted them. */
     private static final long CUT_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Scheduler scheduler;
@@ -63,7 +63,7 @@ public final class JRaftLogStorage implements LogStorage {
     private final Lock lock = new ReentrantLock();
     private final Condition written = lock.newCondition();
 
-    /** Where to cut the log next; 0 for nowhere. For JRaft's log thread alone. */
+    /** The first index to keep at the pending compaction; 0 if none is pending. Used only by JRaft's log thread. */
     private long firstKept;
 
     private long cutAskedAt;
@@ -71,7 +71,7 @@ public final class JRaftLogStorage implements LogStorage {
     private final DiskHealth health;
     private final Stopwatch writing;
 
-    /** How long the log has been writing until then. */
+    /** The total duration of the log's completed writes. */
     private volatile long writingNanos;
 
     /** @param commit is notified of the entries that are on disk */
@@ -130,7 +130,7 @@ public final class JRaftLogStorage implements LogStorage {
         return log().firstIndex();
     }
 
-    /** 0 without entries, as JRaft expects. */
+    /** The last index; 0 if the log is empty, as JRaft expects. */
     @Override
     public long getLastLogIndex() {
         SegmentedLog open = log();
@@ -142,7 +142,7 @@ public final class JRaftLogStorage implements LogStorage {
         return syncedIndex;
     }
 
-    /** Whether it has never had an entry. */
+    /** Whether the log has never had an entry. */
     boolean isNew() {
         return log().lastIndex() == 0;
     }
@@ -201,10 +201,10 @@ public final class JRaftLogStorage implements LogStorage {
     }
 
     /**
-     * Waits until this log has synced an entry. The followers, and with them a majority, may have an entry before the
+     * Waits until this log has synced an entry. The followers, and with them a quorum, may have an entry before the
      * leader itself does. If the leader's store applied it then, the store could be ahead of the log after a crash.
      *
-     * @param index of a committed entry, which JRaft has passed to this log or is about to
+     * @param index the index of a committed entry, which JRaft has passed to this log or is about to
      * @throws StoreException when JRaft does not write to the log any more. JRaft would report that only on the apply
      *     thread, which waits here
      */
@@ -229,14 +229,14 @@ public final class JRaftLogStorage implements LogStorage {
         }
     }
 
-    /** For how many nanoseconds the log has been writing since the node's start, in sum. */
+    /** The total nanoseconds that the log has spent writing since the node's start. */
     long writingNanos() {
         return writingNanos + writing.nanos();
     }
 
     /**
-     * For how many nanoseconds this log has been writing entries that a majority has synced meanwhile; 0 when it does not
-     * keep anything up.
+     * For how many nanoseconds this log has been writing entries that a quorum has synced meanwhile; 0 when it delays
+     * nothing.
      *
      * @param committed the last committed entry
      */
@@ -267,8 +267,8 @@ public final class JRaftLogStorage implements LogStorage {
     }
 
     /**
-     * For JRaft alone. Null only when the log does not have the entry; {@link Unreadable} after any failure. Waits for a shortage of memory
-     * to pass, as for a slow disk: JRaft has no way to try again.
+     * Reads an entry; only JRaft may call this. Null only when the log does not have the entry; {@link Unreadable}
+     * after any failure. Waits for a shortage of memory to pass, as for a slow disk: JRaft has no way to retry.
      */
     @Override
     public @Nullable LogEntry getEntry(long index) {
@@ -304,7 +304,7 @@ public final class JRaftLogStorage implements LogStorage {
     }
 
     /**
-     * 0 only when the log does not have the entry. JRaft itself takes terms from {@link #getEntry}.
+     * The term of an entry; 0 only if the log does not have it. JRaft itself takes terms from {@link #getEntry}.
      *
      * @throws StoreException when it cannot be read
      */
@@ -319,9 +319,9 @@ public final class JRaftLogStorage implements LogStorage {
     }
 
     /**
-     * Cuts the log a little later. Another of JRaft's threads may have found that an entry is in the log, and not have read it yet, to send
-     * it to a member that is behind. JRaft would end the node if it was gone by then. After a snapshot of the leader nothing is
-     * left to be read.
+     * Compacts the log, after a short delay. Another of JRaft's threads may have found that an entry is in the log, and
+     * not have read it yet, to send it to a member that is behind. JRaft would halt the node if it was gone by then.
+     * After a snapshot of the leader nothing is left to be read.
      */
     @Override
     public boolean truncatePrefix(long firstIndexKept) {
@@ -331,7 +331,7 @@ public final class JRaftLogStorage implements LogStorage {
         return done && (firstIndexKept <= log().lastIndex() + 1 || cutPrefix());
     }
 
-    /** A read that waits for memory may take longer than the delay. */
+    /** Runs the pending compaction, unless a read is waiting for memory: that may take longer than the delay. */
     private boolean cutUnlessRead() {
         return health.isRereading() || cutPrefix();
     }
@@ -389,8 +389,9 @@ public final class JRaftLogStorage implements LogStorage {
     }
 
     /**
-     * Stands for an entry that cannot be read, and has JRaft end the node. JRaft would take null for term 0, and report no error: a
-     * follower would see a conflict with its leader, and a leader would keep the lock of a replicator for ever.
+     * Stands for an entry that cannot be read, and makes JRaft halt the node. JRaft would take null for term 0, and
+     * report no error: a follower would see a conflict with its leader, and a leader would keep the lock of a
+     * replicator forever.
      */
     private static final class Unreadable extends LogEntry {
         Unreadable(long index) {

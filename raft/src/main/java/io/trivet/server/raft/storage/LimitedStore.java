@@ -23,7 +23,7 @@ public record LimitedStore(Store store, StorageSpace space) implements AutoClose
         }
     }
 
-    /** Fails as {@link Store#open}. */
+    /** Opens the store. Fails like {@link Store#open}. */
     public static LimitedStore open(Scheduler scheduler, NodeConfig config, DataFolder folder, StoreOptions options) {
         return open(scheduler, config, folder, options, new LogDisk.OfFolder(folder.root()));
     }

@@ -4,17 +4,17 @@ import io.trivet.server.folder.Inodes;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The disk that has the log, the snapshots and the store. Tests play one that fills up. Thread-safe. */
+/** The disk that has the log, the snapshots and the store. Tests fake one that fills up. Thread-safe. */
 public interface LogDisk {
     long totalBytes();
 
     /** How much of it this node may still use. */
     long freeBytes();
 
-    /** Blocks, as {@link Inodes#of}. */
+    /** Counts the inodes. Blocks like {@link Inodes#of}. */
     Inodes inodes() throws IOException;
 
-    /** The disk that has this folder. */
+    /** The disk that holds a directory. */
     record OfFolder(Path folder) implements LogDisk {
         @Override
         public long totalBytes() {

@@ -1,6 +1,8 @@
 package io.trivet.server.raft.storage;
 
-/** How far this node's log has come. {@link RaftStorage} knows it, and tests play it. Needs no lock of JRaft. */
+/**
+ * The progress of this node's log. Implemented by {@link RaftStorage}, and faked in tests. Takes none of JRaft's locks.
+ */
 public interface LogState {
     /** The term that this node is in, which it stores before it votes. */
     long term();
@@ -11,6 +13,6 @@ public interface LogState {
     /** How many bytes the log has after an index. */
     long bytesAfter(long index);
 
-    /** For how long the log has been writing, in sum. */
+    /** The total nanoseconds that the log has spent writing. */
     long writingNanos();
 }

@@ -27,11 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The term and the vote on disk. The file is JRaft's, followed by a checksum, and by a second copy of both in another block. Releases up to
- * 0.5.0 read only JRaft's part, and write no more. The term is also in memory, where it can be read without JRaft's lock.
+ * The hard state on disk: the term and the vote. The file is JRaft's, followed by a checksum, and by a second copy of
+ * both in another block. Releases up to 0.5.0 read only JRaft's part, and write no more. The term is also in memory,
+ * where it can be read without JRaft's lock.
  *
- * <p>Before a node votes in a term, for itself or another, it stores that term here. So as long as the term in memory
- * is the old one, the node has not voted in a later one. JRaft calls this with its lock.
+ * <p>Before a node votes in a term, for itself or another, it must store that term here. So as long as the term in
+ * memory is the old one, the node has not voted in a later one. JRaft calls this with its lock held.
  */
 public final class RaftMeta implements RaftMetaStorage {
 
@@ -55,7 +56,7 @@ public final class RaftMeta implements RaftMetaStorage {
 
     /**
      * @param writing runs while the file is written
-     * @param isNew whether this node has never had an entry; asked once the log is open
+     * @param isNew whether this node has never had an entry; called once the log is open
      */
     RaftMeta(Path raft, Stopwatch writing, BooleanSupplier isNew) {
         this.raft = raft;
@@ -65,15 +66,18 @@ public final class RaftMeta implements RaftMetaStorage {
     }
 
     /**
-     * What the file says.
+     * The content of the file.
      *
      * @param candidate as JRaft names a peer
-     * @param damage what is wrong with the file, although one copy is sound; null when nothing is
+     * @param damage what is wrong with the file, although one copy is intact; null when nothing is
      */
     public record Vote(
             long term, String candidate, @Nullable String damage) {}
 
-    /** Asked before each vote is stored, with JRaft's lock. JRaft neither sends nor counts a vote that was not stored. */
+    /**
+     * Consulted before each vote is stored, with JRaft's lock held. JRaft neither sends nor counts a vote that was not
+     * stored.
+     */
     @FunctionalInterface
     public interface Permit {
         boolean allowsVote(String candidate);
@@ -111,7 +115,7 @@ public final class RaftMeta implements RaftMetaStorage {
         return vote;
     }
 
-    /** The copy at a position must be exactly what its content encodes to; null otherwise. */
+    /** Decodes the copy at a position. Returns null unless its bytes are exactly what its content encodes to. */
     private static @Nullable Vote decode(byte[] bytes, int at) {
         StablePBMeta meta;
         try {
@@ -180,8 +184,8 @@ public final class RaftMeta implements RaftMetaStorage {
     }
 
     /**
-     * Adds the checksum to the file of an earlier release. That has not noted whether the replica is a copy of another. A node starts without
-     * both on a full disk.
+     * Adds the checksum to the file of an earlier release, and a copy marker: such a release did not record whether the
+     * replica is a copy of another. On a full disk, the node starts without either.
      */
     private void upgrade(Vote vote) {
         try {
@@ -195,7 +199,7 @@ public final class RaftMeta implements RaftMetaStorage {
         }
     }
 
-    /** Whether this node has voted since its start, for itself or another. Any thread. */
+    /** Whether this node has voted since its start, for itself or another. Thread-safe. */
     boolean hasVoted() {
         return hasVoted;
     }
@@ -245,7 +249,7 @@ public final class RaftMeta implements RaftMetaStorage {
         }
     }
 
-    /** Each change is on disk already. */
+    /** Does nothing, as each change is on disk already. */
     @Override
     public void shutdown() {}
 }

@@ -105,7 +105,7 @@ public final class RaftStorage implements LogState, AutoCloseable {
         return meta.getTerm();
     }
 
-    /** Known once the node has {@linkplain #started started}. */
+    /** The commit index. Available once the node has {@linkplain #started started}. */
     @Override
     public long commitIndex() {
         return Objects.requireNonNull(node).commitIndex();

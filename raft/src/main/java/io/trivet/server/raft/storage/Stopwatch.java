@@ -2,12 +2,12 @@ package io.trivet.server.raft.storage;
 
 import io.trivet.server.concurrent.Scheduler;
 
-/** Tells other threads for how long one thread has been in a call that may hang. */
+/** Shows other threads for how long one thread has been in a call that may hang. */
 public final class Stopwatch {
 
     private final Scheduler scheduler;
 
-    /** By {@link Scheduler#nanoTime}; 0 outside of a call. */
+    /** When the call began, by {@link Scheduler#nanoTime}; 0 outside of a call. */
     private volatile long since;
 
     public Stopwatch(Scheduler scheduler) {
@@ -26,7 +26,7 @@ public final class Stopwatch {
         return since != 0;
     }
 
-    /** 0 outside of a call. */
+    /** The duration of the current call; 0 outside of a call. */
     public long nanos() {
         long begun = since;
         return begun == 0 ? 0 : Math.max(0, scheduler.nanoTime() - begun);

@@ -30,32 +30,38 @@ import org.slf4j.LoggerFactory;
 public final class StorageSpace implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StorageSpace.class);
 
-    /** The configured minimum of free space counts only up to this part of the disk. */
+    /** The configured minimum of free space is capped at 1/PART_OF_DISK of the disk. */
     private static final int PART_OF_DISK = 4;
 
-    /** One compaction may write a small store anew as a whole, but hardly more than 700 MiB of a large one. */
+    /**
+     * Caps the reserve for compactions. One may rewrite all of a small store, but hardly more than 700 MiB of a large
+     * one.
+     */
     private static final long MOST_FOR_COMPACTION = 1L << 30;
 
-    /** A shortage ends once there is this part of the limit to spare, so that it does not come and go. */
+    /** Hysteresis: a shortage is over only once 1/MARGIN of the limit is spare, so that it does not flap. */
     private static final int MARGIN = 16;
 
-    /** A snapshot is taken at the latest when it would give back this part of what is free. */
+    /** A snapshot is taken at the latest when it would free 1/PART_OF_FREE of the free space. */
     private static final int PART_OF_FREE = 4;
 
-    /** Fewer bytes are not compacted: that would free hardly any space, and end watches that want to resume. */
+    /** A smaller history is not compacted: that would free hardly any space, and fail watches that want to resume. */
     private static final long SHORT_PAST = 8 << 20;
 
-    /** A disk that is filled as fast as it writes must not be full before it is looked at. */
+    /** The interval between checks. A disk that is filled as fast as it writes must not be full before the next one. */
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
-    /** The same while there is so much space that no disk can write it in that time. */
+    /** The interval while so much space is free that no disk could fill it in that time. */
     private static final Duration LONG_INTERVAL = Duration.ofSeconds(1);
 
     private static final long MOST_IN_LONG_INTERVAL = 8L << 30;
 
     private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(1);
 
-    /** Between two steps of the garbage collection or of merging, which so leave the disk to others for most of the time. */
+    /**
+     * The pause between two steps of garbage collection or merging, so that they leave the disk to others most of the
+     * time.
+     */
     private static final Duration COLLECT_PAUSE = Duration.ofMillis(20);
 
     private final Limits limits;
@@ -70,14 +76,14 @@ public final class StorageSpace implements AutoCloseable {
     private volatile long storeBytes;
     private volatile long reserve;
     private volatile long mergedTables;
-    private long mergedSoFar; // the reclaimer's
-    private long flushed; // the reclaimer's
+    private long mergedSoFar; // used only by the reclaimer
+    private long flushed; // used only by the reclaimer
     private boolean closed; // guarded by this
 
     /**
      * Knows of no shortage before the first {@link #look}.
      *
-     * @param snapshots the folder of the snapshots
+     * @param snapshots the directory of the snapshots
      */
     public StorageSpace(Scheduler scheduler, Limits limits, Store store, Path snapshots, LogDisk disk) {
         this(scheduler, limits, store, snapshots, disk, new InodeMonitor(scheduler, disk));
@@ -93,7 +99,7 @@ public final class StorageSpace implements AutoCloseable {
         this.reclaimer = scheduler.timer("trivet-reclaim");
     }
 
-    /** Looks at the disk and the store, now and until it is closed. */
+    /** Checks the disk and the store now, and periodically until closed. */
     void monitor() {
         timer.repeat(look(), this::lookUnlessClosed);
     }
@@ -103,9 +109,9 @@ public final class StorageSpace implements AutoCloseable {
     }
 
     /**
-     * Has the store give back space from now on: the more, the less there is.
+     * Starts to reclaim the store's space, more aggressively the less is free.
      *
-     * @param damaged receives what is found to be damaged on the way
+     * @param damaged receives any corruption that is found meanwhile
      */
     public void startReclaiming(Consumer<DamagedException> damaged) {
         repeat(
@@ -139,7 +145,7 @@ public final class StorageSpace implements AutoCloseable {
         return merged > 0;
     }
 
-    /** How many small table files were merged since the start. A series of merges counts once it has ended. */
+    /** How many small table files were merged since the start. A series of merges counts once it is complete. */
     public long mergedTables() {
         return mergedTables;
     }
@@ -158,7 +164,7 @@ public final class StorageSpace implements AutoCloseable {
         return shortage;
     }
 
-    /** What the store's files took at the last look. */
+    /** The size of the store's files at the last check. */
     public long storeBytes() {
         return storeBytes;
     }
@@ -184,7 +190,7 @@ public final class StorageSpace implements AutoCloseable {
         return Math.max(configured, Math.min(storeBytes + storeBytes / 2, MOST_FOR_COMPACTION));
     }
 
-    /** Looks at the disk and the store. One thread at a time. Returns how long until that is due again. */
+    /** Checks the disk and the store, and returns the delay until the next check. One thread at a time. */
     public Duration look() {
         Inodes files = inodes.refresh();
         StoreFigures figures = store.figures();
@@ -221,23 +227,26 @@ public final class StorageSpace implements AutoCloseable {
         return isAmple ? LONG_INTERVAL : INTERVAL;
     }
 
-    /** The rest is for a flush and for the log. Only compactions give space back, so they always get a share. */
+    /**
+     * The space that compactions may use. The rest is for a flush and for the log. Only compactions free space, so they
+     * always get a share.
+     */
     private long forCompactions(StoreFigures figures, long kept) {
         long spare = freeBytes() - figures.flushBytes();
         return canMakeFiles() ? Math.max(spare - kept / 8, spare / 2) : 0;
     }
 
     /**
-     * Why the rest of a leader's snapshot does not fit, and what to do about it; empty when it fits. It has to leave so
-     * much free that it causes no {@link #shortage}, and that the node can load it.
+     * Why the rest of a leader's snapshot does not fit, and what to do about it; empty when it fits. It has to leave
+     * enough space that it causes no {@link #shortage}, and that the node can load it.
      *
-     * @param files how many are missing
+     * @param files how many files are missing
      */
     public String downloadShortage(Loading loading, int files) {
         return downloadShortage(loading, files, store.figures().tableBytes(), limits, disk, inodes.last());
     }
 
-    /** The same for a node whose store is not open. */
+    /** Like {@link #downloadShortage(Loading, int)}, for a node whose store is not open. */
     public static String downloadShortage(
             Loading loading, int files, long storeBytes, Limits limits, LogDisk disk, Inodes counted) {
         long bytes = loading.totalBytes() - loading.loadedBytes();
@@ -272,7 +281,9 @@ public final class StorageSpace implements AutoCloseable {
                         + " must stay free (limits.min_free_disk); delete other files, or make the disk larger";
     }
 
-    /** Whether there are inodes for a flush, a compaction or a snapshot. Without them the attempt would end the node. */
+    /**
+     * Whether there are inodes for a flush, a compaction or a snapshot. Without them the attempt would halt the node.
+     */
     private boolean canMakeFiles() {
         return !inodes.last().areExhausted();
     }
@@ -281,12 +292,12 @@ public final class StorageSpace implements AutoCloseable {
         return (bytes >> 20) + " MiB";
     }
 
-    /** Whether what is in memory fits on the disk. If it did not, the attempt would end the node. */
+    /** Whether what is in memory fits on the disk. If it did not, the attempt would halt the node. */
     public boolean canFlush() {
         return canMakeFiles() && freeBytes() > store.figures().flushBytes();
     }
 
-    /** During a shortage, has the store give back the space of deleted rows. One thread at a time, which it may block for long. */
+    /** During a shortage, reclaims the space of deleted rows. One thread at a time, which it may block for long. */
     private void reclaim() {
         StoreFigures figures = store.figures();
         long changes = store.revision() + store.compactedRevision();
@@ -300,13 +311,18 @@ public final class StorageSpace implements AutoCloseable {
         }
     }
 
-    /** Has the store give back some space of deleted long values. Returns whether there may be more. On the same thread. */
+    /**
+     * Reclaims some space of deleted large values. Returns whether there may be more. Runs on the reclaimer's thread.
+     */
     private boolean collectGarbage() {
         Urgency urgency = !shortage.isEmpty() ? Urgency.HIGHEST : tight ? Urgency.HIGH : Urgency.NORMAL;
         return (urgency == Urgency.NORMAL || mayRewrite()) && store.collectGarbage(urgency);
     }
 
-    /** With little space, the next step would need what the last one gives back only with the next snapshot. */
+    /**
+     * Whether files may be rewritten now. With little space, the next step would need what the last one frees only with
+     * the next snapshot.
+     */
     private boolean mayRewrite() {
         return canMakeFiles() && supersededBytes() <= worthASnapshot();
     }
@@ -316,8 +332,8 @@ public final class StorageSpace implements AutoCloseable {
     }
 
     /**
-     * Whether to take a snapshot early, as it would give back a good part of what is missing: log, and files that only the last
-     * snapshot has.
+     * Whether to take a snapshot early, as it would free a good part of what is missing: log, and files that only the
+     * last snapshot has.
      *
      * @param logBytes how long the log is
      */
@@ -325,7 +341,10 @@ public final class StorageSpace implements AutoCloseable {
         return tight && logBytes + supersededBytes() > worthASnapshot() && canFlush();
     }
 
-    /** Snapshots share files with the store, by hard links, until the store has replaced them. A download is no such file. */
+    /**
+     * The size of the files that only snapshots still have. Snapshots share files with the store, by hard links, until
+     * the store has replaced them. A download does not count.
+     */
     private long supersededBytes() {
         Path download = DataFiles.download(snapshots);
         try (Stream<Path> files = Files.walk(snapshots)) {
@@ -333,7 +352,7 @@ public final class StorageSpace implements AutoCloseable {
                     .mapToLong(StorageSpace::bytesOfOnlyLink)
                     .sum();
         } catch (IOException | UncheckedIOException e) {
-            return 0; // one was deleted meanwhile; the next look finds it gone
+            return 0; // a file was deleted meanwhile; the next check finds it gone
         }
     }
 
@@ -345,7 +364,7 @@ public final class StorageSpace implements AutoCloseable {
         }
     }
 
-    /** Waits for a look that is under way, so that the store can be closed next. */
+    /** Waits for a running check, so that the store can be closed next. */
     @Override
     public synchronized void close() {
         closed = true;

@@ -48,7 +48,7 @@ public final class WriteMetrics {
     }
 
     /**
-     * The log has synced entries.
+     * Records that the log has synced entries.
      *
      * @param begun when the append began, by {@link Scheduler#nanoTime}
      * @param ended when they were on disk
@@ -62,14 +62,14 @@ public final class WriteMetrics {
         newest = next;
     }
 
-    /** The store has applied this many entries in this time. */
+    /** Records how many entries the store has applied, and how long that took. */
     public void applied(int entries, long nanos) {
         apply.record(nanos, TimeUnit.NANOSECONDS);
         applyEntries.record(entries);
     }
 
     /**
-     * An entry that was proposed on this node has been applied.
+     * Records the stages of an applied entry that was proposed on this node.
      *
      * @param proposed when it was proposed, by {@link Scheduler#nanoTime}
      * @param committed when the apply thread began with it, and this node's log had it

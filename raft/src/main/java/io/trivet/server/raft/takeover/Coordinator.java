@@ -21,7 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the node does that an operator asks: it surveys the members, and has the source decide. Used by one thread, which it blocks.
+ * Coordinates a takeover on the node that an operator asks: surveys the members, and asks the source to decide. Used by
+ * one thread, which it blocks.
  *
  * @param known the members as this node's log has them
  */
@@ -48,7 +49,7 @@ record Coordinator(
                 survey, members.formation(), folder.identity().nodeId(), lost, token != null, Instant.now());
     }
 
-    /** Returns the formation that has left out these members, also if another command has made it. */
+    /** Returns the incarnation that has left out these members, even if another command has created it. */
     Formation takeOver(Set<String> lost, @Nullable TokenVersion token) {
         Formation done = takenOverFrom(lost);
         if (done != null) {
@@ -67,7 +68,7 @@ record Coordinator(
         return done;
     }
 
-    /** This node's latest formation, if it has left out these members, and none of them was added again. */
+    /** This node's latest incarnation, if it has left out these members, and none of them was added again. */
     private @Nullable Formation takenOverFrom(Set<String> lost) {
         NodeIdentity self = folder.identity();
         Formation latest = Objects.requireNonNull(self.formation());
@@ -86,7 +87,9 @@ record Coordinator(
         return latest;
     }
 
-    /** An old command must not pass for a second takeover, when the new cluster has lost its majority too. */
+    /**
+     * Refuses if the new cluster has lost its quorum too: a repeated old command must not pass for a second takeover.
+     */
     private void requireMajority(Takeover done) {
         Takeover next;
         try {
@@ -102,7 +105,7 @@ record Coordinator(
                 + String.join(", ", next.lost()) + "; start their nodes, or name them as lost");
     }
 
-    /** Returns the formation that the source has gone on in; null if it has refused. */
+    /** Asks the source to decide. Returns the incarnation in which it continues; null if it has refused. */
     private @Nullable Formation decide(Formation planned) {
         Member source = planned.members().stream()
                 .filter(member -> planned.hasSource(member.id()))

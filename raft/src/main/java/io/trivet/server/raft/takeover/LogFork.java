@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares a node's log for the formation that has taken over, before Raft starts. After a crash it is done again: the data folder says
- * {@link State#TAKING_OVER} until all is on disk. Stateless.
+ * Prepares a node's log for the cluster incarnation that has taken over, before Raft starts. Must be idempotent, as it
+ * is repeated after a crash: the data directory says {@link State#TAKING_OVER} until all is on disk. Stateless.
  */
 public final class LogFork {
     private static final Logger LOG = LoggerFactory.getLogger(LogFork.class);
@@ -37,7 +37,7 @@ public final class LogFork {
     private LogFork() {}
 
     /**
-     * Does nothing unless the data folder has noted a takeover.
+     * Does nothing unless the data directory has recorded a takeover.
      *
      * @throws Refusal when the node is left out
      */
@@ -49,7 +49,7 @@ public final class LogFork {
         IdentityRules.requireIncluded(folder.identity(), folder.root());
     }
 
-    /** Returns whether the node can go on with its data. */
+    /** Returns whether the node can continue with its data. */
     private static boolean prepare(DataFolder folder, Store store) throws IOException {
         Formation formation = Objects.requireNonNull(folder.identity().formation());
         Takeover takeover = Objects.requireNonNull(formation.takeover());
@@ -57,7 +57,7 @@ public final class LogFork {
             append(folder, formation, takeover);
             return true;
         }
-        // Raft replaces entries that the source lacks, but it cannot take back what a store has applied.
+        // Raft replaces entries that the source lacks, but it cannot roll back what a store has applied.
         long applied = Math.max(store.appliedIndex(), DataFiles.newestSnapshot(DataFiles.snapshots(folder.raft())));
         if (applied > takeover.committedIndex()) {
             LOG.warn(
@@ -67,8 +67,8 @@ public final class LogFork {
     }
 
     /**
-     * The command comes before the configuration, and has a lower term. So a member that can be elected has both: see {@link
-     * Formation#firstTerm}.
+     * Appends the new cluster's first entries. The command must come before the configuration, and have a lower term.
+     * So a member that can be elected has both: see {@link Formation#firstTerm}.
      */
     private static void append(DataFolder folder, Formation formation, Takeover takeover) throws IOException {
         RaftMeta.write(folder.raft(), takeover.term(), RaftMeta.NO_VOTE);
@@ -77,8 +77,8 @@ public final class LogFork {
             while (next > log.firstIndex() && term(log, next - 1) >= formation.firstTerm()) {
                 next--; // an attempt before a crash has appended it
             }
-            // JRaft tells the state machine of a configuration only by its joint entry.
-            // A lone voter elects itself at once only after the final one.
+            // JRaft notifies the state machine of a configuration only by its joint entry. A lone voter elects itself
+            // at once only after the final one.
             List<Address> voters = formation.members().stream()
                     .filter(member -> takeover.voters().contains(member.id()))
                     .map(Members::raft)

@@ -9,20 +9,20 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How far a member's log goes, and what it says about the cluster.
+ * Where a member's log ends, and what it says about the cluster.
  *
  * @param id the member's name
- * @param instance its data folder
+ * @param instance identifies its data directory
  * @param peer its name in JRaft's configuration
- * @param voters those in its log's last configuration, by their names in JRaft
- * @param oldVoters those before, while a change is under way; otherwise empty
- * @param membership the last that its log has
- * @param term the latest that it has seen
+ * @param voters the voters in its log's last configuration, by their names in JRaft
+ * @param oldVoters the previous voters, during a change; otherwise empty
+ * @param membership the last membership in its log
+ * @param term the latest term that it has seen
  * @param committed the last entry that it knows to be committed
- * @param tail the last entry of each term behind that one, oldest first
- * @param revision that of its store
+ * @param tail the last entry of each term after that one, oldest first
+ * @param revision the revision of its store
  * @param age how long ago its data is known to have been up to date
- * @param hasLeader whether it leads, or hears a leader
+ * @param hasLeader whether it leads, or is in contact with a leader
  * @param needsTokens whether it asks clients for tokens
  * @param shortage why it has no space for more data; empty when it has
  * @param clusterMillis the cluster's time, as it has counted it; 0 from a node of 0.5.0
@@ -50,11 +50,11 @@ record LogReport(
 
     /** What a member knows of a token. */
     enum TokenState {
-        /** Nothing against it. */
+        /** Nothing shows that it is invalid. */
         VALID,
         /** It was revoked or changed, or has expired. */
         ENDED,
-        /** A node of 0.5.0 does not tell. */
+        /** A node of 0.5.0 does not report the token's state. */
         UNKNOWN
     }
 

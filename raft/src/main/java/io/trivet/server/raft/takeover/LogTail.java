@@ -21,11 +21,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the entries of a log say that its store has not applied. They may be committed, and after a takeover they are.
+ * A summary of the log entries that the store has not applied. They may be committed, and after a takeover they are.
  *
  * @param applied the index that the store had applied
  * @param lastOfTerms the last entry of each term, oldest first
- * @param membership once the store has applied them all
+ * @param membership the members once the store has applied them all
  * @param committed the members before the last change: a leader changes only a list that it has applied
  * @param wallMillis the leader's clock at the last write
  * @param clusterMillis the cluster's latest time
@@ -108,7 +108,7 @@ record LogTail(
     /**
      * Whether a token was revoked or changed after a version of it, or has expired.
      *
-     * @param stored the store's, which may be older than that version
+     * @param stored the store's accounts, which may be older than that version
      */
     boolean hasEnded(TokenVersion version, Accounts stored, long nowMillis) {
         Token token = stored.tokens().get(version.id());

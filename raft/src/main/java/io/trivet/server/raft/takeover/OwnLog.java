@@ -61,15 +61,16 @@ public final class OwnLog {
     }
 
     /**
-     * Whether a takeover is applied, and the log was never cut. It has to be cut then, so that a new member gets a snapshot. Otherwise it
-     * would get the old cluster's configurations first, and at the address of a lone old voter it could elect itself.
+     * Whether a takeover is applied, and the log was never compacted. It has to be compacted then, so that a new member
+     * gets a snapshot. Otherwise it would get the old cluster's configurations first, and at the address of a lone old
+     * voter it could elect itself.
      */
     public boolean beginsWithOldCluster() {
         long firstTerm = context.members().formation().firstTerm();
         return firstTerm > 0 && store.appliedTerm() >= firstTerm && log.firstIndex() == 1;
     }
 
-    /** Whether this node leads, or hears a leader: its log may still change then. Does not block. */
+    /** Whether this node leads, or is in contact with a leader: its log may still change then. Does not block. */
     boolean hasLeader() {
         long silence = context.scheduler().nanoTime() - connection.heardAt();
         return context.node().isLeader()
@@ -78,14 +79,17 @@ public final class OwnLog {
     }
 
     /**
-     * The members as the log has them, with this node. Without a leader that may be more than the store knows. Blocks while it reads
-     * the entries between the two, once for each end of the log.
+     * The members as the log has them, including this node. Without a leader that may be more than the store knows.
+     * Blocks while it reads the entries between the two, once for each last entry.
      */
     Membership members() {
         return hasLeader() ? withSelf(context.members().current()) : loggedMembers();
     }
 
-    /** The same, also for a lone voter that has just elected itself, and has not applied its log yet. */
+    /**
+     * Like {@link #members()}, but always reads the log: a lone voter that has just elected itself has not applied its
+     * log yet.
+     */
     synchronized Membership loggedMembers() {
         EntryId last = log.last();
         if (!last.equals(membersAt)) {
@@ -97,7 +101,7 @@ public final class OwnLog {
         return members;
     }
 
-    /** The newest members of which the log shows that they are committed. Blocks as {@link #members()}. */
+    /** The newest members that the log shows as committed. Blocks like {@link #members()}. */
     public synchronized Membership committedMembers() {
         loggedMembers();
         return committed;
@@ -109,7 +113,10 @@ public final class OwnLog {
         return withSelf(isOfFormation ? tail.membership() : context.members().current());
     }
 
-    /** A new member first receives a snapshot, which may be older than the entry that has added it. */
+    /**
+     * Adds this node to the members if they lack it. A new member first receives a snapshot, which may be older than
+     * the entry that has added it.
+     */
     private Membership withSelf(Membership known) {
         String instance = context.members().instance();
         Member listed = known.member(context.self());
@@ -133,7 +140,8 @@ public final class OwnLog {
     /**
      * Reads the entries that the store has not applied. Blocks meanwhile.
      *
-     * @param token with which an operator asks for the takeover; null for a root token, and where none is needed
+     * @param token the token with which an operator asks for the takeover; null for a root token, and where none is
+     *     needed
      * @param obstacle as in {@link LogReport}
      */
     LogReport report(@Nullable TokenVersion token, String obstacle) throws IOException {
@@ -178,7 +186,10 @@ public final class OwnLog {
         return voters.stream().map(Address::toString).toList();
     }
 
-    /** A node that has had no leader since its start knows only when its last entry was written. */
+    /**
+     * The age of this node's data. A node that has had no leader since its start knows only when its last entry was
+     * written.
+     */
     private Duration age(long lastWallMillis) {
         Duration confirmed = staleness.get();
         return confirmed != null

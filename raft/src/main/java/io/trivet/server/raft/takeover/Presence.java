@@ -13,10 +13,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node can say of itself at once, to a node of any formation.
+ * What a node can report about itself at once, to a node of any cluster incarnation.
  *
- * @param identity that of its data folder
- * @param hasLeader whether it leads, or hears a leader
+ * @param identity the identity of its data directory
+ * @param hasLeader whether it leads, or is in contact with a leader
  * @param removed the instances that its cluster has removed; empty while it starts, and from a node of 0.5.0
  */
 record Presence(NodeIdentity identity, boolean hasLeader, List<String> removed) {
@@ -24,7 +24,9 @@ record Presence(NodeIdentity identity, boolean hasLeader, List<String> removed) 
 
     private static final int VERSION = 1;
 
-    /** The node's formation, if it claims to have taken over from that of the node that asks; see {@link Witnesses}. */
+    /**
+     * The node's incarnation, if it claims to have taken over from that of the node that asks; see {@link Witnesses}.
+     */
     @Nullable Formation successorOf(Formation asking, String instance) {
         Formation own = identity.formation();
         return own != null && own.succeeds(asking, instance) ? own : null;

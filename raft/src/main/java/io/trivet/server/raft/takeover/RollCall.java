@@ -24,15 +24,17 @@ record RollCall(Result result, @Nullable Presence presence, String trouble, Stri
 
     enum Result {
         PRESENT,
-        /** It answers as a member, and its build knows no takeover. */
+        /** It responds as a member, but its build does not support takeovers. */
         TOO_OLD,
         /** A node runs there and cannot be asked, such as for a certificate. It may be part of a quorum. */
         UNWILLING,
-        /** No node answers there, or another one than this member. */
+        /** No node responds there, or a different one than this member. */
         ABSENT
     }
 
-    /** Asks again and again until the deadline, because a member that restarts refuses connections for a moment. Blocks meanwhile. */
+    /**
+     * Retries until the deadline, because a member that restarts refuses connections for a moment. Blocks meanwhile.
+     */
     static RollCall of(Address member, TakeoverCalls calls, Deadline deadline) throws InterruptedException {
         CompletableFuture<Boolean> isMember = calls.isMember(member, deadline);
         boolean runs = false;

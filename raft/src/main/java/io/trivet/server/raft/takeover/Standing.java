@@ -21,8 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a node that repairs itself is still a member. It has no store and no Raft, which would tell it. Used by one thread, which
- * it blocks; any may ask {@link #wasRemoved}.
+ * Finds out whether a node that is repairing itself is still a member, as it has no store and no Raft to learn that
+ * from. Only a removal that a quorum has confirmed may be recorded in the data directory. Used by one thread, which it
+ * blocks; any thread may call {@link #wasRemoved}.
  */
 public final class Standing {
     private final Scheduler scheduler;
@@ -35,8 +36,8 @@ public final class Standing {
     private @Nullable Formation successor;
 
     /**
-     * @param asked the other members, and nodes that may be
-     * @param witnesses those of them that are believed when they claim a takeover; see {@link Witnesses}
+     * @param asked the other members, and nodes that may be members
+     * @param witnesses the nodes among them that are trusted when they claim a takeover; see {@link Witnesses}
      */
     public Standing(
             Scheduler scheduler,
@@ -55,7 +56,7 @@ public final class Standing {
     /**
      * Asks the others. Blocks for seconds while one is silent.
      *
-     * @throws Refusal when a quorum confirms that this node was removed, which is noted in its data directory
+     * @throws Refusal when a quorum confirms that this node was removed, which is recorded in its data directory
      */
     public void ask() throws IOException {
         Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
@@ -97,8 +98,8 @@ public final class Standing {
     }
 
     /**
-     * Whether others have taken over, and count on this node. A takeover is not noted in the data directory: without its store, the node may
-     * believe one that it has removed. So each start asks again.
+     * Whether others have taken over, and count on this node. A takeover is not recorded in the data directory: without
+     * its store, the node may trust a member that was removed. So each start asks again.
      *
      * @throws Refusal when they have taken over without it
      */

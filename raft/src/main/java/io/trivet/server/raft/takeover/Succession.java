@@ -17,7 +17,10 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes this node from its formation to the one that has taken over, or out of the cluster. Thread-safe; nothing blocks. */
+/**
+ * Moves this node from its cluster incarnation to the one that has taken over, or out of the cluster. Thread-safe;
+ * nothing blocks.
+ */
 final class Succession {
     private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
 
@@ -28,7 +31,7 @@ final class Succession {
     private final CompletableFuture<Void> noted = new CompletableFuture<>();
     private final CompletableFuture<Void> told = new CompletableFuture<>();
 
-    /** @param disk one thread, which writes the data folder's identity */
+    /** @param disk one thread, which writes the data directory's identity */
     Succession(DataFolder folder, TakeoverCalls calls, Executor disk, FatalErrorHandler fatal) {
         this.folder = folder;
         this.calls = calls;
@@ -36,12 +39,15 @@ final class Succession {
         this.fatal = fatal;
     }
 
-    /** Completes as soon as a successor is noted, and fails if that is not possible. */
+    /** Completes as soon as a successor is recorded, and fails if that is not possible. */
     CompletableFuture<Void> noted() {
         return noted;
     }
 
-    /** Runs a task when nothing is left to do but to restart, or to end. */
+    /**
+     * Runs a task once the takeover is recorded and announced, if the node is then in the given state: all that is left
+     * is to restart, or to exit.
+     */
     void whenDone(State state, Runnable task) {
         told.thenRun(() -> {
             if (folder.identity().state() == state) {
@@ -51,8 +57,8 @@ final class Succession {
     }
 
     /**
-     * Notes a formation in the data folder, if it succeeds this node's. A node follows only the first that it hears of, so of two takeovers
-     * by the same members at most one has a majority.
+     * Records an incarnation in the data directory, if it succeeds this node's. A node follows only the first that it
+     * learns of, so of two takeovers by the same members at most one has a quorum.
      */
     CompletableFuture<Void> follow(Formation successor) {
         return Tasks.on(disk, () -> note(successor)).thenCompose(isNew -> {
@@ -79,7 +85,7 @@ final class Succession {
                     self.admitted(successor).with(goesOn ? State.TAKING_OVER : State.LEFT_OUT, self.origin()))) {
                 return false;
             }
-        } catch (IOException e) { // the node would go on in the old cluster
+        } catch (IOException e) { // the node would continue in the old cluster
             fatal.halt("the takeover cannot be noted in " + folder.root() + ": " + Disk.reason(e), null);
             noted.completeExceptionally(e);
             throw e;
@@ -97,7 +103,7 @@ final class Succession {
         return true;
     }
 
-    /** The source tells the others before it restarts. They would otherwise find it out only afterwards. */
+    /** The source notifies the others before it restarts. They would otherwise find it out only afterwards. */
     private CompletableFuture<?> tellOthers(Formation successor) {
         NodeIdentity self = folder.identity();
         List<Member> others = successor.hasSource(self.nodeId()) ? successor.members() : List.of();

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds out that other members have taken over. They send nothing to a member that they have left out, and one of their own may have
- * missed the news. So a node asks at its start, while it has no leader, and whenever a member does not answer it. Thread-safe; nothing
- * blocks.
+ * Finds out that other members have taken over. They send nothing to a member that they have left out, and a member
+ * that they include may have missed the notification. So a node asks at its start, while it has no leader, and whenever
+ * a member does not respond. A claim must pass {@link Witnesses} before it is followed. Thread-safe; nothing blocks.
  */
 record SuccessorMonitor(
         Scheduler scheduler,
@@ -44,7 +44,10 @@ record SuccessorMonitor(
         }
     }
 
-    /** Completes when a successor is noted, a member says that this formation has a leader, or all have had their time to answer. */
+    /**
+     * Asks all members. Completes when a successor is recorded, a member reports that this incarnation has a leader, or
+     * all have responded or timed out.
+     */
     CompletableFuture<?> askAll(Membership known) {
         return CompletableFuture.anyOf(succession.noted(), ask(others(known), known, TakeoverCalls.PATIENCE));
     }

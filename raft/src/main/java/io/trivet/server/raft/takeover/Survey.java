@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Survey {
     /**
-     * @param reports of the members of the formation that answer
-     * @param starting the ids of members that run, and cannot report yet
-     * @param tooOld the ids of members that answer, and whose build knows no takeover
-     * @param unwilling the ids of members that run, and cannot be asked
-     * @param troubles why members have given no presence, by their ids
-     * @param successor a formation that has taken over already; the rest is incomplete then
+     * @param reports the reports of the incarnation's members that respond
+     * @param starting the ids of members that run, but cannot report yet
+     * @param tooOld the ids of members that respond, but whose build does not support takeovers
+     * @param unwilling the ids of members that run, but cannot be asked
+     * @param troubles why members have sent no presence, by their ids
+     * @param successor an incarnation that has taken over already; the rest is incomplete then
      */
     record Result(
             List<LogReport> reports,
@@ -90,7 +90,7 @@ final class Survey {
         return members.stream().filter(member -> asked.add(member.raft())).toList();
     }
 
-    /** Each member has a thread, so that one that is silent takes no time from the others. */
+    /** Asks members for their presence. Each has a thread, so that a silent one takes no time from the others. */
     private Map<Member, Presence> findPresent(List<Member> members) {
         Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
         ExecutorService threads = scheduler.pool("trivet-roll-call", members.size());
@@ -130,7 +130,7 @@ final class Survey {
             if (presence.identity().isOf(own)) {
                 ofFormation.add(member);
             } else if (own.hasFounder(presence.identity().instance())) {
-                starting.add(member.id()); // it has not heard of this formation yet
+                starting.add(member.id()); // it has not learned of this incarnation yet
             }
         });
         Responses<Member, LogReport> found = Responses.ofAll(

@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the requests of a takeover to members, this node among them. Thread-safe; nothing blocks.
  *
- * @param here answers for this node, which may not reach its own address from behind NAT
+ * @param here responds for this node, which may not reach its own address from behind NAT
  */
 record TakeoverCalls(
         Scheduler scheduler,
         Transport transport,
         Address self,
         BiFunction<Kind, byte[], CompletableFuture<PeerResponse>> here) {
-    /** For an answer that needs no disk. A member that is silent for so long counts as lost. */
+    /** The timeout of a response that needs no disk. A member that is silent for this long counts as lost. */
     static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** For an answer that needs the disk, which may have to read a whole log. */
+    /** The timeout of a response that needs the disk, and may have to read a whole log. */
     static final Duration DISK_PATIENCE = Duration.ofSeconds(20);
 
     /** {@link PeerTransport#ask} in a node. */
@@ -45,7 +45,7 @@ record TakeoverCalls(
         return ask(of, Presence.QUESTION, deadline);
     }
 
-    /** Whether a node answers as a member of this node's formation. Nodes of all releases do. */
+    /** Whether a node responds as a member of this node's incarnation. Works with nodes of all releases. */
     CompletableFuture<Boolean> isMember(Address at, Deadline deadline) {
         return ask(at, new Question<>(Kind.STATUS, body -> true), deadline).exceptionally(failure -> false);
     }
@@ -59,7 +59,7 @@ record TakeoverCalls(
         return ask(of, new Question<>(Kind.REPORT_LOG, body.toBytes(), LogReport::decode), deadline);
     }
 
-    /** The token in the body of such a request. */
+    /** Decodes the token in the body of a {@code REPORT_LOG} request. */
     static @Nullable TokenVersion token(byte[] body) {
         return body.length == 0
                 ? null
@@ -71,9 +71,9 @@ record TakeoverCalls(
     }
 
     /**
-     * Has the source of a takeover decide it.
+     * Asks the source of a takeover to decide it.
      *
-     * @param bearer has the new formation
+     * @param bearer an identity that carries the new incarnation
      * @return the source's presence afterwards; it may have followed another takeover before
      */
     CompletableFuture<Presence> decide(Address source, NodeIdentity bearer) {
@@ -81,7 +81,7 @@ record TakeoverCalls(
         return ask(source, new Question<>(Kind.TAKE_OVER, Presence.encode(bearer), Presence::decode), deadline);
     }
 
-    /** Tells members of the takeover that the source has decided. Completes when each has responded or failed. */
+    /** Notifies members of the takeover that the source has decided. Completes when each has responded or failed. */
     CompletableFuture<?> tell(List<Address> members, NodeIdentity source) {
         Question<Boolean> news = new Question<>(Kind.TAKE_OVER, Presence.encode(source), body -> true);
         return Responses.ofAll(members, Deadline.after(PATIENCE, scheduler), (member, by) -> ask(member, news, by));

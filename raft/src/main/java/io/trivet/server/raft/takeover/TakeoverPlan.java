@@ -24,11 +24,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides from a survey whether there may be a takeover, and makes its formation. While no member has a leader the logs do not change, so
- * two nodes that plan at the same time choose the same source, and that one follows the first of them. Immutable.
+ * Decides from a survey whether there may be a takeover, and plans its cluster incarnation. While no member has a
+ * leader the logs do not change, so two nodes that plan at the same time choose the same source, and that one follows
+ * the first of them. Immutable.
  */
 final class TakeoverPlan {
-    /** Terms go on above those that the old cluster may still reach, because Patroni takes a lower term for that of a stale node. */
+    /**
+     * Terms continue above those that the old cluster may still reach, because Patroni takes a lower term for that of a
+     * stale node.
+     */
     private static final long SKIPPED_TERMS = 1_000;
 
     /** A member that lacks more entries gets its vote when it has caught up. Otherwise the first write would wait for it. */
@@ -40,7 +44,7 @@ final class TakeoverPlan {
     private final Survey.Result survey;
     private final Membership membership;
 
-    /** The members that answer, the one with the newest log first. */
+    /** The members that respond, the one with the newest log first. */
     private final List<LogReport> left;
 
     private final List<Member> lost;
@@ -58,13 +62,14 @@ final class TakeoverPlan {
     }
 
     /**
-     * The formation that would take over.
+     * The incarnation that would take over.
      *
-     * @param own the formation of the node that has made the survey
+     * @param own the incarnation of the node that has made the survey
      * @param self the id of that node
      * @param named the members that the operator has named as lost; null when the operator only asks what would happen
      * @param hasToken whether the operator asks with a token that the store has
-     * @throws FailureException with a {@link TakeoverRefusal}, for an unknown name, or for a token that has ended
+     * @throws FailureException with a {@link TakeoverRefusal}, for an unknown name, or for a token that is no longer
+     *     valid
      */
     static Formation make(
             Survey.Result survey,
@@ -100,7 +105,7 @@ final class TakeoverPlan {
         return reports.stream().min(NEWEST_FIRST).orElseThrow().membership();
     }
 
-    /** The log may not have the entry yet with which a member has joined. */
+    /** Whether a report is that of a member. The log may not have the entry yet with which the member has joined. */
     private static boolean isMember(LogReport report, Membership membership) {
         Member member = membership.member(report.id());
         return member != null
@@ -143,7 +148,10 @@ final class TakeoverPlan {
                 > voters.size() / 2;
     }
 
-    /** The asked node has let the operator in by its own data, which may be older than that of the others. */
+    /**
+     * Checks the token at all members. The asked node has authenticated the operator by its own data, which may be
+     * older than theirs.
+     */
     private void requireToken(String self) {
         LogReport own = report(self);
         for (LogReport other : left) {
@@ -209,7 +217,7 @@ final class TakeoverPlan {
                     self + " is no member any more; ask one of " + names(ids(membership.members())));
         }
         for (LogReport other : left) {
-            if (other.needsTokens() && !own.needsTokens()) { // so it has let the operator in without one
+            if (other.needsTokens() && !own.needsTokens()) { // so it has admitted the operator without one
                 throw TakeoverRefusal.NO_DATA.because(self + " has not received the tokens; ask " + other.id());
             }
         }
@@ -243,7 +251,7 @@ final class TakeoverPlan {
         }
     }
 
-    // ------------------------------------------------------------------ the formation
+    // ------------------------------------------------------------------ the incarnation
 
     /**
      * The member with the newest log, of those that have all that any member has applied. A log with a later term may lack such an entry
@@ -294,7 +302,10 @@ final class TakeoverPlan {
                 .getOrDefault(silent.id(), "the node at " + silent.raft() + " has another data directory");
     }
 
-    /** A node without a log gives no vote to a candidate that it does not know. */
+    /**
+     * Whether a member is close enough to the source to vote at once. A node without a log is not, as it gives no vote
+     * to a candidate that it does not know.
+     */
     private static boolean isNear(LogReport report, LogReport source) {
         long last = report.last().index();
         return last > 0 && source.last().index() - last <= MAX_VOTER_LAG;

@@ -6,22 +6,22 @@ import java.util.Locale;
 
 /** Why there is no takeover. Clients get these names as codes. */
 enum TakeoverRefusal {
-    /** The members that answer can elect a leader. */
+    /** The members that respond can elect a leader. */
     MAJORITY_ANSWERS,
     /** A member has a leader, is starting, or could not restart now. This may pass by itself. */
     NOT_SETTLED,
-    /** The members that do not answer are others than the operator has named. */
+    /** The members that do not respond differ from those that the operator has named. */
     LOST_DIFFERS,
-    /** A member's build knows no takeover. */
+    /** A member's build does not support takeovers. */
     NODE_TOO_OLD,
     /** A member has no space for more data. */
     NO_SPACE,
-    /** No member that answers has received any data, or the asked node lacks the tokens. */
+    /** No member that responds has received any data, or the asked node lacks the tokens. */
     NO_DATA,
     /** The asked node is no member any more. */
     LEFT_OUT;
 
-    /** The failure of the takeover, of which nothing has happened. */
+    /** The failure for a refused takeover, which has had no effect. */
     FailureException because(String detail) {
         return new FailureException(new Failure.Conflict(code(), detail));
     }

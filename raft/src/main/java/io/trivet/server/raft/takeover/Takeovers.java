@@ -22,7 +22,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** This node's part in takeovers: opens this package, and answers the other members. Thread-safe; only {@link #start} blocks. */
+/**
+ * This node's part in takeovers: the entry point of this package, which also responds to the other members.
+ * Thread-safe; only {@link #start} blocks.
+ */
 public final class Takeovers implements AutoCloseable {
     private static final int MAX_WAITING_SURVEYS = 4;
 
@@ -33,16 +36,22 @@ public final class Takeovers implements AutoCloseable {
     private final Coordinator coordinator;
     private final SuccessorMonitor monitor;
 
-    /** Waits for the other members. They may be waiting for this one meanwhile, so it answers them on another thread. */
+    /**
+     * Runs the surveys, which wait for the other members. Those may be waiting for this node meanwhile, so it responds
+     * to them on another thread.
+     */
     private final ExecutorService surveys;
 
-    /** Reads the log, and writes the data folder's identity. */
+    /** Reads the log, and writes the data directory's identity. */
     private final TimerThread disk;
 
     private final OwnLog log;
     private final Supplier<String> restartCheck;
 
-    /** @param restartCheck says why this node could not restart now, and is empty when it could; asked before a takeover is decided */
+    /**
+     * @param restartCheck says why this node could not restart now, and is empty when it could; called before a
+     *     takeover is decided
+     */
     public Takeovers(
             Scheduler scheduler,
             NodeConfig config,
@@ -70,7 +79,7 @@ public final class Takeovers implements AutoCloseable {
      * Must be called before this node takes part in Raft, so that the lost members elect no leader if they come back together. Blocks for
      * up to two seconds while a member is silent and none has a leader.
      *
-     * @param leaveRaft has this node take no further part in its Raft group; runs as soon as a successor is noted
+     * @param leaveRaft stops this node from taking part in its Raft group; runs as soon as a successor is recorded
      * @throws Refusal when a takeover has left this node out
      */
     public void start(Runnable leaveRaft) {
@@ -84,20 +93,20 @@ public final class Takeovers implements AutoCloseable {
         disk.every(SuccessorMonitor.INTERVAL, () -> monitor.check(log.members(), log.hasLeader()));
     }
 
-    /** @param restart runs when this node has noted a takeover in which it goes on; must not block */
+    /** @param restart runs when this node has recorded a takeover that includes it; must not block */
     public void restartBy(Runnable restart) {
         succession.whenDone(State.TAKING_OVER, restart);
     }
 
-    /** The formation in which this node runs. */
+    /** The cluster incarnation in which this node runs. */
     public Formation formation() {
         return members.formation();
     }
 
     /**
-     * The formation that a takeover would make now. Fails with a {@link TakeoverRefusal}.
+     * The incarnation that a takeover would create now. Fails with a {@link TakeoverRefusal}.
      *
-     * @param token with which the operator asks; it must be valid at all members that answer. Null where none is needed
+     * @param token the operator's token; it must be valid at all members that respond. Null where none is needed
      */
     public CompletableFuture<Formation> plan(@Nullable TokenVersion token) {
         return Tasks.on(surveys, () -> coordinator.plan(null, ofStore(token)));
@@ -108,21 +117,21 @@ public final class Takeovers implements AutoCloseable {
     }
 
     /**
-     * Has the members that answer take over.
+     * Makes the members that respond take over.
      *
      * @param lost the ids of all other members
-     * @return completes with the new formation when it is decided, also if that was before; fails as {@link #plan}
+     * @return completes with the new incarnation when it is decided, even if that was earlier; fails like {@link #plan}
      */
     public CompletableFuture<Formation> takeOver(Set<String> lost, @Nullable TokenVersion token) {
         return Tasks.on(surveys, () -> coordinator.takeOver(lost, ofStore(token)));
     }
 
-    /** What a node says of itself before it takes part in Raft. */
+    /** The presence of a node before it takes part in Raft. */
     public static byte[] presenceAtStart(NodeIdentity identity) {
         return new Presence(identity, false, List.of()).encode();
     }
 
-    /** The answer to a request of a takeover. */
+    /** Responds to a request that is part of a takeover. */
     public CompletableFuture<PeerResponse> answer(Kind kind, byte[] body) {
         CompletableFuture<byte[]> answer = switch (kind) {
             case REPORT_LOG ->
@@ -139,7 +148,10 @@ public final class Takeovers implements AutoCloseable {
         return answer.thenApply(PeerResponse::ok);
     }
 
-    /** The source decides nothing if it has found a leader since the survey. A removed node has no say. */
+    /**
+     * Follows a takeover, with two exceptions: the source decides nothing if it has found a leader since the survey,
+     * and a removed sender has no say.
+     */
     private CompletableFuture<Void> follow(NodeIdentity bearer) {
         Formation planned = Objects.requireNonNull(bearer.formation());
         boolean isRemoved = members.current().removed().contains(bearer.instance());

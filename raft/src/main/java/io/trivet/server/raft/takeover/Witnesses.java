@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * that the cluster has removed may take over by itself, as in a drill; and at the address of a member that was just added, any node may
  * run.
  *
- * @param own the formation of this node
- * @param instance its data folder
+ * @param own the cluster incarnation of this node
+ * @param instance identifies its data directory
  * @param known the members as its log has them
  */
 record Witnesses(Formation own, String instance, Membership known) {
 
-    /** The formation that has taken over, by what some members have answered; null when none counts. */
+    /** The incarnation that has taken over, according to some members' responses; null if no claim counts. */
     @Nullable Formation successor(Map<Member, Presence> answers) {
         Set<String> removed = new HashSet<>(known.removed());
         answers.values().stream()
@@ -37,7 +37,9 @@ record Witnesses(Formation own, String instance, Membership known) {
         return null;
     }
 
-    /** A new node has only its configuration, which names no instances. */
+    /**
+     * Whether a member has joined. A new node assumes so, as it has only its configuration, which names no instances.
+     */
     private boolean hasJoined(Member member) {
         return !member.instance().isEmpty() || known.index() == 0;
     }

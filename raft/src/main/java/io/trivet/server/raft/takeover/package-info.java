@@ -1,10 +1,13 @@
 /**
- * Makes the members that are left of a cluster a cluster of their own, when its majority is lost.
+ * Turns the surviving members into a cluster of their own, when the quorum is lost.
  *
  * <ol>
- *   <li>The node that an operator asks ({@code Coordinator}) runs a {@code Survey} of all members, and {@code TakeoverPlan} makes a formation of it, or refuses.
- *   <li>The member with the newest log writes the formation into its data folder ({@code Succession}). That is the decision.
- *   <li>It tells the others. A member that misses this finds it out by asking ({@code SuccessorMonitor}), and so does one that is left out. {@code Witnesses} decides which members it believes.
+ *   <li>The node that an operator asks ({@code Coordinator}) runs a {@code Survey} of all members, and
+ *       {@code TakeoverPlan} plans a new cluster incarnation from it, or refuses.
+ *   <li>The member with the newest log writes the incarnation into its data directory ({@code Succession}). That is the
+ *       decision.
+ *   <li>It notifies the others. A member that misses this finds it out by asking ({@code SuccessorMonitor}), and so
+ *       does one that is left out. {@code Witnesses} decides which members it trusts.
  *   <li>Each member restarts its parts. {@code LogFork} appends the new cluster's first entries on the member with the newest log.
  *   <li>Raft does the rest: only that member can be elected, and it sends the others what they lack.
  * </ol>
