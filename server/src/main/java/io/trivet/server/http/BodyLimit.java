@@ -5,7 +5,7 @@ import io.trivet.server.config.NodeConfig.Limits;
 /**
  * The largest body that a call accepts.
  *
- * @param bytes its size
+ * @param bytes the maximum size
  * @param detail the explanation for a client whose body is larger
  */
 record BodyLimit(long bytes, String detail) {
@@ -15,12 +15,15 @@ record BodyLimit(long bytes, String detail) {
         return new BodyLimit(bytes, "at most " + bytes + " bytes are accepted here");
     }
 
-    /** For a body that is the value. */
+    /** The limit for a body that is a record's value. */
     static BodyLimit ofValue(Limits limits) {
         return new BodyLimit(limits.maxValueBytes(), "a value has at most " + limits.maxValueBytes() + " bytes");
     }
 
-    /** Not more than there is memory for, or every attempt would be refused as overload. */
+    /**
+     * The limit for a transaction. It is capped by the memory for requests, or every attempt would be refused as
+     * overload.
+     */
     static BodyLimit ofTransaction(Limits limits) {
         int bytes = (int) Math.min(limits.maxTransactionBytes(), limits.maxInflightBytes());
         return new BodyLimit(bytes, "a transaction has at most " + bytes + " bytes");

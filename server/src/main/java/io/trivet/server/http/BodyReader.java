@@ -28,8 +28,8 @@ import org.xnio.XnioExecutor;
 import org.xnio.channels.StreamSourceChannel;
 
 /**
- * Receives the whole body of a request, once the request has its reservation. Over HTTP/1 a body that waits for that is not read. Over HTTP/2 its
- * window stays closed. Used only on the exchange's I/O thread.
+ * Receives the whole body of a request, once the request has its memory reservation. While a body waits for that, it is
+ * not read over HTTP/1, and its window stays closed over HTTP/2. Used only on the exchange's I/O thread.
  */
 final class BodyReader {
 
@@ -44,7 +44,7 @@ final class BodyReader {
     /**
      * Calls exactly one of the two callbacks, possibly later; neither if the client disconnects. Undertow's call of the handler must have returned.
      *
-     * @param limit of the call; 0 for a stream, which reads its body itself
+     * @param limit the call's limit; 0 for a stream, which reads its body itself
      */
     void receive(
             HttpServerExchange exchange,
@@ -89,26 +89,32 @@ final class BodyReader {
 
         private byte[] body = NOTHING;
 
-        /** How much of the body has come. */
+        /** The number of bytes received so far. */
         private int size;
 
         /** The length that is reserved, or awaited; negative until that is decided. */
         private long expected = -1;
 
-        /** How much of the body may come beyond its first window. */
+        /** How many bytes of the body may arrive beyond its initial window. */
         private int allowed;
 
-        /** The length whose reservation it has given up, as its client was quiet; negative before that. It does so only once. */
+        /**
+         * The length whose reservation was given up because the client was idle; negative before that. A body gives up
+         * its reservation only once.
+         */
         private long givenUp = -1;
 
-        /** While others wait, the window opens only so far at first. So a client that has gone can give way. */
+        /**
+         * While other requests wait, the window at first opens only up to this offset, so that the reservation of a
+         * client that has gone can be taken back.
+         */
         private long probeEnd;
 
         private XnioExecutor.@Nullable Key quietTimer;
 
         private boolean isWaiting;
 
-        /** Counts the waits, so that the end of one that was given up is ignored. */
+        /** Numbers the waits, so that the completion of an abandoned one is ignored. */
         private int waits;
 
         private boolean isWhole;
@@ -141,13 +147,13 @@ final class BodyReader {
 
         void start() {
             long length = isWhole ? 0 : exchange.getRequestContentLength();
-            if (isWhole || (length >= 0 && !GrpcMessages.isGrpc(exchange))) { // a message of gRPC may be compressed
+            if (isWhole || (length >= 0 && !GrpcMessages.isGrpc(exchange))) { // a gRPC message may be compressed
                 reserve(length);
             }
             proceed();
         }
 
-        /** Does what can be done now. */
+        /** Reads and reserves as far as is possible without waiting. */
         private void proceed() {
             if (!hasEnded && !isWhole && (!isWaiting || http2 != null)) {
                 if (source != null) {
@@ -188,8 +194,8 @@ final class BodyReader {
         }
 
         /**
-         * A body of unknown length grows in the buffers while they have room, and then reserves all that it may have. Bodies that each hold a part
-         * of the pool could wait for each other.
+         * A body of unknown length grows in the buffers while they have room, and then reserves its maximum size at
+         * once. Bodies that each held a part of the pool could deadlock.
          */
         private void reserveIfDue() {
             if (isWhole && (expected < 0 || (isWaiting && decodedLength() < expected))) {
@@ -208,7 +214,7 @@ final class BodyReader {
             }
         }
 
-        /** The most that can come without a reservation: what is allowed, the first window, and one more read. */
+        /** The most that can arrive without a reservation: the allowed bytes, the initial window, and one more read. */
         private int bufferBytes(int allowedBytes) {
             return (int) Math.min(padded(allowedBytes) + 2L * FlowLimits.STREAM_WINDOW_BYTES, limit.bytes());
         }
@@ -281,7 +287,7 @@ final class BodyReader {
             }
         }
 
-        /** How long the array becomes. Most bodies of unknown length are far shorter than they may be. */
+        /** The new capacity of the array. Most bodies of unknown length are far below their limit. */
         private int room(int needed) {
             if (expected >= 0 && expected < limit.bytes() && !isWaiting) {
                 return (int) expected;
@@ -292,7 +298,10 @@ final class BodyReader {
             return size == 0 ? needed : (int) Math.min(2L * needed, most);
         }
 
-        /** Waits for the client, or for the reservation. A wait for that is not the client's time. */
+        /**
+         * Waits for the client, or for the reservation. Waiting for the reservation does not count toward the client's
+         * timeout.
+         */
         private void await() {
             if (isWaiting) {
                 transfer.close();
@@ -307,7 +316,7 @@ final class BodyReader {
                 source.suspendReads();
             } else if (source != null && !isWhole && !source.isReadResumed()) {
                 source.resumeReads();
-                if (http2 != null) { // Undertow tells the reader of a body nothing when the connection ends
+                if (http2 != null) { // Undertow does not notify the reader of a body when the connection closes
                     Flow.of(exchange).departure().thenRun(this::left);
                 }
             }
@@ -320,7 +329,10 @@ final class BodyReader {
             }
         }
 
-        /** Without this, each client that has gone would keep room for its whole body until it has stalled, one after the other. */
+        /**
+         * Gives up a large reservation if the client sends nothing for a moment. Otherwise each client that has gone
+         * would hold memory for its whole body until it counts as stalled, one after the other.
+         */
         private void watchForQuiet() {
             if (quietTimer != null || givenUp >= 0 || expected <= FlowLimits.SMALL_BYTES) {
                 return;
@@ -346,19 +358,19 @@ final class BodyReader {
             }
         }
 
-        /** A window has an eighth more, for the padding of frames. */
+        /** Adds an eighth to an HTTP/2 window, for the padding of frames. */
         private long padded(long bytes) {
             return http2 == null ? bytes : bytes + bytes / 8;
         }
 
-        /** Lets the client send so much more. */
+        /** Lets the client send this many more bytes. */
         private void openWindow(long bytes) {
             if (http2 != null && bytes > 0) {
                 http2.openWindow(exchange, (int) padded(bytes));
             }
         }
 
-        /** Returns false if it has ended before. */
+        /** Ends the reception. Returns false if it has ended already. */
         private boolean end() {
             if (quietTimer != null) {
                 quietTimer.remove();
@@ -370,7 +382,7 @@ final class BodyReader {
             return isFirst;
         }
 
-        /** Ends without the body, and frees its memory. Returns false if it has ended before. */
+        /** Ends the reception without a body, and frees its memory. Returns false if it has ended already. */
         private boolean drop() {
             if (!end()) {
                 return false;
@@ -405,7 +417,7 @@ final class BodyReader {
             giveUp(ErrorAnswers.badRequest("malformed_request", "the body's chunks are not valid HTTP"));
         }
 
-        /** Responds without the body, of which no more is awaited. */
+        /** Responds with a problem, without waiting for the rest of the body. */
         private void giveUp(ProblemException problem) {
             if (drop()) {
                 exchange.setPersistent(false);
@@ -416,7 +428,7 @@ final class BodyReader {
             }
         }
 
-        /** "100 Continue" was sent. */
+        /** Called when "100 Continue" has been sent. */
         @Override
         public void onComplete(HttpServerExchange continued, Sender sender) {
             if (!hasEnded && source == null) {

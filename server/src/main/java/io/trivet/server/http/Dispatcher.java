@@ -58,23 +58,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles each request: finds the route, receives the body, calls the endpoint, sends the answer. Everything up to the
- * endpoint runs on the connection's I/O thread. The answer is sent on the thread that completes the endpoint's future.
+ * Handles each request: finds the route, receives the body, calls the endpoint, sends the response. Everything up to
+ * the endpoint runs on the connection's I/O thread. The response is sent on the thread that completes the endpoint's
+ * future.
  */
 final class Dispatcher implements HttpHandler {
-    /** Who sent a request. Every exchange has it, from its first moment on. */
+    /** The sender of a request. It is attached to every exchange from the start. */
     static final AttachmentKey<Caller> CALLER = AttachmentKey.create(Caller.class);
 
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
     private static final AttachmentKey<Credentials> CREDENTIALS = AttachmentKey.create(Credentials.class);
 
-    /** For requests that are refused before their route is known. */
+    /** The route label of requests that are refused before their route is known. */
     private static final String NO_ROUTE = "none";
 
     private static final byte[] NO_BODY = {};
 
-    /** Parsing a long body takes tens of milliseconds, and many may be ready at once. */
+    /**
+     * Spreads long bodies over the turns of an I/O thread. Parsing one takes tens of milliseconds, and many may be
+     * ready at once.
+     */
     private static final ThreadLocal<Turn> LONG_BODIES = ThreadLocal.withInitial(Turn::new);
 
     private static final int CLIENT_LEFT = 499; // only counted, never sent
@@ -135,28 +139,28 @@ final class Dispatcher implements HttpHandler {
         return waitsFor;
     }
 
-    /** From now on, requests that depend on the store are refused until it has the cluster's data. */
+    /** From now on, requests that need the store are refused until it has the cluster's data. */
     void awaitDataOf(ClusterService node) {
         cluster = node;
     }
 
-    /** Starts to serve these routes. Until then nearly every request is answered with 503. */
+    /** Starts to serve these routes. Until then nearly every request gets a 503. */
     void serve(List<Route> all) {
         routes = new RouteIndex(all);
         serves = true;
     }
 
-    /** Counts the calls of etcd's API, once it knows their paths. */
+    /** The metrics of etcd's API, which count its calls once their paths are registered. */
     CallMetrics etcdCalls() {
         return etcdCalls;
     }
 
-    /** From now on every new request is answered with 503. */
+    /** From now on every new request gets a 503. */
     void refuseNewRequests() {
         stopping = true;
     }
 
-    /** How many requests are not answered yet. */
+    /** The number of requests that have not completed yet. */
     int inFlight() {
         return inFlight.get();
     }
@@ -241,7 +245,8 @@ final class Dispatcher implements HttpHandler {
     }
 
     /**
-     * Refuses what is over {@code limits.rate}. Each token has a rate of its own, so a request with one is counted once it is known.
+     * Refuses requests over {@code limits.rate}. Each token has its own rate, so a request with a token is counted once
+     * it is authenticated.
      *
      * @throws ProblemException 429
      */
@@ -252,7 +257,10 @@ final class Dispatcher implements HttpHandler {
         }
     }
 
-    /** Finds out which client asks. A store that has never had the cluster's data knows neither its records nor its tokens. */
+    /**
+     * Authenticates the client, after waiting for the cluster's data if the request needs the store. A store that has
+     * never had that data knows neither the records nor the tokens.
+     */
     private CompletableFuture<Authorization> admit(HttpServerExchange exchange, Route route, String path) {
         boolean latest = route.rule() == Rule.OPERATE || route.rule() == Rule.ADMIN;
         ClusterService node = cluster;
@@ -272,7 +280,7 @@ final class Dispatcher implements HttpHandler {
     }
 
     /**
-     * Finds out who asks. Usually done at once.
+     * Authenticates the client. Usually completes at once.
      *
      * @param latest as in {@link Authenticator#authenticate}
      */
@@ -289,7 +297,10 @@ final class Dispatcher implements HttpHandler {
                 });
     }
 
-    /** The same each time that a request is decided about, also if its connection has ended meanwhile. */
+    /**
+     * The request's credentials. They are cached, so that every check sees the same ones, even if the connection has
+     * closed meanwhile.
+     */
     private Credentials credentials(HttpServerExchange exchange) {
         Credentials known = exchange.getAttachment(CREDENTIALS);
         if (known == null) {
@@ -309,7 +320,7 @@ final class Dispatcher implements HttpHandler {
         return header == null ? null : String.join(", ", header);
     }
 
-    /** The caller, if it may use the route. */
+    /** Returns the caller, or throws if it may not use the route. */
     private static Authorization allowed(Route route, String path, Authorization caller) {
         if (!caller.allowsAll()) {
             route.rule().check(caller, PercentEncoding.decodePath(route.rawKey(path)));
@@ -318,8 +329,8 @@ final class Dispatcher implements HttpHandler {
     }
 
     /**
-     * Decides anew about a request that was refused and has done nothing: the token may have been changed, and this node may have
-     * heard of it only now, or not yet.
+     * Authorizes a request again that was refused and has had no effect: the token may have been changed, and this node
+     * may have applied the change only now, or not yet.
      */
     private CompletableFuture<Authorization> reconsider(
             HttpServerExchange exchange, Route route, String path, Throwable refusal) {
@@ -341,7 +352,7 @@ final class Dispatcher implements HttpHandler {
         if (caller == null) {
             sendAtOnce(exchange, refusal(exchange, Objects.requireNonNull(refusal), route.write()));
         } else if (exchange.isRequestComplete() && Routes.isForMonitoring(path)) {
-            // It waits for nothing, as a probe that fails may get the node killed.
+            // A probe waits for nothing, as a failed one may get the node killed.
             handle(exchange, route, path, caller, NO_BODY);
         } else {
             bodies.receive(
@@ -360,13 +371,13 @@ final class Dispatcher implements HttpHandler {
         }
     }
 
-    /** Sends an answer without waiting for the request's body. */
+    /** Sends a response without waiting for the request's body. */
     private void sendAtOnce(HttpServerExchange exchange, Response response) {
         unread.discard(exchange);
         send(exchange, response, false);
     }
 
-    /** Every answer is sent here, and so recorded where it has to be. */
+    /** Every response is sent through this method, so that the audit log sees it. */
     private void send(HttpServerExchange exchange, Response response, boolean write) {
         String path = rawPath(exchange);
         Response sent = path.equals(Routes.WATCH) ? WatchHandler.forBrowser(exchange, response) : response;
@@ -387,7 +398,7 @@ final class Dispatcher implements HttpHandler {
         }
     }
 
-    /** @param sent the status of the answer */
+    /** @param sent the HTTP status of the response */
     private static int status(HttpServerExchange exchange, int sent) {
         Integer refusal = exchange.getAttachment(EtcdApi.REFUSAL);
         return refusal == null ? sent : refusal;
@@ -402,19 +413,22 @@ final class Dispatcher implements HttpHandler {
         return EtcdApi.has(path) ? EtcdApi.errors(exchange, path) : ErrorAnswers::response;
     }
 
-    /** Reads that may be held back for long are counted apart, or they would hide how long the others take. */
+    /**
+     * The route's label in the metrics. Long polls are counted separately, or they would hide the latency of other
+     * reads.
+     */
     private static String label(Route route, String query) {
         boolean waits = query.contains("wait=") && route.parameters().contains("wait");
         return waits ? route.path() + "?wait" : route.path();
     }
 
     private void count(HttpServerExchange exchange, String route, String method, long begun) {
-        exchange.setStatusCode(CLIENT_LEFT); // until there is an answer
+        exchange.setStatusCode(CLIENT_LEFT); // until there is a response
         RequestEnd.then(exchange, () -> {
             Flow.memory(exchange).end();
             try {
                 ended(exchange, route, method, scheduler.nanoTime() - begun);
-            } catch (RuntimeException | Error e) { // Undertow would close the connection, with the answer in it
+            } catch (RuntimeException | Error e) { // Undertow would close the connection, and lose the response
                 LOG.error("a request was not counted", e);
             }
         });
@@ -461,7 +475,7 @@ final class Dispatcher implements HttpHandler {
         }
     }
 
-    /** An operator's action is no write, and no read either. */
+    /** Whether the request only reads, and so may be repeated. An operator's action is neither a write nor a read. */
     private static boolean isRepeatable(HttpServerExchange exchange, Route route, String path) {
         return route.write()
                 ? Request.onlyReads(exchange)
@@ -491,13 +505,13 @@ final class Dispatcher implements HttpHandler {
         return new Request(exchange, parameters, key, body, limits, caller, null);
     }
 
-    /** How long a client has asked to wait. etcd's clients cancel their calls by themselves. */
+    /** The timeout that the client has asked for. etcd's clients cancel their calls by themselves. */
     private @Nullable Duration deadline(HttpServerExchange exchange) {
         Deque<String> timeout = exchange.getQueryParameters().get("timeout");
         try {
             return timeout == null ? null : Request.timeout(timeout.getFirst(), limits);
         } catch (ProblemException invalid) {
-            return null; // its endpoint says so
+            return null; // the endpoint reports the error
         }
     }
 

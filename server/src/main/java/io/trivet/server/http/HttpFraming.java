@@ -5,7 +5,10 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 
-/** The headers of HTTP/1.1 that say how a message and a connection end, where Undertow reads them only in their usual form. */
+/**
+ * Checks the HTTP/1.1 headers that say how a message and a connection end. Undertow understands them only in their
+ * usual form.
+ */
 final class HttpFraming {
     private HttpFraming() {}
 
@@ -22,7 +25,7 @@ final class HttpFraming {
         }
     }
 
-    /** Many clients send this header with each request, so this has to be quick. */
+    /** Whether a header lists an option. Many clients send the header with each request, so this must be fast. */
     private static boolean names(HeaderValues lists, String option) {
         for (String list : lists) {
             for (String item : list.split(",", -1)) {

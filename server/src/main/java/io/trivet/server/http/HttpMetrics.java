@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Metrics of requests: how many are in progress, and how long the answered ones took, by status. Thread-safe. */
+/** Metrics of requests: how many are in flight, and how long the completed ones took, by status. Thread-safe. */
 final class HttpMetrics {
     /** All other methods are counted together; otherwise a client could create any number of meters. */
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "POST", "DELETE", "OPTIONS");
@@ -28,10 +28,10 @@ final class HttpMetrics {
     }
 
     /**
-     * Counts an answer.
+     * Records a completed request.
      *
      * @param route the path of the {@link Route}, or {@code none}
-     * @param nanos from the head of the request to the end of the answer
+     * @param nanos from the head of the request to the end of the response
      */
     void answered(String route, String method, int status, long nanos) {
         answers.computeIfAbsent(new Answer(route, METHODS.contains(method) ? method : "other", status), this::timer)

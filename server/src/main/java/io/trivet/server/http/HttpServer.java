@@ -41,20 +41,19 @@ import org.xnio.channels.AcceptingChannel;
 
 /** The listener: Undertow with the API's handler and its limits. HTTP/1.0, HTTP/1.1 and HTTP/2, with and without TLS. */
 public final class HttpServer {
-    /** What the head of a request may have beside its keys. */
+    /** The size allowed for the head of a request, in addition to its keys. */
     private static final int HEADER_BYTES = 64 << 10;
 
     /** A head may have two keys, such as the bounds of a range, and percent-encoding triples each. */
     private static final int HEADER_BYTES_PER_KEY_BYTE = 2 * 3;
 
     private static final int MAX_HEADERS = 100;
-    // in 30 s, for each connection
     private static final int BACKLOG = 1000;
     private static final int BUFFER_BYTES = 16 << 10;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-    /** How long clients may take to note that this node stops. */
+    /** How long a stopping node waits for its gRPC clients to receive the GOAWAY. */
     private static final Duration FAREWELL = Duration.ofMillis(500);
 
     private final Scheduler scheduler;
@@ -73,12 +72,12 @@ public final class HttpServer {
     private volatile Probes probes;
 
     /**
-     * Starts to listen. Until {@link #serve} is called, every request is answered that the node is starting.
+     * Starts to listen. Until {@link #serve} is called, requests get the response that the node is starting.
      *
      * @param threads serve the connections
-     * @param tls null for connections without
+     * @param tls null for plaintext connections
      * @param audit records requests; null if that is off
-     * @param scrapes creates the answers of {@code /metrics}; rejects what is too much
+     * @param scrapes builds the responses of {@code /metrics}; rejects tasks when overloaded
      * @throws RuntimeException caused by {@link java.net.BindException} when the address is not available
      */
     public HttpServer(
@@ -156,14 +155,15 @@ public final class HttpServer {
                 // Keys are bytes: the path is kept as it was sent, and so is what looks like a path parameter.
                 .set(UndertowOptions.DECODE_URL, false)
                 .set(UndertowOptions.ALLOW_UNESCAPED_CHARACTERS_IN_URL, true)
-                // BodyReader has a limit for each route; Undertow's default would cut off every body over 2 MiB.
+                // BodyReader has a limit for each route; Undertow's default would abort every body over 2 MiB.
                 .set(UndertowOptions.MAX_ENTITY_SIZE, -1L)
                 .set(UndertowOptions.MAX_HEADER_SIZE, maxHeaderBytes)
                 .set(UndertowOptions.MAX_HEADERS, MAX_HEADERS)
-                .set(UndertowOptions.MAX_PARAMETERS, HEADER_BYTES) // each call says itself what is too much
+                .set(UndertowOptions.MAX_PARAMETERS, HEADER_BYTES) // each call checks its own parameters
                 .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, (int)
                         http.requestHeaderTimeout().toMillis())
-                // Proxies and gRPC clients cancel many; a cancelled request keeps its reservation until its work ends.
+                // Proxies and gRPC clients cancel many streams; a cancelled request keeps its reservation until its
+                // work ends.
                 .set(UndertowOptions.MAX_RST_FRAMES_PER_WINDOW, Integer.MAX_VALUE)
                 .getMap();
     }
@@ -173,12 +173,12 @@ public final class HttpServer {
         return probeServer.listen(threads, address);
     }
 
-    /** Sets what the node is waiting for before it can serve; the answers until then say so. */
+    /** Sets what the node is waiting for before it can serve; responses report it until then. */
     public void starting(String reason) {
         dispatcher.starting(reason);
     }
 
-    /** What {@code /readyz} says. Does not block. */
+    /** The result of {@code /readyz}. Does not block. */
     public Health readiness() {
         return probes.ready();
     }
@@ -210,8 +210,8 @@ public final class HttpServer {
     }
 
     /**
-     * Says whether this node can serve clients of gRPC. They stay with a node that takes their connection, whatever it answers: so they are kept
-     * waiting, or sent away, until it can. It cannot at first.
+     * Sets whether this node can serve gRPC clients; initially it cannot. They stay with a node that accepts their
+     * connection, whatever it responds, so they are kept waiting, or sent away, until it can.
      */
     public void serveGrpc(boolean canServe) {
         if (canServe) {
@@ -222,8 +222,8 @@ public final class HttpServer {
     }
 
     /**
-     * Ends the answers that last, so that their clients go on with another node. Those that speak gRPC are asked to do so before, or they would
-     * ask here again. Blocks for a moment.
+     * Closes long-lived responses, so that their clients move to another node. gRPC clients are sent a GOAWAY first, or
+     * they would retry here. Blocks for a moment.
      */
     public void sendAway() throws InterruptedException {
         long end = scheduler.nanoTime() + FAREWELL.toNanos();
@@ -234,7 +234,7 @@ public final class HttpServer {
         lasting.end();
     }
 
-    /** Answers new requests with 503, and waits until those in progress are answered or the time is over. Blocks. */
+    /** Refuses new requests with 503, and waits until those in flight have completed or the timeout expires. Blocks. */
     public void drain(Duration timeout) throws InterruptedException {
         dispatcher.refuseNewRequests();
         long end = scheduler.nanoTime() + timeout.toNanos();
@@ -249,7 +249,7 @@ public final class HttpServer {
         connections.abort().join();
     }
 
-    /** Closes the listener. Connections end with their threads. */
+    /** Closes the listener. Connections close when their threads exit. */
     public void stop() {
         IoUtils.safeClose(listener);
         authenticator.close();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which web pages may call the API. A browser sends whatever request a page asks for, even to a node on the
  * user's own machine, and names the page's site in {@code Origin}. Pages of the node's own site and of the configured
- * sites are allowed. The latter need the CORS protocol, without which a browser does not give them the answers.
+ * sites are allowed. The latter need the CORS protocol, without which a browser does not give them the responses.
  *
  * <p>A node does not know whether a proxy in front of it uses TLS, so its own site is the requested {@code Host} with
  * either scheme.
@@ -80,14 +80,14 @@ final class OriginPolicy {
         return web.matches() && canonical(web.group(1) + host).equals(web.group());
     }
 
-    /** In lower case, and without the port that the scheme implies. */
+    /** Returns an origin in lower case, and without the scheme's default port. */
     private static String canonical(String origin) {
         String lower = origin.toLowerCase(Locale.ROOT);
         String port = lower.startsWith("https://") ? ":443" : lower.startsWith("http://") ? ":80" : "";
         return lower.endsWith(port) ? lower.substring(0, lower.length() - port.length()) : lower;
     }
 
-    /** Whether this is a browser's question whether a page may send a request. */
+    /** Whether a request is a CORS preflight, with which a browser asks whether a page may send a request. */
     static boolean isPreflight(HttpServerExchange exchange) {
         return exchange.getRequestMethod().equals(Methods.OPTIONS)
                 && exchange.getRequestHeaders().contains(REQUEST_METHOD);

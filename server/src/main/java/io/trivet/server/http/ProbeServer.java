@@ -28,9 +28,12 @@ import org.xnio.OptionMap;
 import org.xnio.StreamConnection;
 import org.xnio.channels.AcceptingChannel;
 
-/** The listener of {@code http.probe_listen}: probes and metrics alone, without TLS and without a token. Runs on the clients' I/O threads. */
+/**
+ * The listener of {@code http.probe_listen}: only probes and metrics, without TLS and without a token. Runs on the
+ * clients' I/O threads.
+ */
 final class ProbeServer implements HttpHandler {
-    /** With those that have given way, and that their threads have yet to close. */
+    /** The listener's limit, which includes evicted connections that their threads have yet to close. */
     private static final int MAX_ACCEPTED = 2 * ProbeConnections.MAX;
 
     private static final int BUFFER_BYTES = 4 << 10;
@@ -50,7 +53,7 @@ final class ProbeServer implements HttpHandler {
         routes = new RouteIndex(Routes.forProbes(probes, Rule.OPEN, metrics));
     }
 
-    /** Returns what ends it. */
+    /** Starts to listen, until the result is closed. */
     Closeable listen(IoThreads threads, NodeConfig.Address address) throws IOException {
         HttpOpenListener opened = new HttpOpenListener(
                 new DefaultByteBufferPool(false, BUFFER_BYTES),

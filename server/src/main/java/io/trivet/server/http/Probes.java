@@ -48,7 +48,7 @@ final class Probes {
         return new Probes(null, waitsFor);
     }
 
-    /** A node that can answer is alive: when its store or log fails, it ends itself. */
+    /** A node that can respond is alive: when its store or log fails, it exits. */
     private static List<Check> liveness() {
         return List.of(new Check(LOCAL_READ, () -> OK));
     }
@@ -60,7 +60,7 @@ final class Probes {
                 new Check("data_corruption", () -> health(ClusterService::soundness)));
     }
 
-    /** What {@code /readyz} says. */
+    /** The result of {@code /readyz}. */
     Health ready() {
         return readiness().stream()
                 .map(check -> check.health().get())
@@ -73,18 +73,18 @@ final class Probes {
         return cluster == null ? new Health(false, "not ready: this node " + waitsFor.get()) : check.apply(cluster);
     }
 
-    /** Those of our own API. */
+    /** The probes of Trivet's own API. */
     List<Route> routes() {
         return List.of(probe(LIVE, "alive", liveness()), probe(READY, "ready", readiness()));
     }
 
-    /** Those that only etcd's API has: {@code /health}, and a path for each check. */
+    /** The probes that only etcd's API has: {@code /health}, and a path for each check. */
     List<Route> routesOfEtcd() {
         List<Route> routes = new ArrayList<>();
         routes.add(Route.read(HEALTH, Rule.OPEN, this::health).query(EXCLUDE + Parameters.REPEATED, SERIALIZABLE));
         liveness().forEach(check -> routes.add(probe(LIVE + "/" + check.name(), "alive", List.of(check))));
         readiness().forEach(check -> routes.add(probe(READY + "/" + check.name(), "ready", List.of(check))));
-        // No part of /readyz, as it is in etcd 3.6: an observer serves all calls.
+        // Unlike in etcd 3.6, this check is not part of /readyz: an observer serves all calls.
         routes.add(probe(
                 READY + "/non_learner",
                 "ready",
@@ -122,7 +122,10 @@ final class Probes {
                 .anyMatch(given -> name.equalsIgnoreCase(new String(given, StandardCharsets.UTF_8)));
     }
 
-    /** A member without space stops the writes of all. One that is damaged stops only itself. */
+    /**
+     * Serves {@code /health}. A member that is out of space stops the writes of all. A corrupt member stops only
+     * itself.
+     */
     private CompletableFuture<Response> health(Request request) {
         boolean isLocal = "true".equalsIgnoreCase(request.parameters().text(SERIALIZABLE));
         Health own = health(isLocal ? ClusterService::localReadiness : ClusterService::readiness);

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param rule what a token must allow for the call
  * @param parameters the query parameters that the call accepts
  * @param maxBody the largest body, also for a call that ignores it
- * @param headers what a client can ask of this write, as all else is refused; null for a call that ignores such headers
+ * @param headers the write headers that the call accepts, as all others are refused; null for a call that ignores such
+ *     headers
  * @param write whether the call changes data, so that its errors say whether it was applied
  * @param endpoint handles the call
  */
@@ -31,7 +32,7 @@ record Route(
         Endpoint endpoint) {
     private static final String KEY = "{key}";
 
-    /** For a short body, or none. */
+    /** The limit for a call with a short body, or none. */
     private static final BodyLimit SMALL = BodyLimit.of(4096);
 
     /** A call that changes nothing. */
@@ -44,12 +45,12 @@ record Route(
         return new Route(Set.of(method), path, rule, Set.of("timeout"), SMALL, Set.of(), true, endpoint);
     }
 
-    /** A call that does something, but writes nothing. */
+    /** A call that has an effect, but does not write to the log. */
     static Route action(String method, String path, Rule rule, Endpoint endpoint) {
         return new Route(Set.of(method), path, rule, Set.of("timeout"), SMALL, Set.of(), false, endpoint);
     }
 
-    /** The same call as a WebSocket. */
+    /** Returns a copy that is served as a WebSocket. */
     Route overWebSocket() {
         return methods(new String[0]);
     }
@@ -58,7 +59,7 @@ record Route(
         return new Route(Set.of(names), path, rule, parameters, maxBody, headers, write, endpoint);
     }
 
-    /** The same call with these query parameters. */
+    /** Returns a copy that accepts these query parameters. */
     Route query(String... names) {
         return new Route(methods, path, rule, Set.of(names), maxBody, headers, write, endpoint);
     }
@@ -76,7 +77,8 @@ record Route(
     }
 
     /**
-     * Refuses what the call does not do for a client that asks for it in a header, as the client would believe that it was done.
+     * Refuses a request with a header that this call does not support, as the client would believe that it was
+     * honoured.
      *
      * @throws ProblemException 400 or 415
      */
@@ -105,7 +107,7 @@ record Route(
         return path.endsWith(KEY);
     }
 
-    /** Whether a raw path begins as this one does, which ends with a key. */
+    /** Whether a raw path begins with the prefix of this route, whose path must end with a key. */
     boolean matches(String rawPath) {
         return rawPath.startsWith(prefix());
     }

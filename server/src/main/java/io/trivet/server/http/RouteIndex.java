@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class RouteIndex {
     private final Map<String, List<Route>> byPath = new HashMap<>();
 
-    /** Those that open a WebSocket. They have no method, so no other request finds them. */
+    /** The routes that open a WebSocket. They have no method, so no other request finds them. */
     private final Map<String, Route> webSockets = new HashMap<>();
 
-    /** Those whose path ends with a key. */
+    /** The routes whose path ends with a key. */
     private final List<Route> withKey = new ArrayList<>();
 
     RouteIndex(List<Route> routes) {

@@ -103,10 +103,10 @@ final class Routes {
     private static final String ARCHIVE = "/v1/archive";
     static final String METRICS = "/metrics";
 
-    /** This API for programs; a file that is written by hand. */
+    /** The path of the OpenAPI description, a file that is not generated. */
     static final String DESCRIPTION = "/openapi.json";
 
-    /** For what a token allows. */
+    /** The limit for a body with a token's permissions. */
     private static final BodyLimit PERMISSIONS = BodyLimit.of(64 << 10);
 
     private static final Route PAGE = read(PageHandler.PATH, Rule.OPEN, PageHandler::index);
@@ -212,7 +212,7 @@ final class Routes {
                 .toList();
     }
 
-    /** etcd's API, which has a description of its own. */
+    /** The routes of etcd's API, which has its own description. */
     static List<Route> ofEtcd(Services services, EtcdMethods methods) {
         List<Route> routes = new ArrayList<>(Probes.of(services.cluster()).routesOfEtcd());
         routes.add(read("/version", Rule.OPEN, VersionCalls::version));
@@ -252,7 +252,7 @@ final class Routes {
         return config.auth().openMetrics() ? Rule.OPEN : Rule.ANY_TOKEN;
     }
 
-    /** Whether a path is for those who watch over the node, and must be answered also when others ask too much. */
+    /** Whether a path is for monitoring, and must be served even when other clients overload the node. */
     static boolean isForMonitoring(String path) {
         return path.startsWith(Probes.LIVE)
                 || path.startsWith(Probes.READY)
@@ -262,9 +262,9 @@ final class Routes {
     }
 
     /**
-     * The Cache-Control header of every answer at a path. Data, and errors about it, may be cached if the cache asks
-     * each time whether they are still valid. Nothing may compress them, which would make their entity tags weak.
-     * Everything else describes this node at this moment.
+     * The Cache-Control header of every response at a path. Data, and errors about it, may be cached if the cache
+     * revalidates them each time. Nothing may compress them, which would make their entity tags weak. Everything else
+     * describes this node at this moment.
      */
     static String cacheControl(String path) {
         return isOfData(path) ? "no-cache, no-transform" : "no-store";

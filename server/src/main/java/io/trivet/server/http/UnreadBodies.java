@@ -19,14 +19,14 @@ final class UnreadBodies {
 
     private final Duration timeout;
 
-    /** @param timeout how long a client may go on with a body that is discarded */
+    /** @param timeout how long a client may keep sending a body that is discarded */
     UnreadBodies(Duration timeout) {
         this.timeout = timeout;
     }
 
     /**
-     * Must be called before a response is sent that does not wait for the body, of which nothing was read. If its chunks are not valid, no
-     * further request is looked for behind them.
+     * Discards a body of which nothing was read. Must be called before a response is sent that does not wait for the
+     * body. If its chunks are invalid, no further request is parsed after them.
      */
     void discard(HttpServerExchange exchange) {
         ChunkedBody.decode(exchange, () -> close(exchange, LINGER));
@@ -34,10 +34,10 @@ final class UnreadBodies {
     }
 
     /**
-     * Must be called before a response is sent that does not wait for the rest of the body. Undertow continues to read after the
-     * response, and discards the rest of the body. So a client that is still sending gets the response and not a reset
-     * connection (RFC 9112, 9.6). If the client is not done in time, its connection is closed. A client that waits for
-     * "100 Continue" will not send the body at all. Over HTTP/2 the connection sees to that.
+     * Must be called before a response is sent that does not wait for the rest of the body. Undertow continues to read
+     * after the response, and discards the rest of the body. So a client that is still sending gets the response and
+     * not a reset connection (RFC 9112, 9.6). If the client is not done in time, its connection is closed. A client
+     * that waits for "100 Continue" will not send the body at all. Over HTTP/2 the connection itself handles all this.
      */
     void discardRest(HttpServerExchange exchange) {
         if (exchange.isRequestComplete() || !(exchange.getConnection() instanceof HttpServerConnection)) {
@@ -63,15 +63,15 @@ final class UnreadBodies {
         return IoThreads.after(exchange.getIoThread(), after, () -> IoUtils.safeClose(exchange.getConnection()));
     }
 
-    /** Closes the connection unless the exchange is complete before. */
+    /** Closes the connection unless the exchange completes within the given time. */
     private static void closeAfter(HttpServerExchange exchange, Duration time) {
         RequestEnd.then(exchange, close(exchange, time)::remove);
     }
 
     /**
-     * Has a connection that is to be closed after this response closed only once the body has been read. Undertow would close it
-     * at once, and the client, whose bytes then meet a closed socket, may lose the response. So it has to take the connection
-     * for one that stays open, except while it writes the headers.
+     * Delays the closing of a non-persistent connection until the body has been read. Undertow would close it right
+     * after the response, and the client, whose bytes then meet a closed socket, may lose the response. So Undertow
+     * must see the connection as persistent, except while it writes the headers.
      */
     private static void closeAfterBody(HttpServerExchange exchange) {
         exchange.setPersistent(true);

@@ -2,7 +2,7 @@ package io.trivet.server.http;
 
 import java.util.List;
 
-/** What a client can ask of a write in headers. Each {@link Route} names those that it accepts. */
+/** The headers with which a client can modify a write. Each {@link Route} names those that it accepts. */
 enum WriteHeader {
     CONDITION(
             "PUT and DELETE of /v1/kv/{key} have conditions, and /v1/txn has \"compare\"", "If-Match", "If-None-Match"),
@@ -26,7 +26,7 @@ enum WriteHeader {
         return names;
     }
 
-    /** Where a client finds what it wanted. */
+    /** A hint for the error message on where the feature is available. */
     String hint() {
         return hint;
     }

@@ -2,7 +2,8 @@
  * The HTTP API. {@link io.trivet.server.http.Routes} shows all of it. Only {@link
  * io.trivet.server.http.message.ErrorAnswers} turns failures into status codes.
  *
- * <p>Requests are parsed on Undertow's I/O threads, which also send most answers and wait for nothing but a fast disk.
+ * <p>Requests are parsed on Undertow's I/O threads, which also send most responses and wait for nothing but a fast
+ * disk.
  */
 @NullMarked
 package io.trivet.server.http;

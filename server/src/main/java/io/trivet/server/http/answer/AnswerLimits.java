@@ -4,9 +4,9 @@ import io.trivet.server.concurrent.Scheduler;
 import java.time.Duration;
 
 /**
- * What responses share.
+ * The settings that all responses share.
  *
- * @param scheduler has the clock
- * @param patience how long a client may take nothing of an answer
+ * @param scheduler supplies the clock
+ * @param patience how long a client may read nothing of a response
  */
 public record AnswerLimits(Scheduler scheduler, Duration patience) {}

@@ -19,10 +19,10 @@ import org.xnio.XnioExecutor;
 import org.xnio.channels.StreamSinkChannel;
 
 /**
- * Writes one answer as fast as its client takes it, and cuts off a client that takes nothing for {@link AnswerLimits#patience}. Over HTTP/2 a
- * client can leave one stream unread while it goes on with others, so each answer has a limit of time of its own. Its end does not wait for that
- * of the request's body. It counts what waits for the client as {@link Unread}. Runs on the connection's I/O thread.
- * Does not block.
+ * Writes one response as fast as its client reads it, and aborts it if the client reads nothing for
+ * {@link AnswerLimits#patience}. Over HTTP/2 a client can leave one stream unread while it continues with others, so
+ * each response has its own timeout. The response completes without waiting for the end of the request's body. Bytes
+ * that wait for the client are counted as {@link Unread}. Runs on the connection's I/O thread. Does not block.
  */
 final class AnswerWriter {
     static final long ANY_RATE = 0;
@@ -31,17 +31,19 @@ final class AnswerWriter {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     /**
-     * HTTP/1 is written from this buffer of the I/O thread. A connection keeps the buffer that Undertow last wrote with headers, which would keep
-     * a whole response in memory, uncounted. And the JDK would copy all of a part into direct memory, however little the socket takes.
+     * HTTP/1 is written from this buffer of the I/O thread. A connection keeps the buffer that Undertow last wrote with
+     * headers, which would keep a whole response in memory, uncounted. And the JDK would copy all of a part into direct
+     * memory, however little the socket accepts.
      */
     private static final ThreadLocal<ByteBuffer> SLICE =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(FlowLimits.PART_BYTES));
 
-    /** Makes the parts of an answer. */
+    /** Produces the parts of a response. */
     interface Listener {
         /**
-         * The client has taken what was written, and can take more. The listener writes more, or calls {@link AnswerWriter#pause}. Over HTTP/2
-         * this is also called during a pause, when the client resets the stream.
+         * Called when the client has accepted what was written, and can accept more. The listener writes more, or calls
+         * {@link AnswerWriter#pause}. Over HTTP/2 this is also called during a pause, when the client resets the
+         * stream.
          */
         void taken();
 
@@ -50,7 +52,7 @@ final class AnswerWriter {
             return true;
         }
 
-        /** The writer has ended the answer, or has cut it off. Called once at most. */
+        /** Called when the writer has completed or aborted the response. Called at most once. */
         default void ended() {}
     }
 
@@ -62,7 +64,7 @@ final class AnswerWriter {
     private final Transfers connection;
     private final Unread unread;
 
-    /** What the connection had sent before this response. The rate is that of all its streams. */
+    /** The bytes that the connection had sent before this response. The rate is measured over all its streams. */
     private final long sentBefore;
 
     private ByteBuffer part = NOTHING;
@@ -71,7 +73,10 @@ final class AnswerWriter {
     private boolean isClosed;
     private @Nullable Exception failure;
 
-    /** Since the last wait for the client. They are progress only when the next one ends, as they may still be queued. */
+    /**
+     * The bytes written since the last wait for the client. They count as progress only when the next wait ends, as
+     * they may still be queued.
+     */
     private long writtenBytes;
 
     private long waitedNanos;
@@ -80,7 +85,10 @@ final class AnswerWriter {
     /** Set while the writer waits for the client. */
     private XnioExecutor.@Nullable Key timer;
 
-    /** @param minRate how many bytes a second the client has to read after {@link AnswerLimits#patience} */
+    /**
+     * @param minRate the bytes per second that the client must read, after a grace period of
+     *     {@link AnswerLimits#patience}
+     */
     AnswerWriter(HttpServerExchange exchange, AnswerLimits limits, long minRate, Listener listener) {
         this.exchange = exchange;
         this.limits = limits;
@@ -90,7 +98,7 @@ final class AnswerWriter {
         this.unread = new Unread(exchange, this::shorten, listener.givesWay() ? this::cutOff : null);
         this.sentBefore = connection.movedBytes();
         this.channel = exchange.getResponseChannel();
-        channel.getWriteSetter().set(writable -> goOn()); // over HTTP/2 in place of the watch for a departure
+        channel.getWriteSetter().set(writable -> goOn()); // over HTTP/2 this replaces the listener of DepartureMonitor
     }
 
     private void goOn() {
@@ -102,22 +110,22 @@ final class AnswerWriter {
     }
 
     /**
-     * Writes a part of the answer, without a copy. The client must have taken the one before.
+     * Writes a part of the response, without a copy. The client must have accepted the previous part.
      *
-     * @return whether the client has taken it at once; if not, the listener hears when it has
+     * @return whether the client has accepted it at once; if not, the listener is notified when it has
      */
     boolean write(ByteBuffer next) {
         part = next;
         return writeRest();
     }
 
-    /** Ends the answer behind what was written. */
+    /** Completes the response after what was written. */
     void end() {
         isLastPart = true;
         writeRest();
     }
 
-    /** Writes the last part, and ends the answer. */
+    /** Writes the last part, and completes the response. */
     void end(ByteBuffer last) {
         part = last;
         end();
@@ -131,18 +139,18 @@ final class AnswerWriter {
         }
     }
 
-    /** Lets go of the rest of the part. The listener hears when the client can take more. */
+    /** Discards the rest of the part. The listener is notified when the client can accept more. */
     void dropPart() {
         part = NOTHING;
         count();
     }
 
-    /** How many bytes of the part the client has not taken yet. */
+    /** The number of bytes of the current part that the client has not accepted yet. */
     int remaining() {
         return part.remaining();
     }
 
-    /** Whether something was written since the last pause, and is counted. */
+    /** Whether the writer holds memory for what was written since the last pause. */
     boolean hasBuffers() {
         return unread.isHeld();
     }
@@ -151,7 +159,7 @@ final class AnswerWriter {
         unread.hold(isClosed ? 0 : Flow.responseBytes(exchange, part.capacity()));
     }
 
-    /** Writes what the client has not taken yet. Returns whether the next part may follow. */
+    /** Writes the rest of the current part. Returns whether the next part may follow. */
     boolean writeRest() {
         if (isClosed) {
             return false;
@@ -204,8 +212,8 @@ final class AnswerWriter {
     }
 
     /**
-     * Sends what was written, and then pauses. It flushes twice: Undertow says that all is sent when the client's window had room for a part,
-     * and would keep the rest until more is written.
+     * Flushes what was written, and then pauses. It flushes twice: Undertow reports that all is sent when the client's
+     * window had room for only some of it, and would keep the rest until more is written.
      */
     void flush() {
         try {
@@ -220,7 +228,7 @@ final class AnswerWriter {
         }
     }
 
-    /** Goes on once the client can take more, and the thread's other connections have had their turn. */
+    /** Resumes once the client can accept more, and the thread's other connections have had their turn. */
     void awaitClient() {
         long takenBytes = connection.movedBytes() - sentBefore + writtenBytes;
         long allowedNanos = minRate == ANY_RATE
@@ -242,7 +250,7 @@ final class AnswerWriter {
         fail(new IOException("the client took nothing for " + limits.patience().toMillis() + " ms"));
     }
 
-    /** Runs at intervals while the client is slow. Frees what it has read of a long part. */
+    /** Frees the portion of a long part that is already sent. Runs at intervals while the client is slow. */
     private void shorten() {
         if (part.capacity() > FlowLimits.SMALL_BYTES && part.remaining() <= part.capacity() / 2) {
             part = ByteBuffer.allocate(part.remaining()).put(part).flip();
@@ -250,7 +258,7 @@ final class AnswerWriter {
         }
     }
 
-    /** There is nothing to write for now, so the writer does not wait for the client. */
+    /** Stops waiting for the client, as there is nothing to write for now. */
     void pause() {
         channel.suspendWrites();
         stopTimer();
@@ -271,12 +279,15 @@ final class AnswerWriter {
         cutOff();
     }
 
-    /** Why the writer has cut the answer off by itself; null if it has not. */
+    /** Why the writer has aborted the response by itself; null if it has not. */
     @Nullable Exception failure() {
         return failure;
     }
 
-    /** Ends the answer so that the client notices that it is not whole. Not once it is over: the connection may serve the next request by now. */
+    /**
+     * Aborts the response, so that the client notices that it is incomplete. Does nothing once the writer is closed:
+     * the connection may be serving the next request by now.
+     */
     void cutOff() {
         if (!isClosed) {
             close();
@@ -285,7 +296,7 @@ final class AnswerWriter {
         }
     }
 
-    /** The answer is over: nothing more is written. */
+    /** Closes the writer: nothing more is written. */
     void close() {
         if (!isClosed) {
             isClosed = true;

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a backup. The backup's thread writes the file to this stream, which hands each buffer to the connection's I/O thread and blocks until the
- * client has taken it. The answer is cut off when the token ends that it was asked for with.
+ * Sends a backup. The backup's thread writes the file to this stream, which hands each buffer to the connection's I/O
+ * thread and blocks until the client has accepted it. The response is aborted when the request's token expires, or is
+ * revoked or changed.
  */
 public final class BackupAnswer extends OutputStream implements AnswerWriter.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(BackupAnswer.class);
@@ -26,7 +27,7 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
     private final Authorization authorization;
     private final AnswerWriter writer;
 
-    /** The backup's thread waits for it. Used on the I/O thread. */
+    /** The latch on which the backup's thread waits. Used on the I/O thread. */
     private CountDownLatch pending = new CountDownLatch(0);
 
     private BackupAnswer(HttpServerExchange exchange, Authorization authorization, AnswerLimits limits) {
@@ -35,12 +36,15 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
         this.writer = new AnswerWriter(exchange, limits, FlowLimits.MIN_RATE, this);
     }
 
-    /** Writes a backup in some format, on its thread. */
+    /** Writes a backup in some format, on the backup's thread. */
     public interface Format {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** Returns a backup, or closes it and throws if the token has ended. The cluster is not asked before, as it may have no quorum. */
+    /**
+     * Returns the backup, or closes it and throws if the token is no longer valid. The check is local, as the cluster
+     * may have no quorum.
+     */
     public static Backup allowed(Backup backup, Authorization authorization) {
         if (!authorization.isCurrent()) {
             backup.close();
@@ -49,7 +53,7 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
         return backup;
     }
 
-    /** Begins to send a backup, and closes that at last. Any thread. */
+    /** Starts to send a backup, and closes it afterwards. May be called on any thread. */
     public static void send(
             HttpServerExchange exchange,
             Backup backup,
@@ -59,7 +63,7 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
         BackupAnswer answer = new BackupAnswer(exchange, authorization, limits);
         try {
             backup.thread().execute(() -> answer.copy(backup, format));
-        } catch (RejectedExecutionException e) { // the node stops
+        } catch (RejectedExecutionException e) { // the node is stopping
             answer.cutOff();
         }
     }
@@ -96,7 +100,7 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
         });
     }
 
-    /** Runs a step of the writer on the I/O thread, and blocks until the client has taken what it wrote. */
+    /** Runs a step of the writer on the I/O thread, and blocks until the client has accepted what it wrote. */
     private void await(Runnable step) throws IOException {
         requireOpen(); // a writer that has failed would never call back
         CountDownLatch done = new CountDownLatch(1);
@@ -126,7 +130,7 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
         pending.countDown();
     }
 
-    /** A node sends one backup at a time, from one buffer. */
+    /** Aborting would free little: a node sends one backup at a time, from one buffer. */
     @Override
     public boolean givesWay() {
         return false;

@@ -6,10 +6,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first parts of a long answer, which were made before the client could take them. Keeping them only saves making them again. So it keeps
- * no more once memory is short. Thread-safe.
+ * The first parts of a long response, produced before the client could read them. Keeping them only saves producing
+ * them again, so no more are kept once memory is short. Thread-safe.
  *
- * @param <P> a place between two parts
+ * @param <P> a position between two parts
  */
 public final class KeptParts<P> {
     /** The bytes of a part, and where the next one begins. */
@@ -30,7 +30,7 @@ public final class KeptParts<P> {
     /**
      * Keeps the next part, if there is memory for it and all before it were kept.
      *
-     * @param bytes makes the part, which has that length; called only if it is kept
+     * @param bytes produces the part, which has that length; called only if it is kept
      */
     public synchronized void offer(int length, Supplier<byte[]> bytes, P behind) {
         PartMemory.Room room = isFull ? null : memory.tryTake(length);
@@ -42,7 +42,7 @@ public final class KeptParts<P> {
         }
     }
 
-    /** Takes away the first part; null when none is left. */
+    /** Removes and returns the first part; null when none is left. */
     public synchronized @Nullable Encoded<P> poll() {
         if (parts.isEmpty()) {
             return null;
@@ -53,7 +53,7 @@ public final class KeptParts<P> {
         return new Encoded<>(bytes, first.behind());
     }
 
-    /** Gives all memory back, and keeps nothing from now on. */
+    /** Releases all memory, and keeps nothing from now on. */
     public synchronized void forget() {
         isFull = true;
         parts.forEach(kept -> kept.room().giveBack());

@@ -20,9 +20,9 @@ import org.xnio.XnioExecutor;
 import org.xnio.XnioIoThread;
 
 /**
- * Sends an answer part by part, so that it takes the memory of one part, however long it is. A client that reads nothing takes none after a
- * moment: its part is forgotten, and made again once the client reads on. Parts are made by an executor, everything else runs on the
- * connection's I/O thread.
+ * Sends a response part by part, so that it needs the memory of one part, however long it is. If the client reads
+ * nothing for a moment, the part is dropped, and produced again once the client resumes reading. Parts are produced by
+ * an executor; everything else runs on the connection's I/O thread.
  */
 final class LongAnswer implements AnswerWriter.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(LongAnswer.class);
@@ -38,10 +38,12 @@ final class LongAnswer implements AnswerWriter.Listener {
 
     private XnioExecutor.@Nullable Key timer;
 
-    /** The part that was forgotten, without its bytes; null if none was. */
+    /** The length and position of the part that was dropped; null if none was. */
     private @Nullable Forgotten forgotten;
 
-    /** A part ends with a whole record, so the last one is the best guess for the next. */
+    /**
+     * The expected size of the next part. A part ends with a whole record, so the previous one is the best estimate.
+     */
     private int expectedBytes = FlowLimits.PART_BYTES;
 
     private boolean isMaking;
@@ -57,10 +59,10 @@ final class LongAnswer implements AnswerWriter.Listener {
         this.writer = new AnswerWriter(exchange, limits, FlowLimits.MIN_RATE, this);
     }
 
-    /** Begins to send an answer. Any thread. */
+    /** Starts to send a response. May be called on any thread. */
     static void send(HttpServerExchange exchange, Body.InParts body, AnswerLimits limits) {
         Threads.execute(exchange.getIoThread(), () -> {
-            if (exchange.isResponseComplete()) { // the connection has ended
+            if (exchange.isResponseComplete()) { // the connection is closed
                 body.executor().execute(body.parts()::close);
             } else {
                 new LongAnswer(exchange, body, limits).begin();
@@ -106,7 +108,7 @@ final class LongAnswer implements AnswerWriter.Listener {
         }
     }
 
-    /** Runs on the executor, so few parts at a time can turn out longer than expected. */
+    /** Produces the next part. Runs on the executor, so only a few parts at a time can exceed their reservation. */
     private void make(Pool.Reservation taken) {
         if (!taken.isCovered()) {
             taken.close();
@@ -143,7 +145,7 @@ final class LongAnswer implements AnswerWriter.Listener {
     private void write(byte[] next) {
         ByteBuffer part = ByteBuffer.wrap(next);
         if (forgotten != null) {
-            if (forgotten.length() != next.length) { // the node has got a snapshot, whose pages end elsewhere
+            if (forgotten.length() != next.length) { // the node has installed a snapshot, whose pages end elsewhere
                 failed(new IllegalStateException("a part could not be made again"));
                 return;
             }
@@ -157,7 +159,10 @@ final class LongAnswer implements AnswerWriter.Listener {
         }
     }
 
-    /** Forgets a part if its client takes nothing of it for a while. The writer then has nothing left, and asks for more once it can write. */
+    /**
+     * Drops a part if its client reads nothing of it for a while. The writer then has nothing left, and asks for more
+     * once it can write.
+     */
     private void watch(int remaining) {
         timer = IoThreads.after(thread, FlowLimits.KEEP_PART, () -> {
             if (writer.remaining() < remaining) {

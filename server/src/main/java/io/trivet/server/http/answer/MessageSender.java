@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the messages of a source as the body of an answer. Short ones are sent together. */
+/** Sends the messages of a source as the body of a response. Short messages are batched. */
 public final class MessageSender extends Sender implements AnswerWriter.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(MessageSender.class);
 
-    /** Null until the first message, as until then a failure can still have a status of HTTP. */
+    /** Null until the first message, because until then a failure can still set the HTTP status. */
     private @Nullable AnswerWriter writer;
 
     private boolean isClosed;
@@ -40,7 +40,7 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
 
     @Override
     protected void send() {
-        if (isClosed || exchange.isResponseComplete()) { // the client may have left
+        if (isClosed || exchange.isResponseComplete()) { // the client may have disconnected
             ended();
             return;
         }
@@ -56,18 +56,18 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
         }
     }
 
-    /** Sends until the source has no message, or the client takes no more. */
+    /** Sends until the source has no message, or the client accepts no more. */
     private void sendMessages() {
         int sent = 0;
         while (true) {
             if (source.hasEnded()) {
                 writer().end();
                 return;
-            } else if (sent >= FlowLimits.SMALL_BYTES) { // it is the turn of the thread's other streams
+            } else if (sent >= FlowLimits.SMALL_BYTES) { // yield to the thread's other streams
                 writer().awaitClient();
                 return;
             }
-            // Even the shortest message takes buffers of HTTP/2, unless the stream has them already.
+            // Even the shortest message needs HTTP/2 buffers, unless the stream has them already.
             byte[] next = (writer != null && writer.hasBuffers()) || reserve(0) ? source.next() : null;
             if (next == null) {
                 if (writer != null) {
@@ -97,7 +97,7 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
         return bytes < FlowLimits.REQUEST_BYTES && !source.hasEnded();
     }
 
-    /** Adds the messages that come next, until they are no longer short.  */
+    /** Appends the following messages to the first, until the batch is no longer short. */
     private byte[] together(byte[] first) {
         byte[] another = source.next();
         if (another == null) {

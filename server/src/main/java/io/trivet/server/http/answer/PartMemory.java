@@ -6,8 +6,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of all {@link KeptParts} of a node. It is outside the heap: there, parts that outlive a collection make the heap grow by ten times
- * their size. It is allocated when it is first needed, and then used again. Thread-safe.
+ * The memory of all {@link KeptParts} of a node. It is off-heap, because on the heap, parts that survive a collection
+ * make it grow by ten times their size. It is allocated when first needed, and then reused. Thread-safe.
  */
 public final class PartMemory {
     static final int BLOCK_BYTES = 16 << 10;
@@ -23,9 +23,9 @@ public final class PartMemory {
     }
 
     /**
-     * Takes room for a part.
+     * Allocates the blocks for a part.
      *
-     * @return null if others have too much
+     * @return null if too few are free
      */
     synchronized @Nullable Room tryTake(int length) {
         int count = (length + BLOCK_BYTES - 1) / BLOCK_BYTES;
@@ -50,7 +50,7 @@ public final class PartMemory {
         }
     }
 
-    /** The blocks of one part. One thread at a time, and not after it was given back. */
+    /** The blocks of one part. Used by one thread at a time, and never after it is released. */
     final class Room {
         private final ByteBuffer[] blocks;
         private final int length;

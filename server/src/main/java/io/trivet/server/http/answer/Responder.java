@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Sends answers, on any thread, once for each exchange. */
+/** Sends responses, once for each exchange. May be called on any thread. */
 public final class Responder {
     private static final byte[] NOTHING = {};
 
@@ -38,14 +38,14 @@ public final class Responder {
         this.lasting = lasting;
     }
 
-    /** Lets the answer to a request be held back until the node stops. */
+    /** Allows the response to a request to be held back, at most until the node stops. */
     public void mayHold(HttpServerExchange exchange) {
         lasting.attachTo(exchange);
     }
 
     /**
-     * Reserves memory for the response to a read. If there is none, the response is dropped, as it would take memory while it waits. Its length is
-     * reserved, and then the read is repeated.
+     * Reserves memory for the response to a read. If there is none, the response is dropped, as it would take memory
+     * while it waits. Once its length is reserved, the read is repeated.
      *
      * @param again repeats the read, on the I/O thread
      */
@@ -70,11 +70,11 @@ public final class Responder {
     }
 
     /**
-     * Reserves memory for a response that cannot wait for it, unless it has some. {@link #send} must follow.
+     * Reserves memory for a response that cannot wait for it, unless it has a reservation. {@link #send} must follow.
      *
      * @param write whether the request may have changed data
-     * @param errors tells the client that there is no memory
-     * @return the response, or such an error
+     * @param errors formats the error if there is no memory
+     * @return the response, or that error
      */
     public Response reserve(HttpServerExchange exchange, Response response, boolean write, ErrorFormat errors) {
         if (!needsMemory(exchange, response)
@@ -85,7 +85,7 @@ public final class Responder {
         return errors.response(hasWritten ? ErrorAnswers.answerLost() : ErrorAnswers.answersPending(), write);
     }
 
-    /** Starts to send an answer. Does not block. */
+    /** Starts to send a response. Does not block. */
     public void send(HttpServerExchange exchange, Response response) {
         Pool.Reservation reserved = Flow.memory(exchange).handOverResponse();
         if (reserved != null && !needsMemory(exchange, response)) { // it was for another response
@@ -116,7 +116,7 @@ public final class Responder {
         response.headers()
                 .forEach((name, value) -> exchange.getResponseHeaders().put(new HttpString(name), value));
         if (exchange.isHttp11() && !exchange.isPersistent()) {
-            // Undertow adds this only to answers that may have a body. After the others, a client would believe that
+            // Undertow adds this only to responses that may have a body. After the others, a client would believe that
             // the connection is still open.
             exchange.getResponseHeaders().put(Headers.CONNECTION, "close");
         }
@@ -159,7 +159,7 @@ public final class Responder {
         return body.trailers().isEmpty() && body.length() <= FlowLimits.REQUEST_BYTES;
     }
 
-    /** Has headers sent behind the body; for HTTP/2 alone. */
+    /** Sets the headers that are sent after the body; HTTP/2 only. */
     public static void putTrailers(HttpServerExchange exchange, Map<String, String> headers) {
         if (headers.isEmpty()) {
             return;

@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the messages of a {@link Source} as fast as its client reads them, without a thread of its own. Of what the client has not read yet it
- * holds one message. Runs on the connection's I/O thread, except for {@link #start}, {@link #wake} and {@link #cutOffAfter}, which any thread may
- * call.
+ * Sends the messages of a {@link Source} as fast as its client reads them, without a thread of its own. It buffers at
+ * most one message that the client has not read. Runs on the connection's I/O thread, except for {@link #start},
+ * {@link #wake} and {@link #cutOffAfter}, which any thread may call.
  */
 public abstract class Sender {
-    /** The messages of one answer. Called on the connection's I/O thread, and must not block. */
+    /** The messages of one response. Called on the connection's I/O thread, and must not block. */
     public interface Source {
         /**
          * The next message; null when there is none yet. Then the source calls {@link Sender#wake} once there is one. The first message sends the
@@ -24,10 +24,10 @@ public abstract class Sender {
          */
         byte @Nullable [] next();
 
-        /** Whether no message follows. */
+        /** Whether the source has no further messages. */
         boolean hasEnded();
 
-        /** The answer is over, ended by the client or by this node. Called once. */
+        /** Called once, when the client or this node has closed the response. */
         void closed();
     }
 
@@ -39,7 +39,7 @@ public abstract class Sender {
     /** The memory for a message that had to wait, or its place in the queue. */
     private Pool.@Nullable Reservation reservation;
 
-    /** Whether a message was made with it. */
+    /** Whether a message was produced with {@link #reservation}. */
     private boolean isUsed;
 
     protected Sender(HttpServerExchange exchange, AnswerLimits limits, Source source) {
@@ -48,21 +48,21 @@ public abstract class Sender {
         this.source = source;
     }
 
-    /** Begins to send. Must be called once. */
+    /** Starts sending. Must be called once. */
     public abstract void start();
 
-    /** Sends what the source has, as far as the client takes it. */
+    /** Sends the source's messages, as far as the client accepts them. */
     protected abstract void send();
 
-    /** Ends the answer in a way that tells the client that it is not whole. */
+    /** Aborts the response, so that the client notices that it is incomplete. */
     public abstract void cutOff();
 
-    /** Cuts the answer off unless it has ended after some time. */
+    /** Aborts the response unless it completes within the given time. */
     public final void cutOffAfter(Duration time) {
         IoThreads.after(exchange.getIoThread(), time, this::cutOff);
     }
 
-    /** Says that there is a message, or that the answer has ended. */
+    /** Signals that the source has a message, or has ended. */
     public final void wake() {
         if (isAwake.compareAndSet(false, true)) {
             execute(() -> {
@@ -72,12 +72,15 @@ public abstract class Sender {
         }
     }
 
-    /** Whether a message of about so many bytes may be made now. */
+    /** Whether there is memory now for a message of about this size. */
     public final boolean hasRoom(int bytes) {
         return Flow.hasRoom(exchange, bytes);
     }
 
-    /** The same, but if not, it queues for the memory. The source is asked again once that is reserved. */
+    /**
+     * Like {@link #hasRoom}, but queues for the memory if there is none. The source is polled again once it is
+     * reserved.
+     */
     public final boolean reserve(int bytes) {
         long needed = Flow.responseBytes(exchange, bytes);
         if (reservation != null && reservation.isHeld()) {
@@ -95,7 +98,7 @@ public abstract class Sender {
         return false;
     }
 
-    /** Whether what {@link #reserve} has queued for is not there yet. */
+    /** Whether {@link #reserve} has queued for memory that is not granted yet. */
     public final boolean awaitsMemory() {
         return reservation != null && !reservation.isHeld();
     }
@@ -111,7 +114,7 @@ public abstract class Sender {
         }
     }
 
-    /** Hands over the reservation with which the source has made its message; null if it needed none. */
+    /** Hands over the reservation with which the source has produced its message; null if it needed none. */
     protected final Pool.@Nullable Reservation handOverReservation() {
         Pool.Reservation used = isUsed ? reservation : null;
         reservation = isUsed ? null : reservation;
@@ -119,7 +122,10 @@ public abstract class Sender {
         return used;
     }
 
-    /** Must be called after the source was asked, in case it had no message. */
+    /**
+     * Releases a used reservation that was not handed over. Must be called after the source was polled, in case it had
+     * no message.
+     */
     protected final void endReservation() {
         if (isUsed) {
             cancelReservation();

@@ -7,15 +7,18 @@ import io.trivet.server.http.connection.Flow;
 import io.undertow.server.HttpServerExchange;
 import org.jspecify.annotations.Nullable;
 
-/** The memory of what one response has written, and its client has not read yet. Used on the connection's I/O thread. */
+/**
+ * Accounts for the memory that one response has written and its client has not read yet. Used on the connection's I/O
+ * thread.
+ */
 public final class Unread {
     private final Pool.Account account;
     private final Transfers.Transfer transfer;
     private Pool.@Nullable Reservation reservation;
 
     /**
-     * @param tick runs at intervals while there is any
-     * @param abort ends the response when its client has stalled; null if that would free nothing
+     * @param tick runs at intervals while bytes are unread
+     * @param abort aborts the response when its client has stalled; null if that would free nothing
      */
     public Unread(HttpServerExchange exchange, Runnable tick, @Nullable Runnable abort) {
         Transfers connection = Flow.transfers(exchange);

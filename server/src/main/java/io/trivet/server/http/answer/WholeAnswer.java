@@ -8,13 +8,15 @@ import io.undertow.server.HttpServerExchange;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a body that is in memory as a whole. Any thread may begin; the rest runs on the connection's I/O thread. */
+/**
+ * Sends a body that is wholly in memory. Sending may start on any thread; the rest runs on the connection's I/O thread.
+ */
 final class WholeAnswer implements AnswerWriter.Listener {
     private final HttpServerExchange exchange;
     private final AnswerLimits limits;
     private final Pool.@Nullable Reservation reserved;
 
-    /** @param reserved is closed once the body is sent; null for a tiny one */
+    /** @param reserved closed once the body is sent; null for a tiny body */
     WholeAnswer(HttpServerExchange exchange, AnswerLimits limits, Pool.@Nullable Reservation reserved) {
         this.exchange = exchange;
         this.limits = limits;
@@ -29,7 +31,10 @@ final class WholeAnswer implements AnswerWriter.Listener {
         }
     }
 
-    /** Even a tiny body takes buffers of HTTP/2, and a connection may get thousands at once. */
+    /**
+     * Writes the body once there is memory for it. Even a tiny body needs HTTP/2 buffers, and a connection may get
+     * thousands at once.
+     */
     private void writeInTurn(byte[] body) {
         if (reserved != null || Flow.hasRoom(exchange, body.length)) {
             write(body, reserved);
@@ -49,7 +54,7 @@ final class WholeAnswer implements AnswerWriter.Listener {
         Pool.Reservation left = memory;
         try {
             if (exchange.isResponseChannelAvailable()
-                    && !exchange.isResponseComplete()) { // or the connection has ended
+                    && !exchange.isResponseComplete()) { // otherwise the connection is closed
                 AnswerWriter writer = new AnswerWriter(exchange, limits, AnswerWriter.ANY_RATE, this);
                 writer.adopt(memory);
                 left = null;

@@ -2,7 +2,7 @@ package io.trivet.server.http.connection;
 
 import io.trivet.server.concurrent.Scheduler;
 
-/** Whether a client's connection has requests under way, and since when it has none. Thread-safe. */
+/** Tracks whether a client's connection has requests in flight, and since when it is idle. Thread-safe. */
 final class Activity {
     private final Scheduler scheduler;
     private volatile boolean isBusy;
@@ -13,21 +13,21 @@ final class Activity {
         this.changedAt = scheduler.nanoTime();
     }
 
-    /** A request has come. */
+    /** Called when a request has arrived. */
     void begins() {
         isBusy = true;
     }
 
-    /** All requests are answered. */
+    /** Called when all requests have completed. */
     void ends() {
         changedAt = scheduler.nanoTime();
         isBusy = false;
     }
 
     /**
-     * For how long nothing was asked; 0 while a request is under way.
+     * How long the connection has been idle; 0 while a request is in flight.
      *
-     * @param now by {@link Scheduler#nanoTime}
+     * @param now the time from {@link Scheduler#nanoTime}
      */
     long idleNanos(long now) {
         return isBusy ? 0 : Math.max(0, now - changedAt);

@@ -8,16 +8,17 @@ import org.slf4j.LoggerFactory;
 import org.xnio.XnioIoThread;
 
 /**
- * Delays the acknowledgement of pings with which gRPC in Go estimates the bandwidth ({@code bdp_estimator.go}). That client pings after
- * each response, unless a ping is under way, which doubles the messages of a short call. It needs the estimate only to widen its window,
- * so a ping that follows much data is acknowledged at once, as are all other pings. Used by the I/O thread alone.
+ * Delays the acknowledgement of pings with which gRPC in Go estimates the bandwidth ({@code bdp_estimator.go}). That
+ * client pings after each response, unless a ping is in flight, which doubles the messages of a short call. It needs
+ * the estimate only to widen its window, so a ping that follows much data is acknowledged at once, as are all other
+ * pings. Used by the I/O thread only.
  */
 final class BandwidthPings {
     private static final Logger LOG = LoggerFactory.getLogger(BandwidthPings.class);
 
     private static final long PAYLOAD = 0x02041010090E0707L;
 
-    /** Half of the first window, which a client widens when two thirds of it were under way. */
+    /** Half of the initial window, which a client widens when two thirds of it were in flight. */
     private static final int MUCH_BYTES = 32 << 10;
 
     private static final Duration DELAY = Duration.ofMillis(100);

@@ -17,7 +17,8 @@ import org.xnio.conduits.ConduitReadableByteChannel;
 import org.xnio.conduits.StreamSourceConduit;
 
 /**
- * A body of HTTP/1.1 that comes in chunks (RFC 9112, 7.1). Undertow takes a malformed size for 0, and what came before it for the whole body.
+ * Decodes a chunked HTTP/1.1 body (RFC 9112, 7.1). Undertow's decoder treats a malformed size as 0, and what came
+ * before it as the whole body.
  */
 public final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceConduit> {
     private static final int MAX_SIZE_DIGITS = 15;
@@ -33,14 +34,14 @@ public final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceC
     private enum State {
         /** In the hexadecimal size of a chunk. */
         SIZE,
-        /** Behind the size, where there may be extensions. */
+        /** After the size, where there may be extensions. */
         EXTENSION,
         DATA,
-        /** Between a chunk's data and the next size there is a line's end. */
+        /** In the line break between a chunk's data and the next size. */
         DATA_END,
         TRAILERS,
         ENDED,
-        /** What comes is no longer understood, and is dropped. */
+        /** After a syntax error. All further input is dropped. */
         MALFORMED
     }
 
@@ -51,9 +52,9 @@ public final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceC
     }
 
     /**
-     * Has the body of a request decoded here, if it comes in chunks. Must be called before anything of it is read.
+     * Installs this decoder if the request's body is chunked. Must be called before any of the body is read.
      *
-     * @param malformed runs on the I/O thread when the body turns out not to be valid; nothing more of it is read then
+     * @param malformed runs on the I/O thread if the body turns out to be invalid; no more of it is read then
      */
     public static void decode(HttpServerExchange exchange, Runnable malformed) {
         if (exchange.getConnection() instanceof HttpServerConnection http1
@@ -86,7 +87,7 @@ public final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceC
         return -1;
     }
 
-    /** Leaves only the data of the chunks in what was read, and gives back what follows the body. */
+    /** Strips the chunk framing from what was read, and pushes back the bytes that follow the body. */
     private void decode(ByteBuffer into, int start) {
         int end = into.position();
         int kept = start;

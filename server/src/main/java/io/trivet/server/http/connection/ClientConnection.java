@@ -33,7 +33,7 @@ import org.xnio.conduits.ConduitStreamSourceChannel;
 public final class ClientConnection {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
-    /** How long requests may still come that a client sent before it heard that the connection ends. */
+    /** How long after a GOAWAY requests may still arrive that the client sent before it received the GOAWAY. */
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
     private static final String HTTPS = "https";
@@ -61,10 +61,10 @@ public final class ClientConnection {
     private volatile boolean isSentAway;
     private volatile boolean isAskedWhetherItKnows;
 
-    /** When the client was last known to be there. */
+    /** When the client was last known to be alive. */
     private long heardAt;
 
-    /** Whether it was asked since, and when. */
+    /** Whether the client was pinged since then, and when. */
     private boolean isAsked;
 
     private long askedAt;
@@ -113,7 +113,10 @@ public final class ClientConnection {
             }
         }
 
-        /** The client's window updates may be among what is unread. They would change nothing while the socket is full. */
+        /**
+         * The unread bytes may include the client's window updates. Those would change nothing while the socket is
+         * full.
+         */
         @Override
         public boolean isNodeBehind() {
             return socket.isBehind() && !isSocketFull();
@@ -125,7 +128,7 @@ public final class ClientConnection {
     }
 
     /**
-     * Must be called when TLS is agreed on, before {@link #prepare}.
+     * Must be called after the TLS handshake, before {@link #prepare}.
      *
      * @param name the common name of the client's certificate, null without one
      */
@@ -139,9 +142,10 @@ public final class ClientConnection {
     }
 
     /**
-     * Adds what Undertow lacks, between it and the socket or TLS. Must be called before anything is read or written.
+     * Installs the conduits that add what Undertow lacks, between it and the socket or TLS. Must be called before
+     * anything is read or written.
      *
-     * @param isServed whether clients of gRPC may use this node
+     * @param isServed whether gRPC clients may use this node
      */
     void prepare(BooleanSupplier isServed) {
         ConduitStreamSinkChannel sink = channel.getSinkChannel();
@@ -177,7 +181,7 @@ public final class ClientConnection {
         return new Http2ReceiveListener(undertow.getRootHandler(), undertow.getUndertowOptions(), bufferBytes, null);
     }
 
-    /** Goes on with HTTP/2, whose first stream is the request that has asked for it. */
+    /** Switches to HTTP/2. The request that asked for the upgrade becomes the first stream. */
     void upgrade(StreamConnection connection, HttpServerExchange first, ByteBuffer settings) {
         streams.upgraded();
         Http2Requests requests = serveHttp2(connection, settings);
@@ -186,8 +190,9 @@ public final class ClientConnection {
     }
 
     /**
-     * Undertow goes on to read the request, and drops it: some clients take note of the response only once they have sent all. A client that is
-     * not done in time is told to stop (RFC 9113, 8.1).
+     * Handles a response that completed before its request. Undertow keeps reading the request, and discards it: some
+     * clients look at the response only once they have sent everything. If the client does not finish in time, the
+     * stream is reset (RFC 9113, 8.1).
      */
     private void endRequest(int stream) {
         IoThreads.after(channel.getIoThread(), bodyTimeout, () -> reset(stream, Http2Channel.ERROR_NO_ERROR));
@@ -208,14 +213,14 @@ public final class ClientConnection {
         return exchange.getConnection() instanceof AbstractServerConnection;
     }
 
-    /** The client has sent something over HTTP/2. */
+    /** Records that the client has sent something over HTTP/2. */
     void heard() {
         if (!isHeard) {
             isHeard = true;
         }
     }
 
-    /** Must be called when a request has come, after {@link Flow#begin}. */
+    /** Must be called when a request has arrived, after {@link Flow#begin}. */
     public static void requestBegins(HttpServerExchange exchange) {
         long headBytes = Flow.of(exchange).headBytes;
         if (headBytes > 0 && !of(exchange).keepHeadBuffers(headBytes)) {
@@ -231,7 +236,10 @@ public final class ClientConnection {
         }
     }
 
-    /** Undertow's buffers for heads never shrink, so they count as lasting memory. Returns false if there is too little of it. */
+    /**
+     * Charges Undertow's buffers for request heads to the lasting memory, as they never shrink. Returns false if there
+     * is too little of it.
+     */
     private synchronized boolean keepHeadBuffers(long bytes) {
         if (bytes > headBuffers && isOpen() && lasting.tryTakeSpare(bytes - headBuffers)) {
             headBuffers = bytes;
@@ -239,12 +247,14 @@ public final class ClientConnection {
         return bytes <= headBuffers;
     }
 
-    /** Returns the lasting memory of {@link #keepHeadBuffers}, once the connection is closed. */
+    /**
+     * The lasting memory that {@link #keepHeadBuffers} has taken. The caller releases it once the connection is closed.
+     */
     synchronized long headBuffers() {
         return headBuffers;
     }
 
-    /** Must be called when a request is answered. */
+    /** Must be called when a request has completed. */
     public static void requestEnds(HttpServerExchange exchange) {
         if (isHttp1(exchange)) {
             ClientConnection client = of(exchange);
@@ -256,9 +266,9 @@ public final class ClientConnection {
     }
 
     /**
-     * Ends a response that is not whole: closes the connection over HTTP/1.1, and resets the stream over HTTP/2.
+     * Aborts an incomplete response: closes the connection over HTTP/1.1, and resets the stream over HTTP/2.
      *
-     * @param response null if it has not begun
+     * @param response null if the response has not begun
      */
     public static void cutOff(HttpServerExchange exchange, @Nullable StreamSinkChannel response) {
         if (isHttp1(exchange)) {
@@ -270,7 +280,10 @@ public final class ClientConnection {
         exchange.endExchange();
     }
 
-    /** Closes the connection of a request if its socket takes nothing: no reset would get through, and what is queued for it would stay. */
+    /**
+     * Closes the connection of a request if its socket is full: no reset would get through, and the queued data would
+     * stay in memory.
+     */
     public static void closeIfFull(HttpServerExchange exchange) {
         ClientConnection client = of(exchange);
         if (client.isSocketFull()) {
@@ -278,7 +291,7 @@ public final class ClientConnection {
         }
     }
 
-    /** As {@link KeepAlive#start}. */
+    /** See {@link KeepAlive#start}. */
     void probe() {
         KeepAlive.start(channel);
     }
@@ -287,12 +300,15 @@ public final class ClientConnection {
         return channel.isOpen();
     }
 
-    /** As {@link Activity#idleNanos}. */
+    /** See {@link Activity#idleNanos}. */
     long idleNanos(long now) {
         return isEnding ? 0 : activity.idleNanos(now);
     }
 
-    /** The client keeps its connection for as long as it lives, and closes it itself when it is asked to go. */
+    /**
+     * Marks the client as a gRPC client. It keeps its connection for as long as it is alive, and closes it itself after
+     * a GOAWAY.
+     */
     void speaksGrpc() {
         if (!isGrpc) {
             isGrpc = true;
@@ -305,13 +321,16 @@ public final class ClientConnection {
                 () -> IoUtils.safeClose(channel), task -> Threads.execute(channel.getIoThread(), task));
     }
 
-    /** Ends a request of which nothing was done, and says so. */
+    /** Refuses a request that has had no effect, with REFUSED_STREAM. */
     void refuse(HttpServerExchange exchange) {
         int stream = Http2Requests.stream(exchange);
         exchange.dispatch(SameThreadExecutor.INSTANCE, () -> reset(stream, Http2Channel.ERROR_REFUSED_STREAM));
     }
 
-    /** The same for a request that has been handled, and the client is to make it at another node. */
+    /**
+     * Refuses a request that is already dispatched but has had no effect, so that the client retries it at another
+     * node.
+     */
     void sendOn(HttpServerExchange exchange) {
         sendAway();
         reset(Http2Requests.stream(exchange), Http2Channel.ERROR_REFUSED_STREAM);
@@ -319,10 +338,11 @@ public final class ClientConnection {
     }
 
     /**
-     * Closes the connection if nothing was asked for too long, or if a client of HTTP/2 gives no sign of life: it answers a ping, whatever else it
-     * does. It has half of the time for that, also after this node itself stood still. Called by one thread.
+     * Closes the connection if it has been idle for too long, or if an HTTP/2 client gives no sign of life: a live
+     * client acknowledges a ping, whatever else it does. It has half of the timeout for that, which starts again if
+     * this node itself was paused. Called by one thread.
      *
-     * @param now by {@link Scheduler#nanoTime}
+     * @param now the time from {@link Scheduler#nanoTime}
      */
     void checkPresence(long now, Duration idleTimeout) {
         if (isEnding) {
@@ -335,7 +355,7 @@ public final class ClientConnection {
             isAsked = false;
         }
         long timeout = idleTimeout.toNanos();
-        if (now - checkedAt > timeout / 2) { // this node stood still, and may not have read the answer yet
+        if (now - checkedAt > timeout / 2) { // this node was paused, and may not have read the ack yet
             askedAt = now;
         }
         checkedAt = now;
@@ -359,7 +379,7 @@ public final class ClientConnection {
         }
     }
 
-    /** Clients of gRPC may use this node now: the connection begins if that was held back. */
+    /** Starts HTTP/2 if that was held back. Called once gRPC clients may use this node. */
     void beginHttp2() {
         Http2Start start = http2Start;
         if (start != null) {
@@ -368,8 +388,8 @@ public final class ClientConnection {
     }
 
     /**
-     * Asks a client that speaks gRPC, or may do so, to make no further calls on this connection. Those that are under way go on, and the client
-     * closes the connection behind them.
+     * Sends a GOAWAY to a client that speaks gRPC, or may do so, so that it makes no further calls on this connection.
+     * Calls in flight continue, and the client closes the connection after them.
      */
     void sendAway() {
         if (mayBeGrpc() && !isSentAway && http2Sink != null) {
@@ -378,12 +398,12 @@ public final class ClientConnection {
         }
     }
 
-    /** A client that has asked nothing yet may be about to. */
+    /** Whether the client speaks gRPC, or has sent no HTTP/2 request yet and so may be about to. */
     private boolean mayBeGrpc() {
         return isGrpc || (http2Sink != null && http2Sink.isHttp2() && streams.latest() == 0);
     }
 
-    /** Whether the client knows that it is to make no further calls here, if it speaks gRPC. The first call tells it. */
+    /** Whether the client, if it speaks gRPC, has received the GOAWAY. The first call sends it, followed by a ping. */
     boolean knowsOfStop() {
         if (!mayBeGrpc() || http2Sink == null || !channel.isOpen()) {
             return true;
@@ -395,7 +415,7 @@ public final class ClientConnection {
         return http2Sink.isPingAnswered();
     }
 
-    /** Tells a client that speaks gRPC that this node handles nothing more of it. */
+    /** Sends a gRPC client the GOAWAY that names the last stream that this node handles. */
     void bidFarewell() {
         if (isGrpc && http2Sink != null) {
             goAway(http2Sink, streams.latest());
@@ -410,7 +430,7 @@ public final class ClientConnection {
         }
     }
 
-    /** Closes the connection, on its I/O thread, unless a request comes before. */
+    /** Closes the connection, on its I/O thread, unless a request arrives first. */
     void closeIdle() {
         isEnding = true;
         try {

@@ -27,7 +27,7 @@ import org.xnio.IoUtils;
 import org.xnio.StreamConnection;
 import org.xnio.XnioIoThread;
 
-/** The connections of clients: prepares them for Undertow, and closes those on which nothing is asked. Thread-safe. */
+/** The connections of clients: prepares them for Undertow, and closes idle ones. Thread-safe. */
 public final class ClientConnections {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
 
@@ -36,22 +36,22 @@ public final class ClientConnections {
     private static final Duration MAX_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * How long nothing must have been asked on a connection that gives way to a new one. Leaked connections in the listen queue
-     * each keep a place for as long, while the clients behind them wait.
+     * How long a connection must be idle before it is evicted for a new one. Each leaked connection in the listen queue
+     * holds a slot for this long, while the clients after it wait.
      */
     private static final Duration MIN_IDLE = Duration.ofMillis(250);
 
     /**
-     * How long a node that is cut off keeps a new connection waiting, and up to twice as long. Meanwhile the client's calls go to
-     * its other nodes. {@code etcdctl} waits 2 s for a connection.
+     * How long a partitioned node keeps a new connection waiting: between this and twice as long. Meanwhile the
+     * client's calls go to its other nodes. {@code etcdctl} waits 2 s for a connection.
      */
     private static final Duration LEADERLESS_HOLD = Duration.ofMillis(400);
 
-    /** Which calls of gRPC this node serves. */
+    /** Which gRPC calls this node serves. */
     private enum Grpc {
-        /** It starts or stops, and keeps connections waiting. */
+        /** The node is starting or stopping, and keeps connections waiting. */
         NONE,
-        /** Those that need no leader. Any other one sends its client to the next node. */
+        /** Only calls that need no leader. Any other call sends its client to the next node. */
         LEADERLESS,
         ALL
     }
@@ -65,7 +65,7 @@ public final class ClientConnections {
     private final int maxConnections;
     private final Throttle warnings;
 
-    /** Also some that are closed by now. */
+    /** The open connections, and some that have closed since the last check. */
     private final Set<ClientConnection> open = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean awaitsIdle = new AtomicBoolean();
@@ -77,7 +77,7 @@ public final class ClientConnections {
     private volatile boolean isAborted;
 
     /**
-     * @param tls null for connections without
+     * @param tls null for plaintext connections
      * @param undertow serves the connections
      */
     public ClientConnections(
@@ -99,12 +99,12 @@ public final class ClientConnections {
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
     }
 
-    /** How many connections the listener may accept: one more than may stay, as one that is idle then gives way. */
+    /** How many connections the listener may accept: one more than the limit, as an idle one is then evicted. */
     public int maxAccepted() {
         return maxConnections + 1;
     }
 
-    /** Looks for idle connections from now on, until the thread ends. */
+    /** Checks periodically for idle connections, until the thread exits. */
     public void closeIdle(XnioIoThread thread) {
         Duration quarter = http.idleTimeout().dividedBy(4);
         Duration interval = quarter.compareTo(MAX_CHECK_INTERVAL) < 0 ? quarter : MAX_CHECK_INTERVAL;
@@ -128,7 +128,7 @@ public final class ClientConnections {
             return;
         }
         makeRoom(connection.getIoThread());
-        WriteTimeout.on(scheduler, connection, http.idleTimeout()); // below TLS it sees what really goes out
+        WriteTimeout.on(scheduler, connection, http.idleTimeout()); // below TLS it sees what is really sent
         Consumer<StreamConnection> served = prepared -> {
             client.prepare(speaksHttp2(client, connection.getIoThread()));
             undertow.handleEvent(prepared);
@@ -141,7 +141,10 @@ public final class ClientConnections {
         }
     }
 
-    /** Says whether a new connection may begin with HTTP/2. Nodes that are cut off together do not let a client in together. */
+    /**
+     * Decides whether a new connection may start HTTP/2. The delay is random, so that nodes that are partitioned
+     * together do not admit a client at the same moment.
+     */
     private BooleanSupplier speaksHttp2(ClientConnection client, XnioIoThread thread) {
         AtomicBoolean hasWaited = new AtomicBoolean();
         if (grpc == Grpc.LEADERLESS) {
@@ -154,14 +157,15 @@ public final class ClientConnections {
         return () -> grpc == Grpc.ALL || (grpc == Grpc.LEADERLESS && hasWaited.get());
     }
 
-    /** The common name of the certificate that the client of a request has shown; null if it has shown none. */
+    /** The common name of the client certificate of a request; null if the client presented none. */
     public @Nullable String certificateName(HttpServerExchange exchange) {
         return ClientConnection.of(exchange).certificateName();
     }
 
     /**
-     * Whether a request over HTTP/2 may be handled. Otherwise it is over, and its client knows that nothing was done for it: those of gRPC ask
-     * again by themselves. Must be called on the I/O thread, before anything else is done with the request.
+     * Whether a request over HTTP/2 may be handled. Otherwise its stream is refused, so its client knows that it had no
+     * effect; gRPC clients retry by themselves. Must be called on the I/O thread, before anything else is done with the
+     * request.
      *
      * @param isGrpc whether the client speaks gRPC
      */
@@ -183,7 +187,7 @@ public final class ClientConnections {
         return true;
     }
 
-    /** Lets clients of gRPC use this node from now on. Those that have connected already were waiting for it. */
+    /** Lets gRPC clients use this node from now on, including those that have connected and are waiting. */
     public synchronized void serveGrpc() {
         if (grpc != Grpc.ALL && !isLeaving) {
             grpc = Grpc.ALL;
@@ -192,8 +196,9 @@ public final class ClientConnections {
     }
 
     /**
-     * Has clients of gRPC use other nodes until {@link #serveGrpc}. Their calls that are under way go on, watches among them. A
-     * client that connects anew is let in after a moment, for calls that need no leader: see {@link LeaderlessCall}.
+     * Sends gRPC clients to other nodes until {@link #serveGrpc} is called. Their calls in flight continue, including
+     * watches. A client that reconnects is admitted after a moment, for calls that need no leader: see
+     * {@link LeaderlessCall}.
      */
     public synchronized void sendGrpcAway() {
         if (grpc == Grpc.ALL) {
@@ -203,14 +208,15 @@ public final class ClientConnections {
     }
 
     /**
-     * Asks the clients that speak gRPC to go on with another node, for good. What they have asked before they know of it is still answered.
+     * Sends gRPC clients to other nodes permanently. Calls that they make before they receive the GOAWAY are still
+     * served.
      *
-     * @return whether all know of it by now
+     * @return whether all clients have received it by now
      */
     public boolean tellOfStop() {
         synchronized (this) {
             isLeaving = true;
-            grpc = Grpc.NONE; // or they would connect anew
+            grpc = Grpc.NONE; // otherwise they would reconnect
         }
         boolean allKnow = true;
         for (ClientConnection client : open) {
@@ -219,7 +225,7 @@ public final class ClientConnections {
         return allKnow;
     }
 
-    /** From now on nothing new is done for clients that speak gRPC. */
+    /** Refuses all new gRPC calls from now on. */
     public void refuseGrpc() {
         isStopping = true;
         open.forEach(ClientConnection::bidFarewell);
@@ -249,7 +255,10 @@ public final class ClientConnections {
         }
     }
 
-    /** Closes the connection that has been idle for longest if there are too many, so that a probe or an operator gets through. */
+    /**
+     * Closes the connection that has been idle the longest if there are too many, so that a probe or an operator gets
+     * through.
+     */
     private void makeRoom(XnioIoThread thread) {
         if (open.size() <= maxConnections) {
             return;

@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.conduits.StreamSourceConduit;
 
 /**
- * Notices that a client closes its connection, or its side of it, while its request is handled. Undertow does not read in that
- * time, so it would learn of it only when it sends the answer. Thread-safe.
+ * Notices that a client closes its connection, or its side of it, while its request is handled. Undertow does not read
+ * in that time, so it would learn of it only when it sends the response. Thread-safe.
  */
 public final class DepartureMonitor extends ReadEventFilter {
     final ClientConnection client;
 
     private @Nullable Runnable task;
 
-    /** The first byte of a further request, which was read in the search for the end of the stream. */
+    /** The first byte of a pipelined request, which was read while checking for the end of the stream. */
     private @Nullable ByteBuffer early;
 
     DepartureMonitor(StreamSourceConduit next, ClientConnection client) {
@@ -26,8 +26,9 @@ public final class DepartureMonitor extends ReadEventFilter {
     }
 
     /**
-     * Runs a task on the I/O thread if the client leaves before the answer is sent; with HTTP/2, if it resets the stream. The
-     * request must have been read. If the client sends a further request meanwhile, it may leave unnoticed.
+     * Runs a task on the I/O thread if the client disconnects before the response is sent; with HTTP/2, if it resets
+     * the stream. The request must have been read. If the client pipelines another request meanwhile, a disconnect may
+     * go unnoticed.
      */
     public static void watch(HttpServerExchange exchange, Runnable task) {
         if (!(exchange.getConnection() instanceof AbstractServerConnection http1)) {
@@ -46,7 +47,7 @@ public final class DepartureMonitor extends ReadEventFilter {
         next.resumeReads();
     }
 
-    /** The answer is sent, and Undertow waits for a further request. */
+    /** Called when the response is sent, and Undertow waits for the next request. */
     @Override
     public synchronized void resumeReads() {
         task = null;
@@ -68,7 +69,7 @@ public final class DepartureMonitor extends ReadEventFilter {
         return task == null && next.isReadResumed();
     }
 
-    /** Undertow reads the head of a request by this method alone. */
+    /** Undertow reads the head of a request only through this method. */
     @Override
     public int read(ByteBuffer into) throws IOException {
         ByteBuffer first = early;
@@ -80,7 +81,7 @@ public final class DepartureMonitor extends ReadEventFilter {
         return 1;
     }
 
-    /** While a task waits, events are for it. */
+    /** While a task is registered, read events are handled here, and Undertow does not receive them. */
     @Override
     boolean isWanted() {
         Runnable departed;

@@ -33,9 +33,9 @@ public final class Flow implements RequestMemory.Client {
     }
 
     /**
-     * Must be called before anything else of this class. The caller ends the {@link #memory}.
+     * Must be called before any other method of this class. The caller must end the request's {@link #memory}.
      *
-     * @param deadline as {@link #deadline}
+     * @param deadline supplies {@link #deadline}
      */
     public static void begin(HttpServerExchange exchange, Supplier<@Nullable Duration> deadline) {
         exchange.putAttachment(KEY, new Flow(exchange, deadline));
@@ -65,19 +65,25 @@ public final class Flow implements RequestMemory.Client {
         return ClientConnection.of(exchange).transfers;
     }
 
-    /** What a response takes with this much content, while it waits for its client. */
+    /** The memory that a response with this much content needs while it waits for its client. */
     public static long responseBytes(HttpServerExchange exchange, long content) {
         return content + (isHttp1(exchange) ? 0 : FlowLimits.FRAME_BUFFER_BYTES);
     }
 
-    /** Whether this much content may be written now. A connection can always send one response that its request covers. */
+    /**
+     * Whether this much content may be written now. A connection can always send one response that fits into its
+     * request's reservation.
+     */
     public static boolean hasRoom(HttpServerExchange exchange, long content) {
         var account = transfers(exchange).responses();
         return (content <= FlowLimits.REQUEST_BYTES && account.isEmpty())
                 || account.hasRoom(responseBytes(exchange, content));
     }
 
-    /** Whether the connection has ended, or the stream was reset. Over HTTP/1 that is noticed from {@link #workBegins} on. Any thread. */
+    /**
+     * Whether the connection is closed, or the stream was reset. Over HTTP/1 that is noticed only after
+     * {@link #workBegins}. May be called on any thread.
+     */
     public boolean hasLeft() {
         ClientConnection client = ClientConnection.of(exchange);
         CompletableFuture<Void> left = departure;
@@ -98,7 +104,10 @@ public final class Flow implements RequestMemory.Client {
         return exchange.getConnection() instanceof HttpServerConnection;
     }
 
-    /** Notices soon if the client's machine vanishes. For responses that may be held back for long. */
+    /**
+     * Starts TCP keep-alive probes, to notice soon if the client's machine vanishes. Meant for responses that may be
+     * held back for long.
+     */
     public void probe() {
         ClientConnection.of(exchange).probe();
     }
@@ -108,7 +117,10 @@ public final class Flow implements RequestMemory.Client {
         return deadline.get();
     }
 
-    /** Over HTTP/1 a client that has not sent its whole request leaves unnoticed. Must be called on the I/O thread. */
+    /**
+     * Returns a future that completes when the client disconnects or resets the stream. Over HTTP/1 that goes unnoticed
+     * if the client has not sent its whole request. Must be called on the I/O thread.
+     */
     @Override
     public CompletableFuture<Void> departure() {
         CompletableFuture<Void> left = departure == null ? new CompletableFuture<>() : departure;

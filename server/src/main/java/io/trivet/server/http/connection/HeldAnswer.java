@@ -11,11 +11,11 @@ import org.xnio.conduits.AbstractStreamSinkConduit;
 import org.xnio.conduits.StreamSinkConduit;
 
 /**
- * An answer of which nothing is sent for some time, or until the node stops. It takes no thread.
+ * A response that is held back for some time, or until the node stops. It needs no thread.
  *
- * <p>etcd's gateway holds back the answer that there is no leader, or that the node starts. Patroni asks another node only when it gets no answer
- * within three seconds. If a node that is cut off from the others answered sooner, Patroni would ask it again and again, and make PostgreSQL
- * read-only after ten.
+ * <p>etcd's gateway holds back the response that there is no leader, or that the node is starting. Patroni tries
+ * another node only when it gets no response within three seconds. If a partitioned node responded sooner, Patroni
+ * would retry it again and again, and make PostgreSQL read-only after ten.
  */
 public final class HeldAnswer extends AbstractStreamSinkConduit<StreamSinkConduit> {
     private final XnioIoThread thread;
@@ -27,7 +27,7 @@ public final class HeldAnswer extends AbstractStreamSinkConduit<StreamSinkCondui
         this.thread = thread;
     }
 
-    /** Must be called before anything of the answer is written, and after {@link LastingAnswers#attachTo}. */
+    /** Must be called before any of the response is written, and after {@link LastingAnswers#attachTo}. */
     public static void hold(HttpServerExchange exchange, Duration time) {
         exchange.addResponseWrapper((factory, answered) -> {
             HeldAnswer held = new HeldAnswer(factory.create(), answered.getIoThread());

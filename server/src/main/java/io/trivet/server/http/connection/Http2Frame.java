@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 /**
  * The header of an HTTP/2 frame (RFC 9113, 4.1).
  *
- * @param length of what follows the header, in bytes
+ * @param length the size of the payload in bytes
  * @param stream 0 for the whole connection
  */
 record Http2Frame(int length, int type, int flags, int stream) {
@@ -22,7 +22,7 @@ record Http2Frame(int length, int type, int flags, int stream) {
     static final int WINDOW_UPDATE = 8;
     static final int CONTINUATION = 9;
 
-    /** Of a {@link #PING}: answers one of the other side's. */
+    /** The flag of a {@link #PING} that acknowledges one from the peer. */
     static final int ACK = 1;
 
     static final int END_STREAM = 1;
@@ -32,7 +32,7 @@ record Http2Frame(int length, int type, int flags, int stream) {
 
     private static final short INITIAL_WINDOW_SIZE = 4;
 
-    /** Reads a header; the buffer's position stays. */
+    /** Reads a header without moving the buffer's position. */
     static Http2Frame at(ByteBuffer bytes, int index) {
         int lengthAndType = bytes.getInt(index);
         return new Http2Frame(
@@ -71,7 +71,7 @@ record Http2Frame(int length, int type, int flags, int stream) {
                 .flip();
     }
 
-    /** Whether more headers have to come next. */
+    /** Whether a CONTINUATION frame must come next. */
     boolean isFollowed() {
         return (type == HEADERS || type == CONTINUATION) && (flags & END_HEADERS) == 0;
     }

@@ -27,13 +27,14 @@ import org.xnio.channels.StreamSourceChannel;
  *
  * <ul>
  *   <li>{@link Http2Streams} decides which frames Undertow handles.
- *   <li>A reset ends only its stream, and frees all that the stream held.
+ *   <li>A reset closes only its stream, and frees all that the stream held.
  *   <li>A header may span frames, as the path with a long key does.
  *   <li>Header compression stays correct after 2^31 entries. A GOAWAY before that would fail all open requests of Java 17's HttpClient.
  *   <li>The reader of a body decides when its flow-control window opens.
  *   <li>{@code :authority} is not checked for gRPC, whose clients put there what they were given to find the servers, such as {@code
  *       #initially=[10.0.0.1:8001;10.0.0.2:8001]}.
- *   <li>A call's message that has come with its headers is parsed before the call is handled, so that it needs no listener and no timer.
+ *   <li>A call's message that has arrived with its headers is parsed before the call is handled, so that it needs no
+ *       listener and no timer.
  * </ul>
  *
  * <p>Used by the I/O thread, except for resets.
@@ -55,10 +56,10 @@ public final class Http2Requests extends Http2Channel {
     private final Http2Sink sink;
     private final BandwidthPings pings;
 
-    /** The frame after the one that was parsed last, if its header has come. */
+    /** The frame after the one that was parsed last, if its header has arrived. */
     private @Nullable Http2Frame following;
 
-    /** Waits for the first frame; null when nothing does. */
+    /** The task that waits for the first frame; null if there is none. */
     private @Nullable Runnable whenBegun;
 
     private boolean hasBegun;
@@ -126,7 +127,10 @@ public final class Http2Requests extends Http2Channel {
         return received;
     }
 
-    /** Not with a length: Undertow would reset a request with a wrong one before it is handled. */
+    /**
+     * Whether the next frame is the request's DATA. False with a Content-Length: Undertow would reset a request with a
+     * wrong length before it is handled.
+     */
     private boolean isFollowedByItsBody(Http2StreamSourceChannel request) {
         return following != null
                 && following.type() == Http2Frame.DATA
@@ -145,10 +149,10 @@ public final class Http2Requests extends Http2Channel {
         }
         if (parsed == null
                 || Internals.isFollowed(
-                        parsed)) { // Undertow would take the headers so far for all, if a read ends there
+                        parsed)) { // if a read ends here, Undertow would treat the headers so far as complete
             return null;
         } else if (parsed.getFrameLength() == 0 && received.remaining() >= Http2Frame.HEADER_BYTES) {
-            following = Http2Frame.at(received, received.position()); // only DATA leaves its payload
+            following = Http2Frame.at(received, received.position()); // only DATA leaves its payload unparsed
         }
         client.socket.turn.spend(FlowLimits.FRAME_COST);
         begin();
@@ -202,14 +206,15 @@ public final class Http2Requests extends Http2Channel {
         if (frame.type() == Http2Frame.RST_STREAM) {
             forget(frame.stream());
         } else if (frame.type() == Http2Frame.SETTINGS) {
-            recalculateHeldFrames(); // Undertow does not notice that they may have opened windows
+            recalculateHeldFrames(); // Undertow does not notice that new settings may have opened windows
         }
         return created;
     }
 
     /**
-     * Resets a stream, once. Undertow resets what was aborted as if it were cancelled. Clients of gRPC take that for their own wish: etcd's would end
-     * all its watches for good.
+     * Resets a stream, once. Undertow resets an aborted stream as if it were cancelled. gRPC clients treat that as
+     * their own cancellation, and etcd's client would close all its watches permanently. So an abort must go out as
+     * INTERNAL_ERROR, or as NO_ERROR if the response is complete.
      */
     @Override
     public void sendRstStream(int stream, int code) {
@@ -225,7 +230,10 @@ public final class Http2Requests extends Http2Channel {
         forget(stream);
     }
 
-    /** A frame that is queued for the socket must stay: Undertow closes its stream once it is sent. Closing that earlier ends the connection. */
+    /**
+     * Frees the frames held for a stream that was reset. A frame that is queued for the socket must stay: Undertow
+     * closes its stream once it is sent, and closing that earlier closes the connection.
+     */
     private void forget(int stream) {
         Threads.execute(getIoThread(), () -> {
             Internals.removeHeldFrames(this, stream).forEach(IoUtils::safeClose);
@@ -233,7 +241,10 @@ public final class Http2Requests extends Http2Channel {
         });
     }
 
-    /** Undertow opens the window of a stream again when half of this is read, which must hold while windows are narrow too. */
+    /**
+     * Undertow reopens the window of a stream when half of this size is read, which must also work while windows are
+     * narrow.
+     */
     @Override
     public int getInitialReceiveWindowSize() {
         return FlowLimits.NARROW_WINDOW_BYTES;
@@ -247,7 +258,7 @@ public final class Http2Requests extends Http2Channel {
         }
     }
 
-    /** Reads a body without letting its client send more. What is in transit must be read, or it would hold up the other streams. */
+    /** Reads a body without opening its window. Data in flight must be read, or it would block the other streams. */
     public int readWithinWindow(StreamSourceChannel body, ByteBuffer into) throws IOException {
         keepsWindow = true;
         try {
@@ -268,7 +279,10 @@ public final class Http2Requests extends Http2Channel {
         }
     }
 
-    /** Counts the bodies that wait for memory. While there are any, all windows are narrow, or each further body would bring a whole one. */
+    /**
+     * Counts the bodies that wait for memory. While there are any, all windows are narrow, or each further body would
+     * bring a full window of data.
+     */
     public void countWaitingBodies(int change) {
         boolean wasNarrow = waitingBodies > 0;
         waitingBodies += change;

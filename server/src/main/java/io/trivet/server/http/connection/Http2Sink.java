@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.conduits.AbstractStreamSinkConduit;
 import org.xnio.conduits.StreamSinkConduit;
 
-/** What is sent to a client, with the HTTP/2 frames that Undertow does not send. Passes HTTP/1 on as it is. Thread-safe. */
+/**
+ * The outgoing side of a connection. Inserts the HTTP/2 frames that Undertow does not send, and passes HTTP/1 through
+ * unchanged. Thread-safe.
+ */
 final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     /** How many bytes a client may send at first, over all streams (RFC 9113, 6.9.2). */
     private static final int FIRST_WINDOW = 65_535;
@@ -18,7 +21,7 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     private final Http2Streams streams;
     private final IntConsumer answeredEarly;
 
-    /** Frames that are written as soon as one of Undertow's has ended. */
+    /** Frames that are written at the next boundary between Undertow's frames. */
     private final Queue<ByteBuffer> added = new ArrayDeque<>();
 
     private volatile boolean isHttp2;
@@ -26,26 +29,26 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     /** The header of the frame that Undertow is writing. */
     private final ByteBuffer header = ByteBuffer.allocate(Http2Frame.HEADER_BYTES);
 
-    /** That frame, once its header is written; null before. */
+    /** The frame that Undertow is writing, once its header is written; null before. */
     private @Nullable Http2Frame frame;
 
-    /** What is still to be written of its payload. */
+    /** The bytes of the current frame's payload that remain to be written. */
     private int payload;
 
-    /** Whether a frame may be added: not before the first one, nor within the headers of an answer. */
+    /** Whether a frame may be added: not before the first one, nor within the headers of a response. */
     private boolean isBetweenFrames;
 
     private int window = FIRST_WINDOW;
 
     private volatile long sentBytes;
 
-    /** How many pings the client has not answered yet. */
+    /** How many pings the client has not acknowledged yet. */
     private int pings;
 
-    /** The stream that the latest GOAWAY has named. */
+    /** The last stream ID in the latest GOAWAY. */
     private int farewell = Integer.MAX_VALUE;
 
-    /** @param answeredEarly receives each stream whose answer has ended before the request */
+    /** @param answeredEarly receives each stream whose response has completed before its request */
     Http2Sink(StreamSinkConduit next, Http2Streams streams, IntConsumer answeredEarly) {
         super(next);
         this.streams = streams;
@@ -61,12 +64,15 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
         return sentBytes;
     }
 
-    /** From now on all that is written is HTTP/2. */
+    /** Treats all further output as HTTP/2. */
     void begin() {
         isHttp2 = true;
     }
 
-    /** Lets the client send more. Undertow would not for what it leaves unread, so a client that cancels uploads could send nothing in the end. */
+    /**
+     * Reopens the connection's window for received DATA. Undertow would not do so for data that it leaves unread, so a
+     * client that cancels uploads could eventually send nothing.
+     */
     synchronized void received(Http2Frame data) throws IOException {
         window -= data.length();
         if (window < FlowLimits.CONNECTION_WINDOW_BYTES / 2) {
@@ -76,17 +82,16 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     }
 
     /**
-     * Tells the client to ask no more on this connection. A GOAWAY must not name a newer stream than the one before (RFC 9113, 6.8): etcd's
-     * client in Go then fails all calls of the connection.
+     * Asks the client to open no more streams on this connection. A GOAWAY must not name a newer stream than the one
+     * before (RFC 9113, 6.8): etcd's client in Go then fails all calls of the connection.
      *
-     * @param latest the newest stream that is still answered, unless an earlier GOAWAY has named an older one
+     * @param latest the newest stream that is still served, unless an earlier GOAWAY has named an older one
      */
     synchronized void goAway(int latest) throws IOException {
         farewell = Math.min(farewell, latest);
         add(Http2Frame.of(Http2Frame.GOAWAY, 0, farewell, Http2Frame.NO_ERROR));
     }
 
-    /** Asks the client for a sign of life. */
     synchronized void ping() throws IOException {
         pings++;
         add(Http2Frame.of(Http2Frame.PING, 0, 0, 0));
@@ -109,7 +114,7 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
         }
     }
 
-    /** Returns false if the socket takes no more, and Undertow has to wait. */
+    /** Writes the inserted frames. Returns false if the socket is full, and Undertow has to wait. */
     private boolean writeAdded() throws IOException {
         while (isBetweenFrames && !added.isEmpty()) {
             ByteBuffer first = added.element();

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.xnio.conduits.StreamSourceConduit;
 
-/** Decides when the socket of an HTTP/2 connection is read. Passes HTTP/1 on as it is. Used by one thread at a time, as every conduit. */
+/**
+ * Decides when the socket of an HTTP/2 connection is read. Passes HTTP/1 through unchanged. Used by one thread at a
+ * time, like every conduit.
+ */
 final class Http2Source extends ReadEventFilter {
     private final Turn turn;
     private boolean isHttp2;
@@ -14,13 +17,13 @@ final class Http2Source extends ReadEventFilter {
 
     private boolean isEventDue;
 
-    /** @param turn that of the socket */
+    /** @param turn the socket's budget */
     Http2Source(StreamSourceConduit next, Turn turn) {
         super(next);
         this.turn = turn;
     }
 
-    /** From now on all that is read is HTTP/2. */
+    /** Treats all further input as HTTP/2. */
     void begin() {
         isHttp2 = true;
     }
@@ -33,8 +36,9 @@ final class Http2Source extends ReadEventFilter {
     }
 
     /**
-     * Undertow reads before each frame, also if that is in its buffer already. Such a call costs no system call here. But it reads only one buffer
-     * for each event, so on a busy thread uploads would crawl. Therefore a long read causes another event.
+     * Undertow reads before each frame, even if the frame is already in its buffer. Such a call costs no system call
+     * here. But Undertow reads only one buffer for each event, so on a busy thread uploads would crawl. Therefore a
+     * long read causes another event.
      */
     @Override
     public int read(ByteBuffer into) throws IOException {

@@ -12,14 +12,15 @@ import org.xnio.conduits.AbstractStreamSourceConduit;
 import org.xnio.conduits.StreamSourceConduit;
 
 /**
- * Holds back what begins an HTTP/2 connection until this node speaks HTTP/2 on it. Clients of gRPC send no call before they have the server's
- * settings, and use their other connections meanwhile: so a node that cannot serve is to them as if it were not there. A client that sends a
- * request without waiting, as curl does, is served at once. Passes HTTP/1 on as it is. Used by the I/O thread alone.
+ * Holds back the preface of an HTTP/2 connection until this node is ready to serve it. gRPC clients send no call before
+ * they have the server's settings, and use their other connections meanwhile, so to them a node that cannot serve
+ * appears absent. A client that sends a request without waiting, as curl does, is served at once. Passes HTTP/1 through
+ * unchanged. Used by the I/O thread only.
  */
 final class Http2Start extends AbstractStreamSourceConduit<StreamSourceConduit> {
     static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    /** More than the settings, the windows and the pings that a client sends while it waits. */
+    /** The buffer size: more than the settings, window updates and pings that a client sends while it waits. */
     private static final int MAX_BYTES = 1024;
 
     private final XnioIoThread thread;
@@ -28,14 +29,14 @@ final class Http2Start extends AbstractStreamSourceConduit<StreamSourceConduit> 
 
     private boolean isFirst = true;
 
-    /** The preface and what has come behind it; null over HTTP/1, and once Undertow has read it. */
+    /** The preface and what has arrived after it; null over HTTP/1, and once Undertow has read it. */
     private @Nullable ByteBuffer held;
 
     private boolean hasBegun;
 
     /**
-     * @param isServed whether clients of gRPC may use this node
-     * @param begin has Undertow read HTTP/2 from this connection
+     * @param isServed whether gRPC clients may use this node
+     * @param begin starts Undertow's HTTP/2 on this connection
      */
     Http2Start(StreamSourceConduit next, XnioIoThread thread, BooleanSupplier isServed, Runnable begin) {
         super(next);
@@ -44,7 +45,9 @@ final class Http2Start extends AbstractStreamSourceConduit<StreamSourceConduit> 
         this.begin = begin;
     }
 
-    /** Begins if it is time. Must not be called while the connection is read. */
+    /**
+     * Starts HTTP/2 if the node is ready or a request has arrived. Must not be called during a read of the connection.
+     */
     void beginIfDue() {
         if (held != null && !hasBegun && isDue(held)) {
             hasBegun = true;
@@ -66,7 +69,7 @@ final class Http2Start extends AbstractStreamSourceConduit<StreamSourceConduit> 
         }
     }
 
-    /** Undertow reads the heads of requests, and HTTP/2, by this method alone. */
+    /** Undertow reads the heads of requests, and HTTP/2, only through this method. */
     @Override
     public int read(ByteBuffer into) throws IOException {
         ByteBuffer bytes = held;
@@ -82,7 +85,10 @@ final class Http2Start extends AbstractStreamSourceConduit<StreamSourceConduit> 
         return hasBegun ? passOn(bytes, into) : holdMore(bytes);
     }
 
-    /** A client sends the preface in one piece, so the first bytes decide. Returns whether they were taken. */
+    /**
+     * Holds back the first bytes if they begin with the preface, and returns whether it did. A client sends the preface
+     * in one piece, so the first read decides.
+     */
     private boolean hold(ByteBuffer read, int start) {
         ByteBuffer first = read.duplicate().flip().position(start);
         if (first.remaining() < PREFACE.length
@@ -97,7 +103,7 @@ final class Http2Start extends AbstractStreamSourceConduit<StreamSourceConduit> 
 
     private int holdMore(ByteBuffer bytes) throws IOException {
         if (isDue(bytes)) {
-            return 0; // it is about to begin
+            return 0; // HTTP/2 is about to start
         } else if (!bytes.hasRemaining()) {
             throw new IOException("a client has sent too much before it had the settings of HTTP/2");
         }

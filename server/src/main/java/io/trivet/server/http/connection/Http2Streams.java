@@ -4,8 +4,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The states of the streams of an HTTP/2 connection (RFC 9113, 5.1), by the frames of both sides. Undertow ends the whole connection for some frames
- * that ordinary clients send after they, or the server, have cancelled a request. So this class decides about each frame. Thread-safe.
+ * The states of the streams of an HTTP/2 connection (RFC 9113, 5.1), tracked from the frames of both sides. Undertow
+ * closes the whole connection for some frames that ordinary clients send after they, or the server, have cancelled a
+ * request. So this class decides about each frame. Thread-safe.
  */
 final class Http2Streams {
     /** What to do with a client's frame. */
@@ -30,10 +31,12 @@ final class Http2Streams {
 
     private int latest;
 
-    /** The newest stream that the server has reset. Up to there, a frame on a closed stream may have crossed a reset. */
+    /**
+     * The newest stream that the server has reset. Up to this one, a frame on a closed stream may have crossed a reset.
+     */
     private int latestReset;
 
-    /** @param activity learns when the first stream is opened and the last one is closed */
+    /** @param activity is notified when the first stream is opened and the last one is closed */
     Http2Streams(Activity activity) {
         this.activity = activity;
     }
@@ -45,7 +48,7 @@ final class Http2Streams {
         activity.begins();
     }
 
-    /** Takes note of a client's frame. */
+    /** Records a client's frame, and decides what to do with it. */
     synchronized Verdict received(Http2Frame frame) {
         int stream = frame.stream();
         boolean isIdle = stream > latest || stream % 2 == 0;
@@ -100,9 +103,9 @@ final class Http2Streams {
     }
 
     /**
-     * Takes note of a frame that was sent to the client.
+     * Records a frame that was sent to the client.
      *
-     * @return whether the response has ended before the request
+     * @return whether the response has completed before its request
      */
     synchronized boolean sent(Http2Frame frame) {
         if (!frame.endsStream() || !responses.remove(frame.stream())) {
@@ -112,7 +115,7 @@ final class Http2Streams {
         return requests.contains(frame.stream());
     }
 
-    /** The server is about to reset a stream. Returns false if that has ended already. */
+    /** Records that the server is about to reset a stream. Returns false if the stream is closed already. */
     synchronized boolean reset(int stream) {
         boolean isOpen = close(stream);
         latestReset = isOpen ? Math.max(latestReset, stream) : latestReset;
@@ -128,7 +131,7 @@ final class Http2Streams {
         return isOpen;
     }
 
-    /** How many responses have not been sent to their end. */
+    /** The number of responses that are not completely sent. */
     synchronized int openResponses() {
         return responses.size();
     }

@@ -9,9 +9,9 @@ import io.undertow.util.Headers;
 import java.nio.ByteBuffer;
 
 /**
- * Lets clients go on with HTTP/2 that ask for it by an {@code Upgrade} header (RFC 7540, 3.2). The request is handled once the client has begun
- * with HTTP/2: the JDK's HttpClient mixes up a response of several buffers that comes before. A request with a body is served over HTTP/1.1, as if
- * the header were not there.
+ * Upgrades to HTTP/2 the clients that ask for it with an {@code Upgrade} header (RFC 7540, 3.2). The request is handled
+ * only once the client has started HTTP/2: the JDK's HttpClient garbles a response of several buffers that arrives
+ * earlier. A request with a body is served over HTTP/1.1, as if the header were not there.
  */
 public final class Http2Upgrade implements HttpHandler {
     private final HttpHandler next;

@@ -11,17 +11,20 @@ import org.xnio.Options;
 import org.xnio.StreamConnection;
 
 /**
- * Probes of TCP, by which a node learns within three seconds that a client's machine has vanished without closing its connections.
+ * TCP keep-alive probes, by which a node learns within three seconds that a client's machine has vanished without
+ * closing its connections.
  */
 final class KeepAlive {
     private static final Logger LOG = LoggerFactory.getLogger(KeepAlive.class);
 
-    /** Seconds, and how many probes may be unanswered. Not every system has these options. */
+    /**
+     * The idle time and the interval in seconds, and how many probes may be lost. Not every system has these options.
+     */
     static final Map<String, Integer> OPTIONS = Map.of("TCP_KEEPIDLE", 1, "TCP_KEEPINTERVAL", 1, "TCP_KEEPCOUNT", 2);
 
     private KeepAlive() {}
 
-    /** Has the connection closed once the client's machine does not answer. */
+    /** Enables the probes, so that the connection is closed once the client's machine stops responding. */
     static void start(StreamConnection connection) {
         try {
             if (!Boolean.TRUE.equals(connection.getOption(Options.KEEP_ALIVE))) {
@@ -43,7 +46,7 @@ final class KeepAlive {
         socket.setOption(option, option.type().cast(value));
     }
 
-    /** XNIO hides the socket, and knows no options for how often TCP probes. */
+    /** Gets the socket by reflection: XNIO hides it, and has no options for how often TCP probes. */
     static SocketChannel socket(StreamConnection connection) {
         try {
             Method getChannel = connection.getClass().getDeclaredMethod("getChannel");

@@ -5,7 +5,10 @@ import io.undertow.util.AttachmentKey;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Answers that go on until one side ends them. A node that stops ends those that are left. Thread-safe. */
+/**
+ * Long-lived responses, which continue until one side closes them. A stopping node closes those that are left.
+ * Thread-safe.
+ */
 public final class LastingAnswers {
     private static final AttachmentKey<LastingAnswers> KEY = AttachmentKey.create(LastingAnswers.class);
 
@@ -18,9 +21,9 @@ public final class LastingAnswers {
     }
 
     /**
-     * Adds an answer until its request ends, and notices from now on if its client's machine vanishes.
+     * Registers a response until its request completes, and starts probing whether its client's machine has vanished.
      *
-     * @param end ends the answer; any thread may call it, more than once
+     * @param end closes the response; any thread may call it, more than once
      */
     public static void add(HttpServerExchange exchange, Runnable end) {
         LastingAnswers all = exchange.getAttachment(KEY);
@@ -32,7 +35,7 @@ public final class LastingAnswers {
         }
     }
 
-    /** Ends all, and those that come later. */
+    /** Closes all registered responses, and those that are added later. */
     public void end() {
         isStopping = true;
         ends.forEach(Runnable::run);

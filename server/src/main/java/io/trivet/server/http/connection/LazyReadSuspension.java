@@ -4,8 +4,8 @@ import org.xnio.conduits.StreamSourceConduit;
 
 /**
  * Saves two system calls for each request. Undertow suspends reads on a connection while it handles a request, and
- * resumes them afterwards. But most clients send nothing before they have their answer. So here the selector is changed
- * only if something does arrive in that time. Thread-safe.
+ * resumes them afterwards. But most clients send nothing before they have their response. So here the selector is
+ * changed only if something does arrive in that time. Thread-safe.
  */
 final class LazyReadSuspension extends ReadEventFilter {
     private boolean suspended = true;
@@ -39,7 +39,7 @@ final class LazyReadSuspension extends ReadEventFilter {
         return !suspended && next.isReadResumed();
     }
 
-    /** An event that comes in between really suspends reads. */
+    /** Really suspends reads if an event arrives while they are lazily suspended. */
     @Override
     synchronized boolean isWanted() {
         if (suspended) {

@@ -4,8 +4,9 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
 
 /**
- * A call of gRPC at a node that is cut off from the others. The node cannot tell whether the others serve or have lost their power.
- * So it answers what needs no leader, and has the client take every other call to its next node. Stateless.
+ * A gRPC call at a node that is partitioned from the others. The node cannot know whether the others are serving or
+ * have lost power. So it serves calls that need no leader, and makes the client retry every other call at its next
+ * node. Stateless.
  */
 public final class LeaderlessCall {
     private static final AttachmentKey<ClientConnection> CLIENT = AttachmentKey.create(ClientConnection.class);
@@ -16,14 +17,14 @@ public final class LeaderlessCall {
         exchange.putAttachment(CLIENT, client);
     }
 
-    /** Whether a request is one. */
+    /** Whether a request is a leaderless call. */
     public static boolean is(HttpServerExchange exchange) {
         return exchange.getAttachment(CLIENT) != null;
     }
 
     /**
-     * Ends a call of which nothing was done or sent. After GOAWAY and REFUSED_STREAM gRPC makes it again by itself, over another
-     * connection, also if it is a write.
+     * Refuses a call that has had no effect and has sent nothing. After GOAWAY and REFUSED_STREAM, gRPC retries it by
+     * itself over another connection, even if it is a write.
      */
     public static void sendOn(HttpServerExchange exchange) {
         exchange.getAttachment(CLIENT).sendOn(exchange);

@@ -10,8 +10,9 @@ import org.xnio.conduits.ConduitStreamSinkChannel;
 import org.xnio.conduits.StreamSinkConduit;
 
 /**
- * Says more to clients whose request Undertow's parser refuses: no handler sees it, and the answer is always the same, without a body. It
- * is replaced only as the first that is sent where a request was due, so that no value is taken for it.
+ * Explains the error to clients whose request Undertow's parser refuses. No handler sees such a request, and Undertow's
+ * response is always the same, without a body. Only the first write after a request was due is replaced, so that a
+ * stored value is never mistaken for that response.
  */
 final class MalformedRequests extends AbstractStreamSinkConduit<StreamSinkConduit> {
     private static final ByteBuffer UNDERTOWS_ANSWER =
@@ -31,7 +32,7 @@ final class MalformedRequests extends AbstractStreamSinkConduit<StreamSinkCondui
 
     private volatile boolean isRequestDue = true;
 
-    /** Our answer, once it has begun. */
+    /** The replacement response, once its writing has begun. */
     private @Nullable ByteBuffer answer;
 
     private MalformedRequests(StreamSinkConduit next) {
@@ -46,19 +47,19 @@ final class MalformedRequests extends AbstractStreamSinkConduit<StreamSinkCondui
         return added;
     }
 
-    /** What is written next answers a further request. */
+    /** Marks the next write as the start of the response to a new request. */
     void expectNext() {
         isRequestDue = true;
     }
 
-    /** A whole answer with a problem, for where there is no exchange. */
+    /** Builds a complete 400 response with a problem, for use where there is no exchange. */
     static byte[] badRequest(String problem) {
         return ("HTTP/1.1 400 Bad Request\r\nContent-Type: application/problem+json\r\nConnection: close\r\nContent-Length: "
                         + problem.length() + "\r\n\r\n" + problem)
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Our answer in place of one of Undertow's; null if it is from a handler. */
+    /** The replacement for one of Undertow's own responses; null if the response is from a handler. */
     private static byte @Nullable [] better(ByteBuffer answer) {
         if (answer.equals(UNDERTOWS_ANSWER)) {
             return ANSWER;
@@ -68,7 +69,7 @@ final class MalformedRequests extends AbstractStreamSinkConduit<StreamSinkCondui
                 && answer.get(status) == '4'
                 && answer.get(status + 1) == '0'
                 && answer.get(status + 2) == '0'
-                && answer.get(status + 4) != 'B'; // only a refused Host has another reason than "Bad Request"
+                && answer.get(status + 4) != 'B'; // only a refused Host has a reason other than "Bad Request"
         return isOfHost ? HOST_ANSWER : null;
     }
 

@@ -14,17 +14,18 @@ import org.xnio.StreamConnection;
 import org.xnio.XnioExecutor;
 
 /**
- * The connections of the probe listener. A probe asks at once and is gone within moments, so a new connection never waits: the oldest one gives
- * way, and one whose request is being handled does so last. Thread-safe.
+ * The connections of the probe listener. A probe sends its request at once and is gone within moments, so a new
+ * connection never waits: the oldest one is evicted, and those whose request is being handled are evicted last.
+ * Thread-safe.
  */
 public final class ProbeConnections {
-    /** How many connections may stay. */
+    /** The maximum number of open connections. */
     public static final int MAX = 32;
 
-    /** For the request and its response together. Prometheus waits as long. */
+    /** The time limit for the request and its response together. Prometheus waits as long. */
     private static final Duration LIFETIME = Duration.ofSeconds(10);
 
-    /** The oldest first. Also some that are closed by now. */
+    /** The connections, oldest first. Some may be closed by now. */
     private final Map<StreamConnection, Place> open = new LinkedHashMap<>();
 
     private static final class Place {
@@ -42,7 +43,7 @@ public final class ProbeConnections {
         }
     }
 
-    /** Takes a connection that was accepted. */
+    /** Registers an accepted connection, and evicts another one if the limit is reached. */
     public synchronized void add(StreamConnection connection) {
         if (open.size() == MAX) {
             Place leaving = first(place -> !place.connection.isOpen())
@@ -60,7 +61,7 @@ public final class ProbeConnections {
         return open.values().stream().filter(which).findFirst();
     }
 
-    /** Says whether a connection waits for this node, rather than for its client. */
+    /** Records whether a connection waits for this node, rather than for its client. */
     public synchronized void setHandled(HttpServerExchange exchange, boolean isHandled) {
         Place place = open.get(((HttpServerConnection) exchange.getConnection()).getChannel());
         if (place != null) {

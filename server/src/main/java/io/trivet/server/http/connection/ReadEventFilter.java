@@ -7,7 +7,7 @@ import org.xnio.conduits.ConduitStreamSourceChannel;
 import org.xnio.conduits.ReadReadyHandler;
 import org.xnio.conduits.StreamSourceConduit;
 
-/** Decides for each event of a connection that has something to read whether Undertow hears of it. */
+/** Decides for each read event of a connection whether Undertow receives it. */
 abstract class ReadEventFilter extends AbstractStreamSourceConduit<StreamSourceConduit> {
     ReadEventFilter(StreamSourceConduit next) {
         super(next);

@@ -2,7 +2,7 @@ package io.trivet.server.http.connection;
 
 import io.undertow.server.HttpServerExchange;
 
-/** The end of a request: that of its answer, or that of its connection if the request has made it a WebSocket. */
+/** The end of a request: when its response completes or, if it has opened a WebSocket, when its connection closes. */
 public final class RequestEnd {
     private RequestEnd() {}
 

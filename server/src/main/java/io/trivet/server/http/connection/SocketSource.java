@@ -8,8 +8,8 @@ import org.xnio.conduits.ConduitStreamSourceChannel;
 import org.xnio.conduits.StreamSourceConduit;
 
 /**
- * A client's socket, which has nothing to read once its {@link Turn} is over. It is below TLS and HTTP, so one budget ends the loops of all layers.
- * The next poll reports what is left. Used by the I/O thread.
+ * A client's socket, which reports nothing to read once its {@link Turn} is over. It is below TLS and HTTP, so one
+ * budget ends the loops of all layers. The next poll reports what is left. Used by the I/O thread.
  */
 final class SocketSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
     final Turn turn = new Turn();
@@ -31,7 +31,7 @@ final class SocketSource extends AbstractStreamSourceConduit<StreamSourceConduit
         return source;
     }
 
-    /** Whether the socket has had more than was read, all the time since the last call. */
+    /** Whether the socket has had unread data all the time since the last call. */
     boolean isBehind() {
         boolean isBehind = wasCutShort && !wasEmptied;
         wasCutShort = false;

@@ -12,17 +12,17 @@ import org.xnio.IoUtils;
 import org.xnio.StreamConnection;
 
 /**
- * What becomes of a client that connects to a listener with TLS.
+ * Handles the outcome of the TLS handshake with a client.
  *
- * @param client learns whether it speaks TLS
- * @param isOptional whether it is served without TLS too
+ * @param client is notified if the connection is encrypted
+ * @param isOptional whether plaintext clients are served too
  * @param served receives the connection
  */
 record TlsClient(ClientConnection client, boolean isOptional, Consumer<StreamConnection> served)
         implements TlsHandshake.Outcome {
     private static final Logger LOG = LoggerFactory.getLogger(TlsClient.class);
 
-    /** By their names in ALPN (RFC 7301). */
+    /** The supported protocols, by their ALPN names (RFC 7301). */
     static final String[] PROTOCOLS = {"h2", "http/1.1", "http/1.0"};
 
     private static final byte[] REFUSAL = MalformedRequests.badRequest("""
@@ -42,14 +42,14 @@ record TlsClient(ClientConnection client, boolean isOptional, Consumer<StreamCon
             return;
         }
         try {
-            connection.getSinkChannel().write(ByteBuffer.wrap(REFUSAL)); // a new connection takes that much at once
+            connection.getSinkChannel().write(ByteBuffer.wrap(REFUSAL)); // a new socket accepts this much at once
         } catch (IOException e) {
             LOG.debug("a client without TLS left before it was refused", e);
         }
         IoUtils.safeClose(connection);
     }
 
-    /** Scanners and clients that do not know the authority are no affair of the operator's. */
+    /** Logs at debug level only: scanners and clients that do not trust the CA are not the operator's concern. */
     @Override
     public void failed(StreamConnection connection, IOException reason) {
         LOG.debug("closed the connection of {}: {}", connection.getPeerAddress(), reason.getMessage());

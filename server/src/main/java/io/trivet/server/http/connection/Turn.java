@@ -13,8 +13,8 @@ import org.xnio.XnioIoThread;
 import org.xnio.channels.StreamSinkChannel;
 
 /**
- * The budget of one source of work, such as a socket, between two polls of an I/O thread. XNIO polls no socket while a task or a timer is due, so work
- * that causes more of itself would keep all others unread. Used by that thread alone.
+ * The budget of one source of work, such as a socket, between two polls of an I/O thread. XNIO polls no socket while a
+ * task or a timer is due, so work that causes more of itself would starve all other sockets. Used by that thread only.
  */
 public final class Turn {
     private static final ThreadLocal<NextPoll> NEXT_POLL = ThreadLocal.withInitial(NextPoll::new);
@@ -24,7 +24,10 @@ public final class Turn {
     private final Queue<Task> waiting = new ArrayDeque<>(0);
     private long spent;
 
-    /** Runs a task once the current I/O thread has served its sockets. Not if the thread is about to end. */
+    /**
+     * Runs a task once the current I/O thread has served its sockets. The task is dropped if the thread is about to
+     * exit.
+     */
     public static void afterPoll(Runnable task) {
         NEXT_POLL.get().add(task);
     }
@@ -60,12 +63,12 @@ public final class Turn {
         }
     }
 
-    /** Notices a poll of its thread. A timer would not do, as other tasks may outlast any delay. */
+    /** Detects the next poll of its thread. A timer would not work, as other tasks may outlast any delay. */
     private static final class NextPoll {
         private final XnioIoThread thread = XnioIoThread.requireCurrentThread();
         private final List<Runnable> tasks = new ArrayList<>();
 
-        /** Is always writable, so each poll reports it. Closed with the thread. */
+        /** A pipe that is always writable, so each poll reports it. Closed with the thread. */
         private @Nullable StreamSinkChannel pipe;
 
         void add(Runnable task) {

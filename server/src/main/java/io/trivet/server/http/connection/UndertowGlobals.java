@@ -4,7 +4,10 @@ import io.undertow.protocols.http2.Http2Channel;
 import java.lang.invoke.MethodHandles;
 import java.util.Properties;
 
-/** The setting that Undertow takes only from a system property. It reads that once, so the host gets its own value back. */
+/**
+ * Applies the setting that Undertow takes only from a system property. Undertow reads it once, so the host
+ * application's value is restored afterwards.
+ */
 final class UndertowGlobals {
     /** Caps {@code MAX_HEADER_SIZE} over HTTP/2, by default at 20,000 bytes. This is above any limit that a node can have. */
     private static final int MAX_HTTP2_HEADER_BYTES = 1 << 20;

@@ -15,8 +15,9 @@ import org.xnio.conduits.ConduitStreamSinkChannel;
 import org.xnio.conduits.StreamSinkConduit;
 
 /**
- * Closes a connection whose client takes nothing of an answer for too long. Undertow's own timeout goes by the wall
- * clock, counts the time in which there is nothing to write, and ends what it cuts off as if it were whole. Thread-safe.
+ * Closes a connection whose client reads nothing of a response for too long. Undertow's own timeout uses the wall
+ * clock, counts the time in which there is nothing to write, and ends an aborted response as if it were complete.
+ * Thread-safe.
  */
 final class WriteTimeout extends AbstractStreamSinkConduit<StreamSinkConduit> {
     private final Scheduler scheduler;
@@ -65,7 +66,9 @@ final class WriteTimeout extends AbstractStreamSinkConduit<StreamSinkConduit> {
         return written;
     }
 
-    /** The client has not taken all yet; the rest is written when it can take more. */
+    /**
+     * Starts the timer: the client has not accepted everything yet, and the rest is written when it can accept more.
+     */
     @Override
     public void resumeWrites() {
         start();
@@ -121,7 +124,7 @@ final class WriteTimeout extends AbstractStreamSinkConduit<StreamSinkConduit> {
             timer = null;
         }
         IoUtils.safeClose(connection);
-        // A writer that waits learns that the connection is closed.
+        // Notify a waiting writer that the connection is closed.
         ConduitStreamSinkChannel channel = connection.getSinkChannel();
         ChannelListeners.invokeChannelListener(channel, channel.getWriteListener());
     }

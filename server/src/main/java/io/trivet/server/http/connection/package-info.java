@@ -1,4 +1,7 @@
-/** What stands between a client's socket and Undertow: TLS, time limits, and events that Undertow need not hear of. */
+/**
+ * The layers between a client's socket and Undertow: TLS, timeouts, and filters for events that Undertow need not
+ * receive.
+ */
 @NullMarked
 package io.trivet.server.http.connection;
 

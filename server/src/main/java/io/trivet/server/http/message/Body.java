@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The content of an answer. */
+/** The content of a response. */
 public sealed interface Body {
     long UNKNOWN = -1;
 
@@ -16,21 +16,22 @@ public sealed interface Body {
     /**
      * A body in memory.
      *
-     * @param trailers headers behind the body; for HTTP/2 alone
+     * @param trailers headers sent after the body; HTTP/2 only
      */
     record Whole(byte[] bytes, Map<String, String> trailers) implements Body {
         @Override
         public long length() {
-            return trailers.isEmpty() ? bytes.length : UNKNOWN; // Undertow sends no trailers behind a known length
+            return trailers.isEmpty() ? bytes.length : UNKNOWN; // Undertow sends no trailers if the length is known
         }
     }
 
     /**
-     * A body that is made part by part, each once the client has taken the one before. It needs no thread while it waits for the client.
+     * A body that is produced part by part, each once the client has read the previous one. It needs no thread while it
+     * waits for the client.
      *
-     * @param parts makes it
-     * @param executor runs that, which may wait for the disk
-     * @param trailers headers behind the body; for HTTP/2 alone
+     * @param parts produces the body
+     * @param executor runs {@code parts}, which may wait for the disk
+     * @param trailers headers sent after the body; HTTP/2 only
      */
     record InParts(Parts parts, Executor executor, Map<String, String> trailers) implements Body {
         @Override
@@ -39,33 +40,37 @@ public sealed interface Body {
         }
     }
 
-    /** Makes the content of a response, in parts of about {@link io.trivet.server.flow.FlowLimits#PART_BYTES}. Used by one thread at a time. */
+    /**
+     * Produces the content of a response, in parts of about {@link io.trivet.server.flow.FlowLimits#PART_BYTES}. Used
+     * by one thread at a time.
+     */
     interface Parts extends AutoCloseable {
 
         /**
-         * The next part; null behind the last.
+         * Returns the next part, or null after the last one.
          *
-         * @throws RuntimeException to cut the answer off, which the client notices
+         * @throws RuntimeException to abort the response, which the client notices
          */
         byte @Nullable [] next();
 
         /**
-         * Has {@link #next} make the last part once more, with the same bytes. So the memory of a client that reads nothing can be given to
-         * others. Returns false where that is not possible.
+         * Makes {@link #next} return the previous part again, with the same bytes, so that the memory held for a client
+         * that reads nothing can be released. Returns false if that is not possible.
          */
         default boolean back() {
             return false;
         }
 
-        /** Gives back what it holds, whether all was sent or not. May be called more than once. */
+        /** Releases all resources, whether or not everything was sent. May be called more than once. */
         @Override
         default void close() {}
     }
 
     /**
-     * A body that is sent as it comes about: a stream, or a backup. Its sender ends it when the client's token ends.
+     * A body that is sent as it is produced: a stream or a backup. Its sender terminates it when the client's token
+     * expires or is revoked.
      *
-     * @param sender starts to send it, and must not block; ends the exchange at last
+     * @param sender starts sending, and must not block; eventually ends the exchange
      */
     record Pushed(Consumer<HttpServerExchange> sender) implements Body {
         @Override

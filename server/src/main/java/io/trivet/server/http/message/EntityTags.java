@@ -27,7 +27,7 @@ public final class EntityTags {
         return "\"" + modRevision + "\"";
     }
 
-    /** The condition of a write; at most one of the two headers may be present. */
+    /** Parses the condition of a write. At most one of the two headers may be present. */
     public static Condition condition(@Nullable String ifMatch, @Nullable String ifNoneMatch) {
         if (ifMatch != null && ifNoneMatch != null) {
             throw ErrorAnswers.badRequest("conflicting_headers", "give either If-Match or If-None-Match");
@@ -44,7 +44,7 @@ public final class EntityTags {
         return Condition.ALWAYS;
     }
 
-    /** One sentence on why a condition does not hold. */
+    /** Explains in one sentence why a condition does not hold. */
     public static String refusal(@Nullable String ifMatch) {
         Matcher weak = WEAK.matcher(ifMatch == null ? "" : ifMatch);
         if (weak.find()) {
@@ -80,7 +80,7 @@ public final class EntityTags {
         return revisions;
     }
 
-    /** Usually the quotes are missing, because a shell has removed them. */
+    /** The error for a malformed header. Usually the quotes are missing, because a shell has removed them. */
     private static ProblemException malformed(String name, String header) {
         Matcher number = NUMBER.matcher(header);
         String example = number.find() ? number.group() : "12";

@@ -49,7 +49,7 @@ public final class ErrorAnswers {
                 new Problem(404, "key_not_found", "There is no such key", "the key has no record"), headers);
     }
 
-    /** @param cursor continues with the current data where the list ended */
+    /** @param cursor continues the list where it stopped, with the current data */
     public static ProblemException cursorCompacted(String detail, String cursor) {
         return new ProblemException(
                 new Problem(410, "compacted", "That past is compacted", detail),
@@ -77,7 +77,7 @@ public final class ErrorAnswers {
                 404, "token_not_found", "There is no such token", "the token has ended, or there never was one");
     }
 
-    /** A token that is a user of etcd's API can be changed there alone. */
+    /** A token that is a user of etcd's API can be changed only through that API. */
     public static ProblemException isUser(String detail) {
         return exception(409, "token_is_user", "The token is a user", detail);
     }
@@ -90,7 +90,7 @@ public final class ErrorAnswers {
                 "every client may do everything; auth.root_token_file in the configuration of each node turns tokens on");
     }
 
-    /** Whether a request has failed like this. */
+    /** Whether a request's failure is of the given kind. */
     public static boolean is(Class<? extends Failure> kind, Throwable failure) {
         return kind.isInstance(Failure.of(failure));
     }
@@ -100,7 +100,7 @@ public final class ErrorAnswers {
         return is(Failure.Unauthenticated.class, failure) || is(Failure.Forbidden.class, failure);
     }
 
-    /** @param holder who has it */
+    /** @param holder the current holder of the lock */
     public static ProblemException lockHeld(Map<String, String> headers, ObjectNode holder) {
         ObjectNode fields = Json.object();
         fields.set("holder", holder);
@@ -110,7 +110,7 @@ public final class ErrorAnswers {
                 fields);
     }
 
-    /** A lock that was to be renewed or released. */
+    /** The error for renewing or releasing a lock that is no longer held. */
     public static ProblemException lockLost(Map<String, String> headers) {
         return new ProblemException(lostLock(409), headers);
     }
@@ -119,12 +119,12 @@ public final class ErrorAnswers {
         return new Problem(status, "lock_lost", "The lock is lost", "the lock is not held with this token");
     }
 
-    /** Returns an outcome, or throws if the write was not possible in the current state. */
+    /** Returns the outcome, or throws if the write was not possible in the current state. */
     public static Outcome requirePossible(Outcome outcome) {
         return requirePossible(outcome, Map.of());
     }
 
-    /** The same with headers for the error, unless the token has ended. */
+    /** Like {@link #requirePossible(Outcome)}, but adds headers to the error, unless the token is no longer valid. */
     static Outcome requirePossible(Outcome outcome, Map<String, String> headers) {
         if (outcome instanceof Outcome.NotPossible notPossible) {
             throw notPossible.reason() == Outcome.Reason.TOKEN_CHANGED
@@ -244,19 +244,24 @@ public final class ErrorAnswers {
         return new ProblemException(new Problem(422, "not_utf8", "The value is not text", detail), headers);
     }
 
-    /** A read whose answer does not fit into memory beside those that clients have not taken. */
+    /**
+     * The error for a read whose response does not fit into memory, because clients have left too many others unread.
+     */
     public static ProblemException answersPending() {
         return overloaded(FailureException.UNREAD_RESPONSES);
     }
 
-    /** The same for a write, which was done: a 503 would tell the client to repeat it. */
+    /**
+     * The error for an applied write whose response does not fit into memory. A 503 would make the client retry the
+     * write.
+     */
     public static FailureException answerLost() {
         return FailureException.unknown(
                 "this node has no memory for the answer, as clients have not taken too many others; the same"
                         + " request with the same Idempotency-Key gets it later");
     }
 
-    /** Nothing is done that cannot be recorded. */
+    /** The error for a request that is refused because the audit log cannot record it. */
     public static ProblemException auditUnavailable() {
         return exception(
                 503,
@@ -265,7 +270,7 @@ public final class ErrorAnswers {
                 "this node refuses what it cannot record (audit.required); its log says why");
     }
 
-    /** A write that may have been done before it turned out that it could not be recorded. */
+    /** The error for a write that may have been applied before the audit log failed to record it. */
     public static FailureException notRecorded() {
         return FailureException.unknown(
                 "the audit log could not be written meanwhile; the same request with the same Idempotency-Key gets the"
@@ -276,7 +281,7 @@ public final class ErrorAnswers {
         return exception(503, "overloaded", "The node is overloaded", detail);
     }
 
-    /** @param rate how many requests a second are allowed */
+    /** @param rate the maximum number of requests per second */
     public static ProblemException rateExceeded(int rate) {
         return exception(
                 429,
@@ -298,9 +303,9 @@ public final class ErrorAnswers {
     }
 
     /**
-     * The answer to a request that failed.
+     * Builds the response to a failed request.
      *
-     * @param write whether the request would have changed data; the answer then says whether it was applied
+     * @param write whether the request would have changed data; the response then says whether it was applied
      */
     public static Response response(Throwable failure, boolean write) {
         Problem problem = of(failure);
@@ -321,7 +326,7 @@ public final class ErrorAnswers {
         return new Response(problem.status(), headers, MEDIA_TYPE, Json.line(body));
     }
 
-    /** What a failure is to clients. */
+    /** Maps a failure to the problem that clients see. */
     public static Problem of(Throwable failure) {
         Throwable cause = Threads.unwrap(failure);
         if (cause instanceof ProblemException e) {
@@ -333,7 +338,7 @@ public final class ErrorAnswers {
         return new Problem(500, "internal_error", "The node failed", "the node failed; its log says more");
     }
 
-    /** A failure after the answer has begun, as one of its lines. */
+    /** Encodes a failure as one line of a response that has already begun. */
     public static ObjectNode json(Throwable failure) {
         return json(of(failure));
     }

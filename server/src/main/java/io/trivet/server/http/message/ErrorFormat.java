@@ -1,6 +1,6 @@
 package io.trivet.server.http.message;
 
-/** How clients of one API are told of failures. */
+/** How one API reports failures to its clients. */
 @FunctionalInterface
 public interface ErrorFormat {
     /** @param write whether the request would have changed data */

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** {@code Idempotency-Key}: a write that is repeated with the same key is done once. */
+/** {@code Idempotency-Key}: a write that is retried with the same key is applied once. */
 public final class Idempotency {
     private static final String HEADER = "Idempotency-Key";
     private static final Pattern KEY = Pattern.compile("[!-~]{1,255}");
@@ -23,10 +23,10 @@ public final class Idempotency {
     private Idempotency() {}
 
     /**
-     * The key of a request; null without the header.
+     * Returns the idempotency key of a request; null without the header.
      *
-     * @param command stands for the request, and is the same each time that the client sends it
-     * @param lock that must be held
+     * @param command identifies the request, and is the same on each retry
+     * @param lock the lock that must be held
      */
     public static @Nullable IdempotencyKey of(Request request, Command command, @Nullable HeldLock lock) {
         String header = request.singleHeader(HEADER);
@@ -40,7 +40,7 @@ public final class Idempotency {
         if (!KEY.matcher(key).matches()) {
             throw ErrorAnswers.badRequest("invalid_header", HEADER + " must have 1 to 255 visible characters of ASCII");
         }
-        // The command and the lock have all that makes a request another one, but for its method and its sender.
+        // The command and the lock hold all that distinguishes a request, except for its method and its sender.
         MessageDigest digest = Sha256.digest();
         digest.update(request.method().getBytes(StandardCharsets.UTF_8));
         digest.update(ProposalCodec.encode(new Proposal(0, List.of(new Write(command, null, null, lock)))));
@@ -49,10 +49,10 @@ public final class Idempotency {
     }
 
     /**
-     * What a write did, now or when it came first.
+     * Returns the outcome of a write, or that of its first attempt if it was replayed.
      *
-     * @param headers get {@code Idempotency-Replayed} in the second case, and {@code Kv-Revision}
-     * @throws ProblemException when it could not be done
+     * @param headers receives {@code Kv-Revision}, and {@code Idempotency-Replayed} for a replay
+     * @throws ProblemException when the write could not be applied
      */
     public static Outcome requireDone(Outcome ended, Map<String, String> headers) {
         Outcome outcome = unwrapped(ended, headers);
@@ -62,7 +62,7 @@ public final class Idempotency {
         return ErrorAnswers.requirePossible(outcome, headers);
     }
 
-    /** The same, whatever it is. */
+    /** Like {@link #requireDone}, but returns any outcome and does not throw. */
     public static Outcome unwrapped(Outcome ended, Map<String, String> headers) {
         Outcome outcome = ended;
         if (ended instanceof Outcome.Replayed replayed) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Json {
     public static final String MEDIA_TYPE = "application/json";
 
-    /** Characters beyond 16 bits stand there as they are, like all others, and not as two escapes. */
+    /** Writes supplementary characters as UTF-8, like all others, and not as two escapes. */
     private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
             .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
             .build());
@@ -55,7 +55,7 @@ public final class Json {
         return bytes.toByteArray();
     }
 
-    /** JSON as one line with a newline, so that a shell's prompt does not appear right after it. */
+    /** Encodes JSON as one line with a newline, so that a shell's prompt does not appear right after it. */
     public static byte[] line(Content content) {
         return line(MAPPER, content);
     }
@@ -64,7 +64,10 @@ public final class Json {
         return line(json -> json.writeTree(node));
     }
 
-    /** The same in ASCII: no text that a client has chosen can end the line early, or command a terminal that shows it. */
+    /**
+     * Encodes JSON as one line of ASCII, so that no text chosen by a client can break the line or control a terminal
+     * that shows it.
+     */
     public static byte[] asciiLine(JsonNode node) {
         return line(ASCII, json -> json.writeTree(node));
     }
@@ -76,7 +79,7 @@ public final class Json {
         });
     }
 
-    /** The text that the bytes encode in UTF-8, null when they are not UTF-8. */
+    /** Decodes UTF-8; returns null if the bytes are not valid UTF-8. */
     public static @Nullable String text(byte[] bytes) {
         return Utf8.isWellFormed(bytes) ? new String(bytes, StandardCharsets.UTF_8) : null;
     }

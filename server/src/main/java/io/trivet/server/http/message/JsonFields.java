@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * stops at the first wrong field, and each of its messages shows the object that was expected.
  */
 public final class JsonFields {
-    /** Numbers are refused, and not converted before. */
+    /** Needs no limit on digits: numbers are refused without being converted. */
     private static final JsonFactory PARSERS = JsonReader.parsers(Integer.MAX_VALUE);
 
     private final List<String> names;

@@ -13,11 +13,11 @@ final class JsonMistakes {
 
     private static final Pattern UNQUOTED_END = Pattern.compile("[:,}\\]]");
 
-    /** What other languages write for true, false and null. */
+    /** How other languages spell true, false and null. */
     private static final Pattern FOREIGN_WORD =
             Pattern.compile("true|false|null|none|nil|undefined", Pattern.CASE_INSENSITIVE);
 
-    /** Jackson's message about the numbers that are none. */
+    /** Jackson's message for non-numbers such as NaN and Infinity. */
     private static final Pattern NO_NUMBER = Pattern.compile("Non-standard token '([^']+)'.*", Pattern.DOTALL);
 
     /** {@code key=a&value=b}, the same percent-encoded, or the boundary of a multipart form. */
@@ -48,7 +48,7 @@ final class JsonMistakes {
                 : at(text, (int) mistake.getLocation().getCharOffset());
     }
 
-    /** @param offset of the character from which on it is not JSON */
+    /** @param offset the position of the first character that is not valid JSON */
     private static String at(String text, int offset) {
         if (isControl(text.charAt(offset - 1))) { // Jackson reports the position after it
             return at(text, offset - 1);
@@ -112,7 +112,7 @@ final class JsonMistakes {
                 : "JSON has straight double quotes, not " + c;
     }
 
-    /** The beginning of a client's text, in whole characters, so that an answer can quote it. */
+    /** The beginning of a client's text, in whole characters, for quoting in a response. */
     static String excerpt(String text) {
         String start = text.length() > EXCERPT ? text.substring(0, EXCERPT) + "…" : text;
         return new String(start.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);

@@ -14,7 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An object in a body, with its place in there, which every error message names. Every accessor may throw a 400. */
+/**
+ * A JSON object in a body, with its path in that body, which every error message names. Every accessor may throw a 400.
+ */
 public final class JsonObject {
     /** The time to convert a number grows with the square of its length. */
     private static final int MAX_DIGITS = 1000;
@@ -23,7 +25,7 @@ public final class JsonObject {
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
-    /** The fields that hold bytes, by the name that they have in base64. */
+    /** The fields that hold bytes, keyed by the name of their base64 form. */
     private static final Map<String, String> OF_BASE64 = Stream.of("key", "value", "prefix", "start", "end")
             .collect(Collectors.toUnmodifiableMap(name -> name + "_base64", name -> name));
 
@@ -44,13 +46,13 @@ public final class JsonObject {
         return ErrorAnswers.badRequest("invalid_json", detail);
     }
 
-    /** The error for a field, with its place, for example {@code then[2].value}. */
+    /** Creates the error for a field, with its path, for example {@code then[2].value}. */
     public ProblemException wrong(String name, String what) {
         String at = place.isEmpty() ? name : name.isEmpty() ? place : place + "." + name;
         return malformed(at + " " + what);
     }
 
-    /** @throws ProblemException when there is any other field than these, or their form in base64 */
+    /** @throws ProblemException when there is a field other than these and their base64 forms */
     public void requireOnly(Set<String> names) {
         for (Iterator<String> there = fields.fieldNames(); there.hasNext(); ) {
             String name = there.next();

@@ -19,14 +19,14 @@ import java.util.function.Function;
  * JsonFields} check the fields.
  */
 final class JsonReader {
-    /** Takes the object from a parser that stands before it. */
+    /** Reads the object from a parser that is positioned before it. */
     interface Content<T> {
         T read(JsonParser json) throws IOException;
     }
 
     private JsonReader() {}
 
-    /** Parsers without limits for text, as the size of the body is limited. */
+    /** Creates a parser factory with no limit on the length of strings, as the size of the body is limited already. */
     static JsonFactory parsers(int maxDigits) {
         return JsonFactory.builder()
                 .streamReadConstraints(StreamReadConstraints.builder()

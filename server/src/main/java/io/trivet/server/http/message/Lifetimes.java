@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** How long a record stays, as requests say it: {@code Kv-Ttl} and {@code Kv-Lease}, or {@code ttl} and {@code lease} in JSON. */
+/**
+ * Parses the lifetime of a record from a request: {@code Kv-Ttl} and {@code Kv-Lease}, or {@code ttl} and {@code lease}
+ * in JSON.
+ */
 public final class Lifetimes {
     private static final String TTL = "Kv-Ttl";
     private static final String LEASE = "Kv-Lease";
@@ -42,12 +45,12 @@ public final class Lifetimes {
         return ttl.equals("keep") ? Lifetime.KEPT : new Lifetime.Ttl(ttlMillis(name, ttl));
     }
 
-    /** @param name of the field or header, for the error message */
+    /** @param name the name of the field or header, for the error message */
     public static long ttlMillis(String name, String text) {
         return Durations.parse(name, text, MIN_TTL, MAX_TTL).toMillis();
     }
 
-    /** @throws ProblemException 404 also for a text that is no id: there is no such lease */
+    /** @throws ProblemException 404 if the text is not an id, as there is no such lease */
     public static long leaseId(String text) {
         if (!ID.matcher(text).matches()) {
             throw ErrorAnswers.leaseNotFound();

@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** {@code Kv-Lock}: a write that is done only while a lock is held. */
+/** {@code Kv-Lock}: a write that is applied only while a lock is held. */
 public final class LockGuard {
     private static final String HEADER = "Kv-Lock";
     private static final Pattern FORM =

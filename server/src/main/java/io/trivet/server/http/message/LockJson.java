@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Requests for locks in JSON, and what they are told.
+ * A lock request in JSON. Also encodes the responses to such requests.
  *
- * @param lifetime how long the lock is held from the grant on, or from a renewal
- * @param ttl the same as the client wrote it; empty with a lease
- * @param patience how long to wait for it
+ * @param lifetime how long the lock is held after the grant or a renewal
+ * @param ttl the lifetime as the client wrote it; empty with a lease
+ * @param patience how long to wait for the lock
  */
 public record LockJson(Lifetime lifetime, String ttl, byte[] value, String contentType, Duration patience) {
 
@@ -41,7 +41,7 @@ public record LockJson(Lifetime lifetime, String ttl, byte[] value, String conte
         return new LockRequest(ticket, value, contentType, lifetime, ttl);
     }
 
-    /** The holder of a lock that another client wants. */
+    /** Describes the holder of a lock to another client that wants it. */
     public static ObjectNode holder(KeyRecord record, long clusterMillis) {
         ObjectNode json = Json.object();
         RecordJson.put(json, "value", record.value());
@@ -52,7 +52,7 @@ public record LockJson(Lifetime lifetime, String ttl, byte[] value, String conte
         return json;
     }
 
-    /** A lock that is held. */
+    /** Describes a lock to the client that holds it. */
     public static ObjectNode of(byte[] key, Outcome.Locked locked) {
         ObjectNode json = Json.object();
         RecordJson.put(json, "key", key);

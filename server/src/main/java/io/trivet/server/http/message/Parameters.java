@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * change what a read guarantees.
  */
 public final class Parameters {
-    /** Ends the names of those that may be given several times, where a call says what it accepts. */
+    /** The suffix that marks a parameter as repeatable in the list of those that a call accepts. */
     public static final String REPEATED = "...";
 
     private final Map<String, List<byte[]>> values;
@@ -38,7 +38,7 @@ public final class Parameters {
         return parameters;
     }
 
-    /** All that a query has, whatever the call accepts. */
+    /** Parses all parameters of a query, whatever the call accepts. */
     static Parameters parse(String query) {
         Map<String, List<byte[]>> values = new LinkedHashMap<>();
         for (String pair : query.isEmpty() ? new String[0] : query.split("&", -1)) {

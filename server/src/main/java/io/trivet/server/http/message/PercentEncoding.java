@@ -25,7 +25,7 @@ public final class PercentEncoding {
         return encode(bytes, c -> (c < 0x80 && Character.isLetterOrDigit(c)) || "-._~/".indexOf(c) >= 0);
     }
 
-    /** @param isPlain whether a byte, from 0 to 255, stands for itself */
+    /** @param isPlain whether a byte, from 0 to 255, is left unencoded */
     public static String encode(byte[] bytes, IntPredicate isPlain) {
         StringBuilder text = new StringBuilder(bytes.length);
         for (byte b : bytes) {
@@ -48,7 +48,7 @@ public final class PercentEncoding {
             } else if (c == '+' && plusIsSpace) {
                 bytes.write(' ');
             } else if (c <= 0xFF) {
-                bytes.write(c); // the parser has made one character of each byte
+                bytes.write(c); // the parser has turned each byte into one character
             } else {
                 bytes.writeBytes(String.valueOf(c).getBytes(StandardCharsets.UTF_8));
             }

@@ -17,7 +17,7 @@ public record ReadConditions(@Nullable String header, Condition ifMatch, Conditi
                 EntityTags.condition(null, request.header("If-None-Match")));
     }
 
-    /** The same, but ignores the conditions when a header is malformed. */
+    /** Like {@link #of}, but ignores the conditions when a header is malformed. */
     public static ReadConditions lenient(Request request) {
         try {
             return of(request);
@@ -27,9 +27,9 @@ public record ReadConditions(@Nullable String header, Condition ifMatch, Conditi
     }
 
     /**
-     * Whether a read that may wait for a change goes on waiting: the answer would be 304 or, without {@code If-None-Match}, 404.
+     * Whether a long poll keeps waiting: the response would be 304 or, without {@code If-None-Match}, 404.
      *
-     * @param modRevision of the record, 0 when there is none
+     * @param modRevision the record's mod revision; 0 when there is no record
      */
     public boolean isHeldBack(long modRevision) {
         return modRevision == 0
@@ -38,9 +38,9 @@ public record ReadConditions(@Nullable String header, Condition ifMatch, Conditi
     }
 
     /**
-     * Whether the client already has the record, so that the answer is 304.
+     * Whether the client already has the record, so that the response is 304.
      *
-     * @param headers of the answer
+     * @param headers the headers of the response
      * @throws ProblemException 412 when {@code If-Match} does not hold
      */
     public boolean isNotModified(long modRevision, Map<String, String> headers) {

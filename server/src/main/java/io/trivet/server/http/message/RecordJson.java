@@ -21,7 +21,7 @@ public final class RecordJson {
 
     /**
      * @param withValue whether to include the value
-     * @param clusterMillis the cluster's time, by which the record ends
+     * @param clusterMillis the cluster's time, from which the remaining TTL is computed
      */
     public static void write(JsonGenerator json, byte[] key, KeyRecord record, boolean withValue, long clusterMillis)
             throws IOException {
@@ -30,7 +30,7 @@ public final class RecordJson {
         json.writeEndObject();
     }
 
-    /** As {@link #write}, into an object that has other fields too. */
+    /** Like {@link #write}, but into an open object that has other fields too. */
     static void writeFields(JsonGenerator json, byte[] key, KeyRecord record, boolean withValue, long clusterMillis)
             throws IOException {
         write(json, "key", key);
@@ -66,7 +66,7 @@ public final class RecordJson {
         }
     }
 
-    /** Writes the list {@code name}, and behind it {@code name_base64} if some are no text. */
+    /** Writes the list {@code name}, followed by {@code name_base64} if some elements are not UTF-8. */
     public static void write(JsonGenerator json, String name, List<byte[]> all) throws IOException {
         List<byte[]> encoded = new ArrayList<>();
         json.writeArrayFieldStart(name);
@@ -97,7 +97,7 @@ public final class RecordJson {
         }
     }
 
-    /** What {@link #put} has put, null if it has not. */
+    /** Reads back what {@link #put} has stored; null if the field is missing. */
     public static byte @Nullable [] bytes(ObjectNode json, String name) {
         if (json.get(name) instanceof TextNode text) {
             return text.textValue().getBytes(StandardCharsets.UTF_8);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A request as the endpoints see it. Every accessor checks what it reads, and throws a 400 if that is not valid. */
 public final class Request {
-    /** Where a request has it, it stands for the I/O thread. */
+    /** If attached to a request, it is used as the executor in place of the I/O thread. */
     public static final AttachmentKey<TimedRequest> THREAD = AttachmentKey.create(TimedRequest.class);
 
     private static final AttachmentKey<Boolean> ONLY_READS = AttachmentKey.create(Boolean.class);
@@ -46,7 +46,7 @@ public final class Request {
      * @param key what follows the route's prefix in the path, decoded; empty for routes without a key
      * @param body the whole body; empty for routes without one
      * @param authorization what the sender may do
-     * @param timeout null when the query or the limits give it
+     * @param timeout null to take it from the query or the limits
      */
     public Request(
             HttpServerExchange exchange,
@@ -65,28 +65,30 @@ public final class Request {
         this.timeout = timeout;
     }
 
-    /** The same request with a timeout that does not stand in its parameters. */
+    /** Returns a copy with a timeout that does not come from the query. */
     public Request withTimeout(@Nullable Duration other) {
         return new Request(exchange, parameters, key, body, limits, authorization, other);
     }
 
-    /** The same request with what its sender may do at a later moment. */
+    /** Returns a copy with the sender's permissions as of a later moment. */
     public Request withAuthorization(Authorization other) {
         return new Request(exchange, parameters, key, body, limits, other, timeout);
     }
 
-    /** The I/O thread of the connection. An answer that is sent from there wakes no other thread. */
+    /** The I/O thread of the connection. A response that is sent from there wakes no other thread. */
     public Executor executor() {
         TimedRequest thread = exchange.getAttachment(THREAD);
         return thread == null ? exchange.getIoThread() : thread;
     }
 
-    /** Says that the request changes nothing, although its route may. Then it can still be refused once it has its result. */
+    /**
+     * Marks the request as read-only, although its route may write. It can then still be refused after it has its
+     * result.
+     */
     public void setOnlyReads() {
         exchange.putAttachment(ONLY_READS, true);
     }
 
-    /** Whether {@link #setOnlyReads} was called. */
     public static boolean onlyReads(HttpServerExchange exchange) {
         return exchange.getAttachment(ONLY_READS) != null;
     }
@@ -105,12 +107,12 @@ public final class Request {
         return exchange.getRequestScheme().equals("https");
     }
 
-    /** Whether the request has its connection to itself for as long as it lasts, as over HTTP/1. */
+    /** Whether the request has its connection to itself until it completes, as over HTTP/1. */
     public boolean ownsConnection() {
         return exchange.getConnection() instanceof HttpServerConnection;
     }
 
-    /** Whether it is a {@link LeaderlessCall}. */
+    /** Whether the request is a {@link LeaderlessCall}. */
     public boolean isLeaderless() {
         return LeaderlessCall.is(exchange);
     }
@@ -137,7 +139,7 @@ public final class Request {
         return checkedKey(key);
     }
 
-    /** The same as text, where it is a name or an ID. */
+    /** The key in the path as text, for routes where it is a name or an ID. */
     public String keyText() {
         return new String(key(), StandardCharsets.UTF_8);
     }
@@ -161,12 +163,12 @@ public final class Request {
         return bytes;
     }
 
-    /** The path as the beginning of a new key. */
+    /** The key in the path, as the prefix of a new key. */
     public byte[] prefix() {
         return checkedPrefix(key);
     }
 
-    /** The beginning of a new key, which ends with its revision in 20 digits. */
+    /** Checks the prefix of a new key, and returns it. The key will end with its revision in 20 digits. */
     public byte[] checkedPrefix(byte[] bytes) {
         checkedKey(bytes);
         if (bytes.length > limits.maxKeyBytes() - REVISION_DIGITS) {
@@ -208,7 +210,10 @@ public final class Request {
         return given == null ? limits.defaultTimeout() : given;
     }
 
-    /** How long it may take if it waits its turn on this node. The default timeout is to notice a fault, and overload is none. */
+    /**
+     * How long the request may take if it is queued on this node. The default timeout is meant to detect faults, and
+     * overload is not a fault.
+     */
     public QueueTimeout queueTimeout() {
         Duration given = givenTimeout();
         Flow flow = Flow.of(exchange); // other threads must not read the exchange's attachments
@@ -220,7 +225,7 @@ public final class Request {
         return text == null ? timeout : timeout(text, limits);
     }
 
-    /** For a read with the request's timeouts. A revision of 0 is the newest. */
+    /** Options for a read with the request's timeouts. Revision 0 means the newest. */
     public ReadOptions readOptions(Consistency consistency, long revision) {
         return new ReadOptions(consistency, null, 0, revision, timeout(), queueTimeout());
     }
@@ -230,7 +235,7 @@ public final class Request {
         return Durations.parse("timeout", text, MIN_TIMEOUT, limits.maxTimeout());
     }
 
-    /** How long the answer may be held back until it changes; null when that was not asked for. */
+    /** How long a long poll may wait for a change; null if the client did not ask to wait. */
     public @Nullable Duration maxWait(ReadOptions options) {
         String text = parameters.text("wait");
         if (text == null) {
@@ -240,7 +245,7 @@ public final class Request {
             throw ErrorAnswers.badRequest(
                     "conflicting_parameters", "the past does not change: wait does not go with revision");
         }
-        // A cache would have others wait for this answer too.
+        // A cache would make other clients wait for this response too.
         exchange.getResponseHeaders().put(Headers.CACHE_CONTROL, "no-store");
         return parsedWait(text);
     }
@@ -259,14 +264,17 @@ public final class Request {
         return revision("token", text);
     }
 
-    /** The client of a request that may wait. From this call on it is noticed when the client leaves before it has its answer. */
+    /**
+     * The client of a request that may wait. After this call the node notices if the client disconnects before it has
+     * its response.
+     */
     public WaitingClient waitingClient() {
         expectToLast(exchange);
         Flow.of(exchange).probe();
         return new WaitingClient(Flow.of(exchange).departure(), authorization::isCurrent, this::tryStay);
     }
 
-    /** As {@link io.trivet.server.flow.RequestMemory#tryStay}. */
+    /** See {@link io.trivet.server.flow.RequestMemory#tryStay}. */
     public boolean tryStay() {
         return Flow.memory(exchange).tryStay();
     }
@@ -279,12 +287,15 @@ public final class Request {
                 () -> Flow.memory(exchange).reserveResponse(Flow.responseBytes(exchange, bytes)));
     }
 
-    /** As {@link io.trivet.server.flow.RequestMemory#tryReserveTransaction}. */
+    /** See {@link io.trivet.server.flow.RequestMemory#tryReserveTransaction}. */
     public boolean tryReserve(Command.Transaction transaction) {
         return Flow.memory(exchange).tryReserveTransaction(transaction.parts());
     }
 
-    /** Waits until {@link #tryReserve} succeeds, or fails with 503. The caller must drop the transaction meanwhile, and decode it anew. */
+    /**
+     * Waits until {@link #tryReserve} succeeds, or fails with 503. The caller must drop the transaction meanwhile, and
+     * decode it again.
+     */
     public CompletableFuture<Void> reserve(Command.Transaction transaction) {
         long parts = transaction.parts();
         return TimedRequest.timed(
@@ -298,12 +309,12 @@ public final class Request {
                 });
     }
 
-    /** Keeps this request out of the log of slow ones, as its answer takes its time by design. */
+    /** Keeps this request out of the slow-request log, as it is expected to take long. */
     public void expectToLast() {
         expectToLast(exchange);
     }
 
-    /** The client has asked for an answer that takes its time. */
+    /** Keeps a request out of the slow-request log, as its client has asked for a response that takes long. */
     public static void expectToLast(HttpServerExchange exchange) {
         TimedRequest thread = exchange.getAttachment(THREAD);
         if (thread != null) {
@@ -311,7 +322,7 @@ public final class Request {
         }
     }
 
-    /** Says what the request is about where its path and query do not, for the audit log. */
+    /** Sets the request's subjects for the audit log, where its path and query do not name them. */
     public void setSubjects(Subject.Subjects subjects) {
         exchange.putAttachment(Subject.OF_BODY, subjects);
     }
@@ -342,7 +353,7 @@ public final class Request {
                 "invalid_parameter", "consistency must be linearizable or stale, but is '" + text + "'");
     }
 
-    /** A client may repeat the {@code Kv-Revision} of an empty store, which is 0. */
+    /** Parses {@code Kv-Min-Revision}. It may be 0, as a client may echo the {@code Kv-Revision} of an empty store. */
     private long minRevision() {
         String text = singleHeader("Kv-Min-Revision");
         return "0".equals(text) ? 0 : revision("Kv-Min-Revision", text);

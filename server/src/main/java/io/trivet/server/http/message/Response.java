@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer that is ready to be sent.
+ * A response that is ready to be sent.
  *
  * @param status the HTTP status code
  * @param headers all headers except the content's type and length
@@ -27,7 +27,7 @@ public record Response(
         this(status, headers, contentType, new Body.Whole(body, Map.of()));
     }
 
-    /** The same with another body. */
+    /** Returns a copy with another body. */
     public Response with(Body other) {
         return new Response(status, headers, contentType, other);
     }
@@ -36,7 +36,7 @@ public record Response(
         return new Response(status, headers, null, (Body) null);
     }
 
-    /** With the status 200, and no headers. */
+    /** A JSON response with status 200 and no headers. */
     public static Response json(ObjectNode body) {
         return json(200, Map.of(), body);
     }
@@ -49,7 +49,7 @@ public record Response(
         return new Response(status, headers, Json.MEDIA_TYPE, Json.line(body));
     }
 
-    /** A file that the JAR has; in memory, as the JAR may be replaced while the node runs. */
+    /** A response with a file from the JAR. It is read into memory, as the JAR may be replaced while the node runs. */
     public static Response ofResource(String path, String contentType) {
         try (InputStream file = Response.class.getResourceAsStream(path)) {
             return new Response(

@@ -13,10 +13,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request is about, for the audit log, which has a line for each: a key, a range or a member, never a value.
+ * What a request is about: a key, a range or a member, never a value. The audit log has one line for each subject.
  *
- * @param fields of that line, named as everywhere in the API
- * @param isRead whether that part of the request changes nothing
+ * @param fields the fields of that line, named as everywhere in the API
+ * @param isRead whether this part of the request changes nothing
  */
 public record Subject(ObjectNode fields, boolean isRead) {
     private static final String RECORDS = "/v1/kv/";
@@ -25,11 +25,11 @@ public record Subject(ObjectNode fields, boolean isRead) {
     /** The subjects of a request whose path and query do not name them. */
     public static final AttachmentKey<Subjects> OF_BODY = AttachmentKey.create(Subjects.class);
 
-    /** Asked only when the request is recorded. */
+    /** Supplies a request's subjects. Called only when the request is recorded. */
     @FunctionalInterface
     public interface Subjects extends Supplier<List<Subject>> {}
 
-    /** For a request that is about no key, or every key. */
+    /** The subject of a request that is about no key, or every key. */
     public static Subject none() {
         return new Subject(Json.object(), false);
     }
@@ -67,9 +67,9 @@ public record Subject(ObjectNode fields, boolean isRead) {
     }
 
     /**
-     * What a transaction compares and does.
+     * The subjects of a transaction's comparisons and operations.
      *
-     * @param operations those that were done, or all where that is unknown
+     * @param operations the operations that were executed, or all if that is unknown
      */
     public static List<Subject> of(Command.Transaction transaction, List<Operation> operations) {
         List<Subject> subjects = new ArrayList<>();
@@ -84,7 +84,7 @@ public record Subject(ObjectNode fields, boolean isRead) {
         return new Subject(with(Json.object().put("op", operation), range), isRead);
     }
 
-    /** What a request is about: what its handler has said, or otherwise what its path or query names. */
+    /** The subjects of a request: those that its handler has set, or else what its path or query names. */
     public static List<Subject> of(HttpServerExchange exchange, String path) {
         Subjects named = exchange.getAttachment(OF_BODY);
         if (named != null) {
@@ -96,7 +96,7 @@ public record Subject(ObjectNode fields, boolean isRead) {
         return List.of(key.isEmpty() ? ofQuery(exchange.getQueryString()) : ofPath(key, isPrefix));
     }
 
-    /** A path without the key at its end. */
+    /** Returns a path without the key at its end. */
     public static String place(String path) {
         return PATHS_OF_KEYS.stream().filter(path::startsWith).findFirst().orElse(path);
     }

@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * Tokens in JSON.
  *
- * @param ttl as the client wrote it; empty for one that does not end
+ * @param ttl the TTL as the client wrote it; empty for a token that does not expire
  */
 public record TokenJson(String name, List<Permission> allow, long ttlMillis, String ttl) {
     private static final int MAX_NAME = 200;
@@ -36,7 +36,7 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
                 ttl == null ? "" : ttl);
     }
 
-    /** What a token is to allow from now on. */
+    /** Parses the permissions that are to replace those of a token. */
     public static List<Permission> parseAllowed(Request request) {
         JsonObject json = JsonObject.parse(request.body());
         json.requireOnly(Set.of("allow"));
@@ -82,10 +82,10 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
     }
 
     /**
-     * A token without its secret.
+     * Describes a token without its secret.
      *
      * @param allow see {@link Accounts#permissions}
-     * @param leftMillis how long it lasts on
+     * @param leftMillis the time until it expires
      */
     public static ObjectNode of(Token token, List<Permission> allow, long leftMillis) {
         ObjectNode json = of(token.id(), token.name(), allow);
@@ -99,7 +99,7 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
         return json;
     }
 
-    /** The same of a token that the store does not have: that of the configuration. */
+    /** Describes a token that is not in the store: the root token from the configuration. */
     public static ObjectNode of(Authorization authorization) {
         return of(authorization.caller().token(), authorization.caller().name(), authorization.allow());
     }

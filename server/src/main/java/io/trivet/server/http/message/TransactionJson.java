@@ -126,7 +126,7 @@ public final class TransactionJson {
         Set<ByteBuffer> prefixes = new HashSet<>();
         for (JsonObject json : list) {
             Operation operation = operation(json);
-            // Two records at the same prefix would have the same key.
+            // Two appends to the same prefix would create the same key.
             boolean isNew = operation instanceof Operation.Put put
                     ? keys.add(ByteBuffer.wrap(put.key()))
                     : !(operation instanceof Operation.Append append) || prefixes.add(ByteBuffer.wrap(append.prefix()));
@@ -219,12 +219,12 @@ public final class TransactionJson {
         return request.checkedContentType(type);
     }
 
-    /** What an operation's {@code op} is. */
+    /** The value of {@code op} for an operation. */
     static String name(Operation operation) {
         return Objects.requireNonNull(NAMES.get(operation.getClass()));
     }
 
-    /** @param clusterMillis the cluster's time, by which records end */
+    /** @param clusterMillis the cluster's time, from which remaining TTLs are computed */
     public static void write(JsonGenerator json, Outcome.Transacted done, long clusterMillis) throws IOException {
         json.writeStartObject();
         json.writeBooleanField("succeeded", done.succeeded());

@@ -11,18 +11,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * What the messages of a watch look like: server-sent events, or the same objects as lines of JSON. Who has received an {@code id} has
- * received everything up to that revision.
+ * Encodes the messages of a watch: server-sent events, or the same objects as lines of JSON. A client that has received
+ * an {@code id} has received everything up to that revision.
  *
- * @param events whether they are server-sent events
- * @param previous whether each change has the record before it
- * @param values whether records have their values
- * @param keys has the cluster's time, by which records end
+ * @param events whether to write server-sent events
+ * @param previous whether each change includes the previous record
+ * @param values whether records include their values
+ * @param keys supplies the cluster's time, from which remaining TTLs are computed
  */
 public record WatchFormat(boolean events, boolean previous, boolean values, KeyValueService keys) {
     private static final long NO_ID = -1;
 
-    /** A message is not longer, unless a single change is. */
+    /** The maximum size of a message, unless a single change is larger. */
     private static final int MAX_MESSAGE_BYTES = 1 << 20;
 
     /**
@@ -61,7 +61,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, KeyV
         list.writeBytes(json);
     }
 
-    /** A part of the first state. */
+    /** A part of the initial state. */
     public byte[] state(long revision, List<KeyChange> records) {
         ByteArrayOutputStream list = new ByteArrayOutputStream();
         records.forEach(record -> add(list, json(record)));
@@ -69,7 +69,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, KeyV
         return message("", NO_ID, begin, list.toByteArray(), "]}");
     }
 
-    /** The first state is complete. */
+    /** The message that says that the initial state is complete. */
     public byte[] synced(long revision) {
         ObjectNode json = Json.object();
         if (!events) {
@@ -78,7 +78,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, KeyV
         return message("synced", revision, json.put("revision", revision));
     }
 
-    /** Says that the client has to forget what it knows. */
+    /** The message that makes the client discard its state. */
     public byte[] reset() {
         return message("reset", NO_ID, events ? Json.object() : Json.object().put("reset", true));
     }
@@ -88,12 +88,12 @@ public record WatchFormat(boolean events, boolean previous, boolean values, KeyV
         return message("problem", NO_ID, events ? problem : Json.object().set("problem", problem));
     }
 
-    /** Says that there was nothing else up to this revision. */
+    /** The message that says that there were no other changes up to this revision. */
     public byte[] progress(long revision) {
         return events ? text("id: " + revision + "\n\n") : changes(revision, List.of(), false);
     }
 
-    /** Says that there is nothing to say before the first state is complete. */
+    /** The keep-alive message that is sent while the initial state is incomplete. */
     public byte[] alive(long revision) {
         return events ? text(":\n\n") : state(revision, List.of());
     }
@@ -135,7 +135,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, KeyV
         return message(event, id, "", Json.bytes(json), "");
     }
 
-    /** The JSON comes in three pieces, of which the middle one may be long. */
+    /** Frames a message whose JSON comes in three pieces, of which the middle one may be long. */
     private byte[] message(String event, long id, String begin, byte[] middle, String end) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(middle.length + 128);
         if (events) {
