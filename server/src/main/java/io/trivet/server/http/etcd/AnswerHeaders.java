@@ -5,7 +5,7 @@ import io.trivet.server.service.ClusterService;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** Makes the header that each answer of etcd's API has. Thread-safe. */
+/** Builds the header that every response of etcd's API has. Thread-safe. */
 final class AnswerHeaders {
     private final long clusterId;
     private final long memberId;
@@ -17,7 +17,7 @@ final class AnswerHeaders {
         this.cluster = cluster;
     }
 
-    /** The number by which etcd's clients know a member. */
+    /** The numeric ID by which etcd's clients know a member. */
     static long memberId(String clusterId, String nodeId) {
         return number(clusterId + "/" + nodeId);
     }
@@ -26,12 +26,12 @@ final class AnswerHeaders {
         return UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
     }
 
-    /** With the revision that this node has now, for an answer that is not about records. */
+    /** A header with this node's current revision, for a response that is not about records. */
     ResponseHeader now() {
         return at(cluster.own().revision());
     }
 
-    /** @param revision that of the write, or of the state that was read: never one taken afterwards */
+    /** @param revision the revision of the write, or of the state that was read; never one taken afterwards */
     ResponseHeader at(long revision) {
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterId)

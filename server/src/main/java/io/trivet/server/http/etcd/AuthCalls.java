@@ -31,8 +31,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code etcdserverpb.Auth}: turns authentication on and off, and logs clients in. {@link UserCalls} and {@link RoleCalls} have the
- * rest. A user is a token whose secret follows from a password; the name and the secret of any other token do as well.
+ * {@code etcdserverpb.Auth}: turns authentication on and off, and logs clients in. {@link UserCalls} and
+ * {@link RoleCalls} have the rest. A user is a token whose secret is derived from a password; any other token can log
+ * in with its name and secret.
  */
 final class AuthCalls {
     static final EtcdService AUTH = new EtcdService("etcdserverpb.Auth", "/v3/auth/", Rule.ADMIN, EtcdApi.REST);
@@ -88,7 +89,10 @@ final class AuthCalls {
         return new AccountChange.Enable(true);
     }
 
-    /** A node with a root token of its own would stay closed, and others would be open. */
+    /**
+     * Refused if this node has a root token in its configuration: it would keep requiring tokens, while other nodes
+     * would not.
+     */
     private @Nullable AccountChange disable(Accounts all) {
         if (authenticator.isConfigured()) {
             throw new GrpcStatus(

@@ -33,7 +33,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code etcdserverpb.Cluster} and {@code etcdserverpb.Maintenance}, as far as clients have use for them, and gRPC's question whether a node serves. */
+/**
+ * {@code etcdserverpb.Cluster} and {@code etcdserverpb.Maintenance}, as far as clients need them, and gRPC's health
+ * check.
+ */
 final class ClusterCalls {
     static final EtcdService MAINTENANCE =
             new EtcdService("etcdserverpb.Maintenance", "/v3/maintenance/", Rule.OPERATE, EtcdApi.REST);
@@ -54,7 +57,7 @@ final class ClusterCalls {
     }
 
     void addTo(EtcdMethods methods) {
-        // Some clients ask who the members are before they log in.
+        // Some clients list the members before they log in.
         EtcdService members = new EtcdService("etcdserverpb.Cluster", "/v3/cluster/", Rule.OPEN, EtcdApi.REST);
         methods.add(members.read("MemberList", "member/list"), MemberListRequest.getDefaultInstance(), this::members);
         EtcdService state = MAINTENANCE.with(Rule.ANY_TOKEN);
@@ -125,7 +128,10 @@ final class ClusterCalls {
         return CompletableFuture.completedFuture(answer.build());
     }
 
-    /** Alarms begin and end with the lack of disk space, or with damage. So to end one succeeds without effect, and to begin one is refused. */
+    /**
+     * Alarms are raised and cleared automatically, by a lack of disk space or by corruption. So disarming one succeeds
+     * without effect, and activating one is refused.
+     */
     private CompletableFuture<AlarmResponse> alarms(Request request, AlarmRequest asked) {
         if (asked.getAction() == AlarmAction.ACTIVATE) {
             throw EtcdErrors.ALARMS_ARE_AUTOMATIC.exception();

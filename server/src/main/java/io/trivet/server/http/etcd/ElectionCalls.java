@@ -25,7 +25,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** {@code v3electionpb.Election}: the first in a {@link KeyQueue} leads. */
+/** {@code v3electionpb.Election}: the first client in a {@link KeyQueue} is the leader. */
 final class ElectionCalls {
     private final KeyQueue queue;
     private final WatchService watches;

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /** etcd's API on one screen. */
 public final class EtcdApi {
-    /** The HTTP status that says how a request was refused, where the answer has another: over gRPC it is always 200. */
+    /**
+     * The HTTP status that says how a request was refused, where the response has a different one: over gRPC it is
+     * always 200.
+     */
     public static final AttachmentKey<Integer> REFUSAL = AttachmentKey.create(Integer.class);
 
     private static final HttpString TOKEN = new HttpString("token");
@@ -38,7 +41,7 @@ public final class EtcdApi {
 
     private static final int LATE = 408;
 
-    /** What a message has beside keys and values. */
+    /** The bytes allowed in a message in addition to its keys and values. */
     static final int REST = 4096;
 
     private EtcdApi() {}
@@ -67,7 +70,7 @@ public final class EtcdApi {
         MissingCalls.addTo(methods);
     }
 
-    /** Whether a path is one of etcd's API: those of gRPC begin with the name of a service, which has a dot. */
+    /** Whether a path belongs to etcd's API. gRPC paths begin with the name of a service, which contains a dot. */
     public static boolean has(String path) {
         return path.startsWith(GATEWAY) || path.startsWith(OLD_GATEWAY) || isGrpc(path);
     }
@@ -82,7 +85,7 @@ public final class EtcdApi {
         return dot > 0 && dot < path.indexOf('/', 1);
     }
 
-    /** How failures of a request are told. */
+    /** The format in which a request's failures are reported. */
     public static ErrorFormat errors(HttpServerExchange exchange, String path) {
         return (failure, write) -> {
             GrpcStatus status = EtcdErrors.status(failure, credentials(exchange) != null);
@@ -98,7 +101,10 @@ public final class EtcdApi {
         };
     }
 
-    /** Whether the client has not sent its message in time. It is told of overload, for lack of a better code, but that is not what happened. */
+    /**
+     * Whether the client has not sent its message in time. For lack of a better code it receives an overload error,
+     * although there was no overload.
+     */
     private static boolean isLate(Throwable failure) {
         return failure instanceof ProblemException && ErrorAnswers.of(failure).status() == LATE;
     }

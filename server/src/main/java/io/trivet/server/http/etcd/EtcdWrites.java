@@ -15,7 +15,7 @@ import io.trivet.statemachine.outcome.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The writes of etcd's API, which knows neither idempotency keys nor locks that guard a write. Thread-safe. */
+/** The writes of etcd's API, which has neither idempotency keys nor locks that guard a write. Thread-safe. */
 final class EtcdWrites {
     private final ClientWrites writes;
     private final ClusterService cluster;
@@ -25,7 +25,7 @@ final class EtcdWrites {
         this.cluster = cluster;
     }
 
-    /** Has a command applied. What it could not do is a failure. */
+    /** Applies a command. The future fails if the command was not possible. */
     CompletableFuture<Outcome> write(Request request, Command command) {
         request.setSubjects(() -> subjects(command));
         return inTurn(request, command).thenApply(ErrorAnswers::requirePossible);
@@ -42,7 +42,7 @@ final class EtcdWrites {
                 .thenApply(ended -> (Outcome.Transacted) ErrorAnswers.requirePossible(ended));
     }
 
-    /** The same, but what it could not do is an outcome. */
+    /** Like {@link #transact}, but reports an impossible transaction as an outcome, not as a failure. */
     CompletableFuture<Outcome> outcome(Request request, Command.Transaction transaction) {
         return outcome(request, transaction, Consistency.LINEARIZABLE);
     }
@@ -53,7 +53,8 @@ final class EtcdWrites {
         if (!transaction.isWrite()) {
             return writes.transact(request, transaction.inProtobuf(), consistency);
         }
-        // Below this level not all members understand how a transaction is answered, and answers are smaller.
+        // Below this level not all members understand a transaction's response format, and the limit for responses is
+        // lower.
         Command.Transaction whole = cluster.hasLevel(Level.FOURTH_RELEASE) ? transaction.inProtobuf() : transaction;
         Command.Transaction silent = whole.withoutElse();
         boolean readsOtherwise = whole.otherwise().stream().noneMatch(Operation::isWrite);
@@ -63,8 +64,9 @@ final class EtcdWrites {
     }
 
     /**
-     * Kubernetes updates a record if it has not changed, and reads it otherwise. What reads needs a log entry of its own, so the read is
-     * left out at first. If the comparisons do not hold, nothing was changed, and the whole transaction follows.
+     * Tries a transaction without its else branch first. Kubernetes updates a record if it has not changed, and reads
+     * it otherwise. A transaction that reads needs its own log entry, so the read is left out at first. If the
+     * comparisons do not hold, nothing was changed, and the whole transaction follows.
      */
     private CompletableFuture<Outcome> writeSilently(
             Request request, Command.Transaction whole, Command.Transaction silent) {
@@ -76,8 +78,8 @@ final class EtcdWrites {
     }
 
     /**
-     * Proposes a write behind the tasks that its connection's thread has already. One of them may begin a watch that the client has
-     * asked for just before, and which has to tell of this write.
+     * Proposes a write after the tasks that are already queued on its connection's thread. One of them may start a
+     * watch that the client requested just before, and that must report this write.
      */
     private CompletableFuture<Outcome> inTurn(Request request, Command command) {
         return CompletableFuture.completedFuture(command)
@@ -86,12 +88,12 @@ final class EtcdWrites {
                         task -> Threads.execute(request.executor(), task));
     }
 
-    /** Requires that the caller may read all keys that a lease has. */
+    /** Requires that the caller may read all keys of a lease. */
     CompletableFuture<Void> requireReadOfLease(Request request, long lease) {
         return writes.requireReadOfLease(request, lease);
     }
 
-    /** For the audit log. */
+    /** The subjects of a command, for the audit log. */
     private static List<Subject> subjects(Command command) {
         if (command instanceof Command.Put put) {
             return List.of(Subject.ofKey(put.key()));

@@ -23,7 +23,10 @@ import java.security.MessageDigest;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** {@code Maintenance/HashKV}: a checksum of all records at a revision, which equal replicas agree on. It is not etcd's number. */
+/**
+ * {@code Maintenance/HashKV}: a checksum of all records at a revision, which equal replicas agree on. It differs from
+ * the hash that etcd computes.
+ */
 final class HashCall {
 
     private final ListService lists;
@@ -43,7 +46,7 @@ final class HashCall {
                 this::hash);
     }
 
-    /** A node that can catches up first, so that all have the same revision when no client writes. */
+    /** Catches up first if the node can, so that all nodes have the same revision while no client writes. */
     private CompletableFuture<HashKVResponse> hash(Request request, HashKVRequest asked) {
         return cluster.readiness().ok()
                 ? LeaderNeed.freshIfPossible(request, consistency -> hash(request, asked, consistency))
@@ -75,7 +78,7 @@ final class HashCall {
                         .build());
     }
 
-    /** A cryptographic one, as sums of CRCs would hide values that two keys have swapped. */
+    /** A cryptographic checksum of a record. A sum of CRCs would not detect two keys that have swapped their values. */
     private static long checksum(ListResult.Found record) {
         RecordFields fields = record.fields();
         MessageDigest digest = Sha256.digest();

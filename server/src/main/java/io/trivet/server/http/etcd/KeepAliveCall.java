@@ -52,6 +52,6 @@ final class KeepAliveCall implements StreamedCall<LeaseKeepAliveRequest> {
 
     @Override
     public void closed() {
-        // what is being renewed stays renewed
+        // renewals in flight still take effect
     }
 }

@@ -37,16 +37,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The queue for a lock or an election, as etcd's clients keep it: each has a key below the same name, which ends with its lease, and it is the
- * turn of the one that was created first. So those who queue through a client and those who ask the server for it are in the same queue.
+ * The queue for a lock or an election, as etcd's client libraries keep it. Each client has a key below the same name,
+ * attached to its lease, and the key that was created first has its turn. So clients that queue through a library and
+ * clients that use the server's API share one queue.
  */
 final class KeyQueue {
-    /** For a client without a lease of its own. */
+    /** The TTL of the lease that is granted to a client without one. */
     private static final long LEASE_SECONDS = 60;
 
     private static final Duration LONGEST_WAIT = Duration.ofDays(365);
 
-    /** How soon a question is asked again for which the cluster had no leader. */
+    /** The delay before a read is retried that failed for lack of a leader. */
     private static final Duration RETRY = Duration.ofMillis(500);
 
     private static final byte[] SLASH = {'/'};
@@ -59,11 +60,11 @@ final class KeyQueue {
     /**
      * A place in a queue.
      *
-     * @param createRevision that of its record
-     * @param revision the store's when the place was taken, or after the last wait
+     * @param createRevision the create revision of its record
+     * @param revision the store's revision when the place was taken, or after the last wait
      */
     record QueueEntry(byte[] name, byte[] key, long createRevision, long lease, long revision) {
-        /** The same place after a wait, when the store was at a revision. */
+        /** Returns a copy with the store's revision after a wait. */
         private QueueEntry after(long later) {
             return new QueueEntry(name, key, createRevision, lease, later);
         }
@@ -76,16 +77,17 @@ final class KeyQueue {
         this.writes = writes;
     }
 
-    /** The keys of all who queue for a name. */
+    /** The keys of all clients that queue for a name. */
     static KeyRange keys(byte[] name) {
         return KeyRange.ofPrefix(Bytes.concat(name, SLASH));
     }
 
     /**
-     * Takes a place, or finds the one that the lease has, and completes once it is its turn. If the client leaves before, the place is given up.
+     * Joins the queue, or finds the lease's existing entry, and completes once it is that entry's turn. If the client
+     * disconnects before that, the entry is removed.
      *
-     * @param lease with which it ends; 0 for a new one
-     * @param value of its record
+     * @param lease the lease to which the entry is attached; 0 for a new one
+     * @param value the value of the entry's record
      */
     CompletableFuture<QueueEntry> awaitTurn(Request request, ByteString name, long lease, byte[] value) {
         WaitingClient client = request.waitingClient();
@@ -95,7 +97,10 @@ final class KeyQueue {
                         .exceptionallyCompose(failure -> giveUp(request, entry, failure)));
     }
 
-    /** The clients behind would otherwise wait for one that has left, as long as its lease lives. */
+    /**
+     * Removes the entry after a failure. Otherwise the clients after it would wait for one that has left, until its
+     * lease expires.
+     */
     private CompletableFuture<QueueEntry> giveUp(Request request, QueueEntry entry, Throwable failure) {
         return leave(request, entry).handle((left, failed) -> failure).thenCompose(CompletableFuture::failedFuture);
     }
@@ -144,8 +149,8 @@ final class KeyQueue {
     }
 
     /**
-     * Asks again for as long as the cluster has no leader: a client that waits for its turn keeps its place, and would only
-     * have to queue again.
+     * Retries a read for as long as the cluster has no leader: a client that waits for its turn keeps its place, and
+     * would only have to queue again.
      */
     private <T> CompletableFuture<T> answered(Supplier<CompletableFuture<T>> question, WaitingClient client) {
         return question.get().exceptionallyCompose(failure -> {
@@ -158,7 +163,10 @@ final class KeyQueue {
         });
     }
 
-    /** Completes when the record before is gone, or the client is. This node hears of it without a leader too. */
+    /**
+     * Completes when the preceding record is deleted, or the client has disconnected. This node notices that even
+     * without a leader.
+     */
     private CompletableFuture<KvRead> awaitEnd(Request request, Found before, WaitingClient client) {
         long created = before.fields().createRevision();
         return waits.read(
@@ -170,7 +178,7 @@ final class KeyQueue {
                 request.executor());
     }
 
-    /** The lease may have ended while it waited. */
+    /** Checks that the entry still exists: its lease may have expired during the wait. */
     private CompletableFuture<QueueEntry> requireOwn(Request request, QueueEntry entry, WaitingClient client) {
         KeyRange own = KeyRange.ofKey(entry.key());
         return answered(() -> lists.select(own, RangeFilter.ALL, fresh(request), request.executor()), client)
@@ -188,13 +196,13 @@ final class KeyQueue {
         return ReadOptions.linearizable(request.limits().maxTimeout());
     }
 
-    /** Writes another value at a place. It does not succeed if the place was lost before. */
+    /** Replaces the value of an entry. The transaction does not succeed if the entry is gone. */
     CompletableFuture<Outcome.Transacted> change(Request request, QueueEntry entry, byte[] value) {
         Lifetime lifetime = new Lifetime.OfLease(entry.lease());
         return ifHeld(request, entry, new Operation.Put(entry.key(), value, KvCalls.CONTENT_TYPE, lifetime));
     }
 
-    /** Gives a place up. */
+    /** Removes an entry from the queue. */
     CompletableFuture<Outcome.Transacted> leave(Request request, QueueEntry entry) {
         return ifHeld(request, entry, new Operation.Delete(entry.key()));
     }
@@ -206,7 +214,7 @@ final class KeyQueue {
         return writes.write(request, transaction).thenApply(Outcome.Transacted.class::cast);
     }
 
-    /** The first in a queue, if there is one. */
+    /** Reads the first entry of a queue, if there is one. */
     CompletableFuture<ListService.Selected> first(Request request, ByteString name) {
         KeyRange keys = keys(name.toByteArray());
         request.authorization().require(Access.READ, keys);

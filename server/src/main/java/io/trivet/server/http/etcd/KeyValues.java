@@ -9,13 +9,13 @@ import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.RecordFields;
 
-/** Keys, ranges and records as etcd's messages have them. Stateless. */
+/** Converts keys, ranges and records to and from etcd's messages. Stateless. */
 final class KeyValues {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
     private KeyValues() {}
 
-    /** A record whose array is not changed any more. */
+    /** Converts a record without copying its arrays, which must not change afterwards. */
     static KeyValue of(byte[] key, KeyRecord record) {
         return of(key, RecordFields.of(record));
     }
@@ -31,7 +31,7 @@ final class KeyValues {
                 .build();
     }
 
-    /** A key that the client has given, which must be one. */
+    /** Checks that a client's key is neither empty nor too long, and returns it. */
     static byte[] key(Request request, ByteString key) {
         if (key.isEmpty()) {
             throw EtcdErrors.EMPTY_KEY.exception();
@@ -41,7 +41,9 @@ final class KeyValues {
         return key.toByteArray();
     }
 
-    /** A range that the client has given. Its bounds may be longer than a key can be: such a key is simply absent. */
+    /**
+     * Checks and converts a client's range. Its bounds may be longer than the maximum key: such a key is simply absent.
+     */
     static KeyRange checkedRange(ByteString key, ByteString end) {
         if (key.isEmpty()) {
             throw EtcdErrors.EMPTY_KEY.exception();
@@ -49,7 +51,7 @@ final class KeyValues {
         return range(key, end);
     }
 
-    /** A value that the client has given. */
+    /** Checks the size of a client's value, and returns it. */
     static byte[] value(Request request, ByteString value) {
         if (value.size() > request.limits().maxValueBytes()) {
             throw EtcdErrors.TOO_LARGE.exception();
@@ -57,12 +59,12 @@ final class KeyValues {
         return value.toByteArray();
     }
 
-    /** The same for a watch, where no key stands for the first of all. */
+    /** Converts the range of a watch, in which an empty key means the smallest possible key. */
     static KeyRange watched(ByteString key, ByteString end) {
         return range(key.isEmpty() ? ALL : key, end);
     }
 
-    /** One key where there is no end; a zero byte as the end stands for all that follow. */
+    /** Converts a range. An empty end means a single key; a zero byte as the end means all keys from the start on. */
     static KeyRange range(ByteString key, ByteString end) {
         byte[] start = key.toByteArray();
         if (end.isEmpty()) {

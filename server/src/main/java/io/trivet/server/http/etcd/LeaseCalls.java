@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** {@code etcdserverpb.Lease}. */
 final class LeaseCalls {
 
-    /** etcd gives no shorter ones, as they would not outlast an election. */
+    /** The minimum TTL. etcd grants no shorter leases, as they would not outlast an election. */
     private static final long MIN_SECONDS = 2;
 
     private static final long MAX_SECONDS = 9_000_000_000L;
@@ -106,7 +106,7 @@ final class LeaseCalls {
         return id;
     }
 
-    /** @param id that the client has chosen; 0 to have it chosen */
+    /** @param id the ID that the client has chosen; 0 lets the store choose */
     static Command grant(long id, long seconds) {
         return new Command.GrantLease(id, TimeUnit.SECONDS.toMillis(seconds), seconds + "s");
     }
@@ -119,8 +119,9 @@ final class LeaseCalls {
     }
 
     /**
-     * The answer for a lease that has ended has no time: that is how clients learn of it. A lease that the client may not renew
-     * gets the same answer, because a failure would end the renewals of all other leases on the stream.
+     * Renews a lease. If it has expired or was revoked, the response has no TTL: that is how clients learn of it. A
+     * lease that the client may not renew gets the same response, because a failure would stop the renewals of all
+     * other leases on the stream.
      */
     private CompletableFuture<LeaseKeepAliveResponse> renew(Request request, LeaseKeepAliveRequest asked) {
         return CompletableFuture.completedFuture(asked.getID())

@@ -32,8 +32,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer to a {@link RangeRequest} that may be too long for memory: it is read and encoded part by part, while the client takes it. The
- * parts are messages of their own, and merged they are the answer. In protobuf that is to write one behind the other.
+ * The result of a {@link RangeRequest} that may be too long for memory: it is read and encoded part by part, while the
+ * client receives it. Each part is a message of its own, and merged they form the response. In protobuf, merging is
+ * concatenation.
  */
 final class LongRange implements RangeAnswer {
 
@@ -41,7 +42,10 @@ final class LongRange implements RangeAnswer {
     private final RangeReader reader;
     private final KeptParts<Position> kept;
 
-    /** Those that were read to find out whether the answer is short. Emptied when the answer begins, as their memory is not counted. */
+    /**
+     * The parts that were read to find out whether the response is short. Cleared when the response begins, as their
+     * memory is not counted.
+     */
     private final List<Part> first = new ArrayList<>();
 
     /** Null until the last part was read. */
@@ -51,9 +55,9 @@ final class LongRange implements RangeAnswer {
      * What all long ranges of a node share.
      *
      * @param executor reads their parts
-     * @param memory for their {@link KeptParts}
-     * @param headers makes the header for a revision
-     * @param timeout for reading all of a range before it is sent
+     * @param memory holds their {@link KeptParts}
+     * @param headers builds the header for a revision
+     * @param timeout the limit for reading a whole range before it is sent
      */
     record Context(Executor executor, PartMemory memory, LongFunction<ResponseHeader> headers, Duration timeout) {}
 
@@ -63,7 +67,7 @@ final class LongRange implements RangeAnswer {
         this.kept = new KeptParts<>(context.memory());
     }
 
-    /** Reads all of a short answer, or the beginning of a long one. */
+    /** Reads all of a short result, or the beginning of a long one. */
     static RangeAnswer read(RangeReader reader, Context context) {
         LongRange range = new LongRange(context, reader);
         List<Found> records = new ArrayList<>();
@@ -80,7 +84,10 @@ final class LongRange implements RangeAnswer {
         return range;
     }
 
-    /** One message. Its length comes before it, so all rows are read before it is sent, but no long values. Rows that cannot be kept meanwhile are read twice. */
+    /**
+     * Sends the range as one message. Its length comes first, so all rows are read before it is sent, though without
+     * their long values. Rows that cannot be kept meanwhile are read twice.
+     */
     @Override
     public CompletableFuture<Response> overGrpc() {
         long firstBytes = first.stream().mapToLong(this::keep).sum();
@@ -90,7 +97,7 @@ final class LongRange implements RangeAnswer {
                 .thenApply(rest -> {
                     long length = firstBytes + rest;
                     if (length > Integer.MAX_VALUE) {
-                        throw EtcdErrors.TOO_LARGE.exception(); // for clients, too
+                        throw EtcdErrors.TOO_LARGE.exception(); // too large for clients, too
                     }
                     return EtcdMethods.overGrpc(
                             new Parts(part -> of(part).fields(), fields -> withHeader(fields, (int) length)),
@@ -116,13 +123,13 @@ final class LongRange implements RangeAnswer {
         return bytes;
     }
 
-    /** A message for each part. */
+    /** Sends each part as a message of its own. */
     @Override
     public Response inMessages() {
         return EtcdMethods.overGrpc(withoutLength(part -> of(part).inStream()), context.executor());
     }
 
-    /** One object. The header comes behind the records. */
+    /** Sends the range as one JSON object, with the header after the records. */
     @Override
     public Response inJson() {
         return new Response(
@@ -144,7 +151,7 @@ final class LongRange implements RangeAnswer {
         return (separator + records + behind).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Begins anew, without reading ahead. */
+    /** Restarts at the first record, without reading ahead. */
     private Body.Parts withoutLength(Function<Part, byte[]> encoding) {
         first.clear();
         return new Parts(encoding, UnaryOperator.identity());
@@ -154,7 +161,10 @@ final class LongRange implements RangeAnswer {
         return new RangePart(part.records(), part.isLast() ? end() : null);
     }
 
-    /** The same each time, also after an election: the length of the message counts on it. */
+    /**
+     * The trailing fields. They are built once and must not change, even after an election: the length of the message
+     * depends on them.
+     */
     private RangePart.End end() {
         if (end == null) {
             end = new RangePart.End(context.headers().apply(reader.newest()), reader.hasMore(), reader.count());
@@ -167,7 +177,7 @@ final class LongRange implements RangeAnswer {
         reader.close();
     }
 
-    /** Sends the parts that were kept, and then reads on behind the last of them. */
+    /** Sends the parts that were kept, and then continues reading after the last of them. */
     private final class Parts implements Body.Parts {
         private final Function<Part, byte[]> encoding;
         private final UnaryOperator<byte[]> beginning;
@@ -176,7 +186,7 @@ final class LongRange implements RangeAnswer {
         /** Where the last part began. */
         private Position before = position;
 
-        /** @param beginning changes the first part */
+        /** @param beginning transforms the first part */
         Parts(Function<Part, byte[]> encoding, UnaryOperator<byte[]> beginning) {
             this.encoding = encoding;
             this.beginning = beginning;
@@ -208,7 +218,7 @@ final class LongRange implements RangeAnswer {
             return new Encoded<>(part, outline.behind());
         }
 
-        /** The client reads nothing, so the kept parts go too. */
+        /** Also discards the kept parts, as the client reads nothing. */
         @Override
         public boolean back() {
             kept.forget();

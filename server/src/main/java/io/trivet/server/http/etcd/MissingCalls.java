@@ -7,7 +7,7 @@ import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import java.util.Map;
 
-/** The calls of etcd's API that Trivet has a command of its own for. They are refused with its name. */
+/** The calls of etcd's API for which Trivet has its own command. They are refused with that command's name. */
 final class MissingCalls {
     private static final String MEMBERS = "members are changed by trivet member";
 

@@ -17,9 +17,12 @@ import io.trivet.statemachine.command.Permission.Access;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** {@code v3electionpb.Election/Observe}: tells who leads, and each change of it. Of changes that follow quickly it tells the last. */
+/**
+ * {@code v3electionpb.Election/Observe}: reports the current leader, and each change of it. Of changes in quick
+ * succession it reports only the last.
+ */
 final class ObserveCall implements StreamedCall<LeaderRequest> {
-    /** How soon to look again after the cluster had no leader of its own. */
+    /** The delay before a read is retried that failed because the cluster had no Raft leader. */
     private static final Duration RETRY = Duration.ofMillis(500);
 
     private final Request request;
@@ -34,10 +37,10 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
     private @Nullable Watch watch;
     private @Nullable LeaderResponse next;
 
-    /** The revision of the record that was told last. */
+    /** The mod revision of the record that was sent last. */
     private long lastTold;
 
-    /** Whether a message has found no memory. It is read again once there is some. */
+    /** Whether a message was dropped for lack of memory. It is read again once there is some. */
     private boolean wasDropped;
 
     private boolean isReading;
@@ -84,7 +87,7 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
         }
     }
 
-    /** Finds out who leads now, as something has changed. */
+    /** Reads the current leader, as something has changed. */
     private void read() {
         LeaderRequest of = asked;
         if (isReading || isClosed || of == null) {

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An encoded {@link RangePart} without its long values, which is short enough to be kept until the client takes the part. Its bytes are the
- * number of gaps, the gaps, and what is between them. Stateless.
+ * An encoded {@link RangePart} without its long values, which is short enough to be kept until the client can receive
+ * the part. Its bytes are the number of gaps, the gaps, and what is between them. Stateless.
  */
 final class PartOutline {
     private static final int GAP_BYTES = Long.BYTES + 3 * Integer.BYTES;
@@ -22,7 +22,7 @@ final class PartOutline {
         return Integer.BYTES + gaps * GAP_BYTES;
     }
 
-    /** @param gaps in order, each at its place in the whole part */
+    /** @param gaps in order, each with its offset in the whole part */
     static void writeHead(List<Gap> gaps, byte[] outline) {
         ByteBuffer out = ByteBuffer.wrap(outline).putInt(gaps.size());
         for (Gap gap : gaps) {
@@ -34,7 +34,7 @@ final class PartOutline {
         }
     }
 
-    /** The whole part; null if the reader does not have its values any more. */
+    /** Fills in the values, and returns the whole part; null if the reader no longer has them. */
     static byte @Nullable [] fill(byte[] outline, RangeReader reader) {
         ByteBuffer in = ByteBuffer.wrap(outline);
         List<Gap> gaps = new ArrayList<>();

@@ -5,17 +5,20 @@ import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.message.Response;
 import java.util.concurrent.CompletableFuture;
 
-/** The answer to a {@link RangeRequest}: a message in memory, or a {@link LongRange}. Only one of its methods is called, once. */
+/**
+ * The result of a {@link RangeRequest}: a message in memory, or a {@link LongRange}. Only one of its methods is called,
+ * once.
+ */
 interface RangeAnswer {
-    /** One message. */
+    /** Encodes the result as one gRPC message. */
     CompletableFuture<Response> overGrpc();
 
-    /** One message, or several that are its parts. */
+    /** Encodes the result as a gRPC stream of one or more messages. */
     Response inMessages();
 
     Response inJson();
 
-    /** A short one. */
+    /** A result that is short enough to be held in memory. */
     record InMemory(RangePart whole) implements RangeAnswer {
         @Override
         public CompletableFuture<Response> overGrpc() {

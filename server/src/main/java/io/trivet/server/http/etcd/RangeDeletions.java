@@ -18,7 +18,10 @@ import java.util.concurrent.Semaphore;
 
 /** Deletes the records of ranges: at one revision, or in steps where they are too many for that. Thread-safe. */
 final class RangeDeletions {
-    /** Each has the keys of a step in memory, and goes on when its client has left. */
+    /**
+     * The limit of concurrent stepwise deletions. Each holds the keys of a step in memory, and continues after its
+     * client has disconnected.
+     */
     private static final int MAX_IN_STEPS = 16;
 
     private final Services services;
@@ -31,8 +34,8 @@ final class RangeDeletions {
     }
 
     /**
-     * Completes with the last revision and how many records there were. The request's timeout ends the wait for the first outcome,
-     * and the longest timeout that for the steps. Neither ends the deletion.
+     * Completes with the last revision and the number of deleted records. The request's timeout limits the wait for the
+     * first outcome, and the maximum timeout limits the wait for the steps. Neither stops the deletion.
      */
     CompletableFuture<Outcome.RecordsDeleted> delete(Request request, KeyRange range) {
         Request patient = request.withTimeout(request.limits().maxTimeout());

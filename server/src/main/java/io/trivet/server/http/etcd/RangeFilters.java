@@ -8,7 +8,7 @@ import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.command.RangeFilter.Order;
 import io.trivet.statemachine.command.RangeFilter.Target;
 
-/** Which records a {@link RangeRequest} wants. Stateless. */
+/** Converts the options of a {@link RangeRequest} to a filter. Stateless. */
 final class RangeFilters {
     private RangeFilters() {}
 
@@ -45,7 +45,7 @@ final class RangeFilters {
         };
     }
 
-    /** Whether a single record would be told whole, if it exists. */
+    /** Whether the filter returns a single record in full, if it exists. */
     static boolean isWholeRecord(RangeFilter filter) {
         return !filter.keysOnly()
                 && !filter.countOnly()

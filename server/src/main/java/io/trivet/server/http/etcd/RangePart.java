@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link RangeResponse}, or a part of one. It writes the bytes that protobuf would write for {@link #message}, but straight from the rows,
- * because making a {@link KeyValue} of each record takes longer than reading it.
+ * A {@link RangeResponse}, or a part of one. It writes the bytes that protobuf would write for {@link #message}, but
+ * straight from the rows, because building a {@link KeyValue} of each record takes longer than reading it.
  */
 final class RangePart {
     /** The numbers of all fields are below 16. */
@@ -33,13 +33,16 @@ final class RangePart {
 
     private final int length;
 
-    /** How many records are {@link Unread}, and the length of their values. With any, only the {@link #outline} can be made. */
+    /**
+     * How many records are {@link Unread}, and the length of their values. If there are any, only the {@link #outline}
+     * can be built.
+     */
     private int unread;
 
     private int unreadBytes;
 
     /**
-     * What an answer has beside its records.
+     * The fields of a response other than its records.
      *
      * @param more whether the limit has left out some records
      * @param count how many records the range has
@@ -72,12 +75,12 @@ final class RangePart {
         return message.build();
     }
 
-    /** How many bytes the fields take. */
+    /** The encoded size of the fields, in bytes. */
     int length() {
         return length;
     }
 
-    /** The fields alone. Those of all parts, one behind the other, are the message. */
+    /** Encodes the fields without framing. The fields of all parts, concatenated, form the message. */
     byte[] fields() {
         return write(new byte[length], 0, false);
     }
@@ -100,12 +103,12 @@ final class RangePart {
         return write(outline, PartOutline.headBytes(unread), false);
     }
 
-    /** A whole message of gRPC. */
+    /** Encodes the part as a complete gRPC message. */
     byte[] overGrpc() {
         return write(GrpcMessages.begin(length, length), GrpcMessages.HEADER_BYTES, false);
     }
 
-    /** The same inside a {@link RangeStreamResponse}. */
+    /** Encodes the part as a complete gRPC message, wrapped in a {@link RangeStreamResponse}. */
     byte[] inStream() {
         int outer = withLength(length);
         return write(GrpcMessages.begin(outer, outer), GrpcMessages.HEADER_BYTES, true);
@@ -183,7 +186,7 @@ final class RangePart {
         return number == 0 ? 0 : TAG_BYTES + CodedOutputStream.computeUInt64SizeNoTag(number);
     }
 
-    /** What a field of so many bytes takes, with its tag and its length. */
+    /** The size of a field with this many bytes of content, including its tag and its length. */
     private static int withLength(int bytes) {
         return TAG_BYTES + CodedOutputStream.computeUInt32SizeNoTag(bytes) + bytes;
     }

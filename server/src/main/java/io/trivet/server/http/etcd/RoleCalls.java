@@ -155,10 +155,10 @@ final class RoleCalls {
     }
 
     private static KeyRange keys(Permission permission) {
-        return Objects.requireNonNull(permission.keys()); // roles are about keys alone
+        return Objects.requireNonNull(permission.keys()); // roles have only permissions for keys
     }
 
-    /** Users may ask for the roles that they have. */
+    /** Returns a role. Users may read their own roles. */
     private CompletableFuture<AuthRoleGetResponse> get(Request request, AuthRoleGetRequest asked) {
         return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
             Token caller = all.tokens().get(request.authorization().caller().token());

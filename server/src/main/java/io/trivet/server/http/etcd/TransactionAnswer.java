@@ -12,9 +12,12 @@ import io.trivet.statemachine.outcome.OperationResult.Item;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.List;
 
-/** Tells what a transaction did. One for each. */
+/** Builds the response to a transaction from its results. One instance per transaction. */
 final class TransactionAnswer {
-    /** The revision that the next operation has read or written: that before the transaction, until one has changed something. */
+    /**
+     * The revision that the next operation has read or written: the one before the transaction, until an operation has
+     * changed something.
+     */
     private long revision;
 
     private final long last;

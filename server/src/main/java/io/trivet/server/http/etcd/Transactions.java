@@ -23,11 +23,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Translates what etcd's clients want to change into operations of the store. One for each request. */
+/** Translates etcd's write requests into operations of the store. One instance per request. */
 final class Transactions {
     private final Request request;
 
-    /** How many more comparisons and operations there may be, over all levels. */
+    /** How many more comparisons and operations there may be, over all nesting levels. */
     private long partsLeft;
 
     Transactions(Request request) {
@@ -35,7 +35,7 @@ final class Transactions {
     }
 
     /**
-     * @param memory limits all levels together, though never to less than the three lists of one
+     * @param memory limits all nesting levels together, though never to less than the three full lists of one level
      * @throws StatusException when the transaction is not valid
      */
     Command.Transaction transaction(TxnRequest asked, MemoryBudget memory) {
@@ -46,7 +46,10 @@ final class Transactions {
         return whole;
     }
 
-    /** @param allowed as in etcd, the longest list of a level counts against it, and each nested transaction gets the rest */
+    /**
+     * @param allowed the limit of operations; as in etcd, the longest list of a level counts against it, and each
+     *     nested transaction gets the rest
+     */
     private Command.Transaction translated(TxnRequest asked, int allowed) {
         int left =
                 allowed - Math.max(asked.getCompareCount(), Math.max(asked.getSuccessCount(), asked.getFailureCount()));
@@ -94,7 +97,7 @@ final class Transactions {
             case REQUEST_PUT -> put(asked.getRequestPut());
             case REQUEST_DELETE_RANGE -> delete(asked.getRequestDeleteRange());
             case REQUEST_TXN -> new Operation.Nested(translated(asked.getRequestTxn(), left));
-            case REQUEST_NOT_SET -> throw EtcdErrors.KEY_NOT_FOUND.exception(); // as etcd calls it
+            case REQUEST_NOT_SET -> throw EtcdErrors.KEY_NOT_FOUND.exception(); // the error that etcd returns
         };
     }
 

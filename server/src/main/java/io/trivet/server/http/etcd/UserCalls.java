@@ -115,7 +115,7 @@ final class UserCalls {
         return request.authorization().caller().address();
     }
 
-    /** The secret that the user had so far ends. */
+    /** Changes a user's password, which revokes the user's previous secret. */
     private CompletableFuture<AuthUserChangePasswordResponse> changePassword(
             Request request, AuthUserChangePasswordRequest asked) {
         String name = asked.getName();
@@ -137,7 +137,7 @@ final class UserCalls {
                         .build());
     }
 
-    /** Users may ask for themselves. */
+    /** Returns a user's roles. Users may read their own. */
     private CompletableFuture<AuthUserGetResponse> get(Request request, AuthUserGetRequest asked) {
         return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
             Token user = all.user(asked.getName());

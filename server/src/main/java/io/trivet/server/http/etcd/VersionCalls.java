@@ -5,15 +5,16 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code /version}, by which etcd's clients decide what they may ask. */
+/** {@code /version}, by which etcd's clients decide which features they may use. */
 public final class VersionCalls {
     /**
-     * Clients use what this version of etcd can do, and nothing newer. It is the oldest that kubeadm accepts. The API server wants 3.5.13 to
-     * serve lists from its cache, as watches tell their progress correctly from then on. It asks no version for RangeStream, which it tries.
+     * The etcd version that Trivet reports. Clients use the features of this version, and nothing newer. It is the
+     * oldest that kubeadm accepts. The API server wants 3.5.13 to serve lists from its cache, as watches report their
+     * progress correctly from that version on. It checks no version for RangeStream, which it simply tries.
      */
     static final String VERSION = "3.5.24";
 
-    /** Of the cluster, and of its storage. */
+    /** The version that is reported for the cluster and for its storage. */
     static final String CLUSTER_VERSION = "3.5.0";
 
     private VersionCalls() {}

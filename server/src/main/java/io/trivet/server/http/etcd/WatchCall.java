@@ -41,18 +41,28 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.xnio.XnioExecutor;
 
-/** {@code etcdserverpb.Watch/Watch}: any number of watches over one stream. Most have one, so its collections begin small. */
+/**
+ * {@code etcdserverpb.Watch/Watch}: any number of watches over one stream. Most streams have one watch, so the
+ * collections start small.
+ *
+ * <p>This must hold: the client's messages are handled one at a time, so that watches are confirmed in the order of
+ * their requests. No other message comes between the parts of a revision. Progress is reported for a revision only
+ * after all events up to it were sent.
+ */
 final class WatchCall implements StreamedCall<WatchRequest> {
-    /** Stands for no watch, or for all. */
+    /** The watch ID that means no watch, or all watches. */
     private static final long NO_ID = -1;
 
-    /** How often a client hears how far its quiet watches are, if it wants to. */
+    /** How often a client is sent progress notifications for its idle watches, if it has asked for them. */
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
     /** Limits {@link #received}, whose messages may have long keys. */
     private static final long MAX_RECEIVED_BYTES = 32 << 20;
 
-    /** How long the watches of a call go on before it ends for lack of room: all nodes may be full, and its client goes round. */
+    /**
+     * How long the existing watches of a call continue before it is closed for lack of room: all nodes may be full, and
+     * its client cycles through them.
+     */
     private static final Duration STAY_WHEN_FULL = Duration.ofSeconds(1);
 
     private final Request request;
@@ -65,25 +75,28 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     private final OrderedAnswers answers;
     private final Map<Long, WatchEvents> watches = new HashMap<>(2);
 
-    /** Those that may have something to send. Any thread may add to it. */
+    /** The watches that may have something to send. Any thread may add to the queue. */
     private final Queue<WatchEvents> ready = new ConcurrentLinkedQueue<>();
 
-    /** The one whose revision is told in parts, between which there is no other message. */
+    /** The watch whose revision is being sent in parts. No other message may come between them. */
     private @Nullable WatchEvents unfinished;
 
-    /** The one whose next message waits for memory. The others keep their order after it. */
+    /** The watch whose next message waits for memory. The others keep their order after it. */
     private @Nullable WatchEvents waiting;
 
-    /** The newest revision of which the client has heard a change. */
+    /** The newest revision of which the client was sent a change. */
     private long latest;
 
-    /** Whether the client wants to know how far all watches are. */
+    /** Whether the client has requested a progress notification for all watches. */
     private boolean isProgressAsked;
 
-    /** Those whose client has to hear how far they are. */
+    /** The watches that are due for a progress notification. */
     private final Queue<WatchEvents> quiet = new ArrayDeque<>(0);
 
-    /** What the client has sent while a watch begins or is {@link #unfinished}: its messages are handled one after the other. */
+    /**
+     * The client's messages that arrived while a watch is being created or is {@link #unfinished}. They are handled one
+     * at a time.
+     */
     private final Queue<Runnable> received = new ArrayDeque<>(0);
 
     private long receivedBytes;
@@ -92,7 +105,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     private long nextId;
     private XnioExecutor.@Nullable Key timer;
 
-    /** @param leaderPatience how long a client that wants a leader waits for one */
+    /** @param leaderPatience how long a client that requires a leader waits for one */
     private WatchCall(
             Request request,
             Services services,
@@ -139,7 +152,10 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         }
     }
 
-    /** A watch begins where the node is now, however long it waits for those before it: the client may write meanwhile. */
+    /**
+     * Returns the task that handles a message. A watch starts at the node's position on arrival, however long it waits
+     * for earlier messages: the client may write meanwhile.
+     */
     private Runnable handling(WatchRequest message) {
         return switch (message.getRequestUnionCase()) {
             case CREATE_REQUEST -> {
@@ -152,7 +168,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
                     isProgressAsked = true;
                     stream.wake();
                 };
-            case REQUESTUNION_NOT_SET -> () -> {}; // of a newer client
+            case REQUESTUNION_NOT_SET -> () -> {}; // from a newer client
         };
     }
 
@@ -167,7 +183,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
                 }));
     }
 
-    /** @param now the request with what its client may do now */
+    /** @param now the request with its client's current permissions */
     private CompletableFuture<Watch> open(
             Request now, WatchCreateRequest asked, KeyRange range, CompletableFuture<Long> here) {
         long first = asked.getStartRevision();
@@ -185,7 +201,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     }
 
     /**
-     * The client of a watch that begins now, and goes on for as long as the client may read its keys.
+     * The client of a watch that starts now, and continues for as long as the client may read its keys.
      *
      * @param isFirst whether its stream has no other watch, with which it would share the connection
      */
@@ -235,7 +251,10 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         return response(id, revision).setCreated(true).build();
     }
 
-    /** A watch whose past is forgotten is created, and then ends: so its client lists anew, and keeps the stream for others. */
+    /**
+     * Refuses a watch. One whose start revision is compacted is created and then cancelled, so that its client lists
+     * again, and keeps the stream for other watches.
+     */
     private void refuse(WatchCreateRequest asked, Throwable failure) {
         GrpcStatus status = status(failure);
         if (Failure.of(failure) instanceof Failure.Compacted past) {
@@ -252,8 +271,8 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     }
 
     /**
-     * A client gives up a watch that is refused, but opens all its watches anew, at the next node, when the call ends. In a cluster
-     * of one node that would only interrupt those that it has.
+     * A client abandons a watch that is refused, but reopens all its watches at the next node when the call is closed.
+     * In a single-node cluster, closing the call would only interrupt its existing watches.
      */
     private void refuseForLackOfRoom() {
         GrpcStatus full = EtcdErrors.forNextNode(EtcdErrors.TOO_MANY_REQUESTS);
@@ -262,7 +281,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         } else if (cluster.members().size() == 1) {
             answers.add(refused(full.text()));
         } else {
-            isBeginning = true; // clients match answers to watches by their order
+            isBeginning = true; // clients match responses to watches by their order
             stream.after(STAY_WHEN_FULL, () -> stream.end(full));
         }
     }
@@ -275,7 +294,10 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         return EtcdErrors.status(failure, hasToken());
     }
 
-    /** Whether the call goes on after its client has lost a watch. One without a token may have others from before it needed one. */
+    /**
+     * Whether the call continues after its client has lost the permission for a watch. A client without a token may
+     * have other watches from before it needed one.
+     */
     private boolean mayGoOn() {
         return hasToken() ? !request.authorization().hasEnded() : !watches.isEmpty();
     }
@@ -293,7 +315,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         return response(id, service.revision()).setCanceled(true).setCancelReason(reason);
     }
 
-    /** Ends a watch whose past is forgotten. */
+    /** The response that cancels a watch whose revisions are compacted. */
     private WatchResponse compacted(long id, Failure.Compacted past) {
         return cancelled(id, "")
                 .setCompactRevision(CompactedRevision.toEtcd(past.compactedRevision()))
@@ -301,8 +323,8 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     }
 
     /**
-     * Tells how far watches are, once there is nothing else to tell: a client drops later events up to there. While a watch is behind, the answer
-     * for all has to wait.
+     * Returns the next progress notification. Must be called only when there is nothing else to send: a client drops
+     * later events up to that revision. While a watch lags, the notification for all watches has to wait.
      */
     private @Nullable WatchResponse progress() {
         if (!isProgressAsked && quiet.isEmpty()) {
@@ -314,7 +336,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
                 isProgressAsked = false;
                 return response(NO_ID, revision).build();
             }
-            service.whenInStep(stream::wake); // not all have heard of the latest yet
+            service.whenInStep(stream::wake); // not all watches have received the latest revision yet
         }
         for (WatchEvents events = quiet.poll(); events != null; events = quiet.poll()) {
             if (watches.get(events.id()) == events && events.hasTold(revision) && revision >= latest) {
@@ -382,7 +404,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
             return events.next(() -> isReady(events));
         } catch (FailureException e) {
             if (events.rest() > 0) {
-                throw e; // nothing can be said within a message: the call is cut off, and its client resumes it
+                throw e; // no error can be sent within a message: the call is aborted, and its client resumes it
             }
             watches.remove(events.id(), events);
             events.close();

@@ -21,13 +21,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch of a {@link WatchCall}, and what it tells as etcd's events. It keeps no events between two calls. A revision must come in one message,
- * so a long one is measured first, and then sent in parts as it is read again. Used on the call's thread.
+ * One watch of a {@link WatchCall}, whose changes it turns into etcd's events. It keeps no events between two calls. A
+ * revision must arrive in one message, so a long one is measured first, and then sent in parts as it is read again.
+ * Used on the call's thread.
  */
 final class WatchEvents {
     /**
-     * A client that is behind gets short revisions together, up to so many bytes: some take 4 MiB in a message. One that keeps up gets each in a
-     * message of its own, as from etcd.
+     * A lagging client gets short revisions in batches of up to this size: some clients accept at most 4 MiB in a
+     * message. A client that keeps up gets each revision in its own message, as from etcd.
      */
     private static final int MESSAGE_BYTES = 1 << 20;
 
@@ -48,7 +49,7 @@ final class WatchEvents {
 
     private boolean awaitsMemory;
 
-    /** The last revision of which the client has heard, behind which it begins the watch anew elsewhere. */
+    /** The last revision that the client was sent. It resumes the watch after this one at another node. */
     private long heard;
 
     private boolean hasToldInInterval;
@@ -72,7 +73,7 @@ final class WatchEvents {
         return watch.revision();
     }
 
-    /** Whether the next message of the whole call must be one of this watch. */
+    /** Whether the next message of the whole call must come from this watch. */
     boolean isInParts() {
         return left > 0;
     }
@@ -91,7 +92,7 @@ final class WatchEvents {
         return awaitsMemory;
     }
 
-    /** The last revision of which the client has heard. */
+    /** The last revision that the client was sent. */
     long heard() {
         return heard;
     }
@@ -100,7 +101,7 @@ final class WatchEvents {
      * The next message; null when there is nothing yet.
      *
      * @param ready as in {@link Watch#poll}
-     * @throws io.trivet.server.failure.FailureException when the watch has ended
+     * @throws io.trivet.server.failure.FailureException when the watch has failed
      */
     @Nullable WatchResponse next(Runnable ready) {
         List<Event> events = new ArrayList<>();
@@ -170,12 +171,15 @@ final class WatchEvents {
         return events.stream().mapToLong(stream::elementBytes).sum();
     }
 
-    /** A lock can move to another lease without a new revision. The client resumes the watch. */
+    /**
+     * The error for a revision whose size has changed, which can happen because a lock can move to another lease
+     * without a new revision. The client resumes the watch.
+     */
     private static IllegalStateException changed() {
         return new IllegalStateException("the events of a revision do not have the length that was measured");
     }
 
-    /** Returns how many bytes the events of a change take in a message. Any thread. */
+    /** Passes on the events of a change, and returns their size in a message. May be called on any thread. */
     private int addEvents(KeyChange change, Consumer<Event> events) {
         if (!watch.keys().contains(change.key())) {
             return 0;
@@ -197,7 +201,7 @@ final class WatchEvents {
         return bytes;
     }
 
-    /** @param follows whether the record from before the change is the one from before the event */
+    /** @param follows whether the change's previous record is also the event's previous record */
     private int add(KeyChange change, Event.Builder event, boolean follows, Consumer<Event> events) {
         RecordFields before = follows && asked.getPrevKv() ? change.previousFields() : null;
         if (before != null) {
@@ -208,19 +212,19 @@ final class WatchEvents {
         return CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, whole);
     }
 
-    /** Whether the client has heard everything up to a revision, with which the watch had begun by then. */
+    /** Whether the client was sent everything up to a revision, and the watch starts no later than that revision. */
     boolean hasTold(long revision) {
         return !isInParts()
                 && revision >= Math.max(watch.revision(), asked.getStartRevision())
                 && watch.reached() >= revision;
     }
 
-    /** Says that the client hears now how far the watch is. */
+    /** Records that the client is being sent a progress notification. */
     void tellProgress(long revision) {
         heard = revision;
     }
 
-    /** Whether the client wants to know how far the watch is, as it has heard of no change in this interval. */
+    /** Whether the client has asked for progress notifications, and was sent no change in this interval. */
     boolean wantsProgress() {
         return asked.getProgressNotify() && !hasToldInInterval;
     }

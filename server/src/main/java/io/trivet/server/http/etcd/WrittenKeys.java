@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The keys that a list of operations puts and deletes. etcd refuses transactions in which it would depend on their order what a key has in the end: one
- * that is put twice, or put and deleted. Of the two lists of a transaction within another only one is done, so they may have the same keys.
+ * The keys that a list of operations puts and deletes. etcd refuses a transaction in which a key's final state would
+ * depend on the order of operations: a key that is put twice, or put and deleted. Only one of the two branches of a
+ * nested transaction runs, so they may have the same keys.
  */
 final class WrittenKeys {
     private final Set<ByteString> put = new HashSet<>();
@@ -61,7 +62,10 @@ final class WrittenKeys {
         deleted.addAll(otherwise.deleted);
     }
 
-    /** As in etcd a zero byte is no end here, so a deletion of all that follow a key goes with any put. */
+    /**
+     * As in etcd, a zero byte does not mean an open end here, so a deletion of all keys from a start key on conflicts
+     * with no put.
+     */
     private void add(DeleteRangeRequest delete) {
         Key start = new Key(delete.getKey());
         Key end = new Key(delete.getRangeEnd());

@@ -1,4 +1,4 @@
-/** etcd's API, version 3, over gRPC and as JSON: a second way to the same records. */
+/** etcd's API, version 3, over gRPC and as JSON: a second interface to the same records. */
 @NullMarked
 package io.trivet.server.http.etcd;
 

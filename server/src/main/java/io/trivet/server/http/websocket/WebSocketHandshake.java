@@ -15,9 +15,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The request with which a client opens a WebSocket (RFC 6455, 4), and its answer. Only over HTTP/1.1. */
+/** The request with which a client opens a WebSocket (RFC 6455, 4), and its response. Only over HTTP/1.1. */
 public final class WebSocketHandshake {
-    /** A browser can set no header of a handshake but the list of subprotocols. So it names this one, and its token as the next. */
+    /**
+     * The subprotocol that announces a token. A browser can set no header of a handshake except the list of
+     * subprotocols, so it lists this one, followed by its token.
+     */
     private static final String BEARER = "Bearer";
 
     private static final String VERSION = "13";
@@ -32,7 +35,7 @@ public final class WebSocketHandshake {
                 && exchange.getRequestHeaders().contains(Headers.SEC_WEB_SOCKET_KEY);
     }
 
-    /** Whether it is one of another version, or of none. */
+    /** Whether a request is a handshake for another WebSocket version, or names none. */
     public static boolean isOfOtherVersion(HttpServerExchange exchange) {
         return isOfAnyVersion(exchange) && !hasVersion(exchange);
     }
@@ -48,7 +51,7 @@ public final class WebSocketHandshake {
         return VERSION.equals(exchange.getRequestHeaders().getFirst(Headers.SEC_WEB_SOCKET_VERSION));
     }
 
-    /** Names the version that this node speaks, so that the client can ask again (RFC 6455, 4.4). */
+    /** The response that names the version that this node speaks, so that the client can retry (RFC 6455, 4.4). */
     public static Response otherVersion() {
         return new Response(
                 426,
@@ -65,10 +68,10 @@ public final class WebSocketHandshake {
                 : null;
     }
 
-    /** @param opened receives the WebSocket on the I/O thread, unless the connection ends before */
+    /** @param opened receives the WebSocket on the I/O thread, unless the connection closes first */
     static void answer(HttpServerExchange exchange, Consumer<WebSocketChannel> opened) {
         if (!exchange.getConnection().isOpen()) {
-            return; // the request has ended with it
+            return; // the request has ended with its connection
         }
         var request = new AsyncWebSocketHttpServerExchange(exchange, new HashSet<>());
         exchange.upgradeChannel((connection, upgraded) ->

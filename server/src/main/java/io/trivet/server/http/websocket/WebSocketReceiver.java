@@ -22,7 +22,7 @@ import org.xnio.IoUtils;
  * unfinished message for ever, and in buffers that no limit counts. Runs on the connection's I/O thread.
  */
 final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebSocketCallback<Void> {
-    /** What an unfinished message counts at least, for what Undertow keeps of it. */
+    /** The minimum size charged for an unfinished message, which covers what Undertow keeps of it. */
     private static final int FIRST_BYTES = 1 << 10;
 
     /** Close codes; RFC 6455, 7.4.1, and IANA's registry. */
@@ -35,15 +35,18 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
     private final Consumer<ByteBuffer> received;
     private final Runnable closing;
 
-    /** A message, and a ping between its frames. */
+    /** The unfinished receptions: a message, and a ping between its frames. */
     private final Set<Reception> unfinished = new HashSet<>();
 
     private boolean isAnsweringPing;
 
-    /** The latest ping that has come meanwhile. Earlier ones need no answer (RFC 6455, 5.5.3), and would fill the memory. */
+    /**
+     * The latest ping that arrived while a pong was being sent. Earlier ones need no pong (RFC 6455, 5.5.3), and would
+     * fill the memory.
+     */
     private @Nullable ByteBuffer ping;
 
-    /** @param closing runs when the client sends nothing more */
+    /** @param closing runs when the client has finished sending */
     WebSocketReceiver(int maxBytes, Transfers transfers, Consumer<ByteBuffer> received, Runnable closing) {
         this.maxBytes = maxBytes;
         this.transfers = transfers;
@@ -51,7 +54,7 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
         this.closing = closing;
     }
 
-    /** A message begins. Undertow also makes up a close frame when the connection ends without one. */
+    /** Called when a message begins. Undertow also synthesizes a close frame when the connection closes without one. */
     @Override
     public void handleEvent(WebSocketChannel channel) {
         try {
@@ -64,7 +67,7 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
         }
     }
 
-    /** The connection has ended. */
+    /** Called when the connection has closed. */
     void close() {
         List.copyOf(unfinished).forEach(Reception::end);
     }
@@ -95,7 +98,7 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
         }
     }
 
-    /** The socket has taken the answer to a ping. */
+    /** Called when the socket has accepted a pong. */
     @Override
     public void complete(WebSocketChannel channel, @Nullable Void ignored) {
         isAnsweringPing = false;
@@ -107,7 +110,7 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
         IoUtils.safeClose(channel);
     }
 
-    /** Reads one message, as it comes. */
+    /** Reads one message as it arrives. */
     private final class Reception implements ChannelListener<StreamSourceFrameChannel> {
 
         private final WebSocketChannel channel;
@@ -168,7 +171,7 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
             }
         }
 
-        /** The connection is closed at once, or Undertow would queue what the client goes on to send. */
+        /** Closes the connection at once, or Undertow would queue what the client continues to send. */
         private void refuse(int code, String reason) {
             end();
             WebSockets.sendClose(code, reason, channel, null);
@@ -177,7 +180,7 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
 
         private void end() {
             bytes = null;
-            message.suspendReads(); // or Undertow calls this listener for ever, for bytes that it does not take
+            message.suspendReads(); // or Undertow calls this listener for ever, for bytes that it does not read
             counted.finished();
             unfinished.remove(this);
         }

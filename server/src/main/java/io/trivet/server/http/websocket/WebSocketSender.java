@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
 import org.xnio.IoUtils;
 
 /**
- * Makes a request's connection a WebSocket, and sends each line of a source as one text message, without its line break. A line may come in
- * parts, which become fragments if there is no memory to join them. The connection's write timeout ends a client that reads nothing.
+ * Upgrades a request's connection to a WebSocket, and sends each line of a source as one text message, without its line
+ * break. A line may come in parts, which become fragments if there is no memory to join them. The connection's write
+ * timeout disconnects a client that reads nothing.
  */
 public final class WebSocketSender extends Sender {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketSender.class);
@@ -34,7 +35,7 @@ public final class WebSocketSender extends Sender {
 
     private final WebSocketReceiver receiver;
 
-    /** Null until the handshake is over. */
+    /** Null until the handshake has completed. */
     private @Nullable WebSocketChannel channel;
 
     private final Unread unread;
@@ -42,13 +43,13 @@ public final class WebSocketSender extends Sender {
     /** The parts of a line of which nothing is sent yet. */
     private final List<byte[]> gathered = new ArrayList<>();
 
-    /** The message that is being sent; null between two. */
+    /** The message that is being sent; null between messages. */
     private @Nullable StreamSinkFrameChannel message;
 
-    /** What is being sent of it; null when the next part is due. */
+    /** The part of the message that is being sent; null when the next part is due. */
     private @Nullable ByteBuffer part;
 
-    /** How much of it is known to be sent. */
+    /** How many bytes of the part are known to be sent. */
     private int counted;
 
     private boolean isLastPart;
@@ -56,9 +57,9 @@ public final class WebSocketSender extends Sender {
     private boolean isClosed;
 
     /**
-     * @param exchange for which {@link WebSocketHandshake#isAsked} holds
-     * @param maxBytes how long a message of the client may be; a longer one ends the connection
-     * @param received takes each message of the client, and must not block
+     * @param exchange a request for which {@link WebSocketHandshake#isAsked} holds
+     * @param maxBytes the maximum size of a client's message; a longer one closes the connection
+     * @param received handles each message of the client, and must not block
      */
     public WebSocketSender(
             HttpServerExchange exchange,
@@ -83,7 +84,7 @@ public final class WebSocketSender extends Sender {
         }));
     }
 
-    /** Sends one message. Before the next one it is the turn of the thread's other connections. */
+    /** Sends one message, and then yields to the thread's other connections. */
     @Override
     protected void send() {
         if (channel == null || channel.isCloseFrameSent() || isClosed) {
@@ -97,7 +98,7 @@ public final class WebSocketSender extends Sender {
             if (message != null && part != null) {
                 write(message, part);
             } else if (source.hasEnded()) {
-                channel.sendClose(); // without a code, which Vitastor would take for a message
+                channel.sendClose(); // without a code, which Vitastor would mistake for a message
                 cutOffAfter(FAREWELL);
             }
         } catch (IOException | RuntimeException e) {
@@ -116,7 +117,7 @@ public final class WebSocketSender extends Sender {
             return text;
         } else if (text != null) {
             gathered.add(text);
-            unread.sent(text.length); // the client is not to blame for this time
+            unread.sent(text.length); // counts as progress, as this delay is not the client's
             wake();
         }
         int bytes = gathered.stream().mapToInt(one -> one.length).sum();
@@ -130,7 +131,7 @@ public final class WebSocketSender extends Sender {
         return joined;
     }
 
-    /** A whole line is one frame, as some clients cannot join fragments. */
+    /** Starts to send a line, or a part of one. A whole line is one frame, as some clients cannot join fragments. */
     private void begin(WebSocketChannel to, byte[] text) throws IOException {
         boolean isFirst = message == null;
         if (message == null) {
@@ -169,7 +170,7 @@ public final class WebSocketSender extends Sender {
         wake();
     }
 
-    /** Undertow tells only when a frame is sent to its end. */
+    /** Records progress within a frame. Undertow reports only when a frame is completely sent. */
     private void noteProgress() {
         if (part != null) {
             unread.sent(part.position() - counted);

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Counts the calls of etcd's API by method and code, with the names and labels that etcd has. Those of the gateway count too. Thread-safe. */
+/**
+ * Counts the calls of etcd's API by method and code, with the names and labels that etcd has. Calls through the gateway
+ * count too. Thread-safe.
+ */
 public final class CallMetrics {
     private static final AttachmentKey<String> CODE = AttachmentKey.create(String.class);
 
@@ -44,7 +47,7 @@ public final class CallMetrics {
         byPath.put(path, new Method(name));
     }
 
-    /** Must be called when a request has come. Ignores those of other APIs. */
+    /** Must be called when a request has arrived. Ignores requests of other APIs. */
     public void begins(HttpServerExchange exchange, String path) {
         Method method = byPath.get(path);
         if (method != null) {
@@ -53,12 +56,12 @@ public final class CallMetrics {
         }
     }
 
-    /** Must be called when a call fails, and when this node ends a stream. */
+    /** Must be called when a call fails, and when this node closes a stream. */
     public static void endsWith(HttpServerExchange exchange, GrpcStatus status) {
         exchange.putAttachment(CODE, label(status.code()));
     }
 
-    /** Must be called when a stream begins: unless this node ends it, its client has cancelled it. */
+    /** Must be called when a stream begins: unless this node closes it, it counts as cancelled by its client. */
     static void streams(HttpServerExchange exchange) {
         exchange.putAttachment(CODE, CANCELED);
     }
@@ -68,10 +71,10 @@ public final class CallMetrics {
         if (code != null) {
             return code;
         }
-        return exchange.getStatusCode() == 200 ? OK : CANCELED; // the client has left before the answer
+        return exchange.getStatusCode() == 200 ? OK : CANCELED; // the client disconnected before the response
     }
 
-    /** As Go writes a code, such as {@code OutOfRange}. */
+    /** The name of a code as Go spells it, such as {@code OutOfRange}. */
     private static String label(GrpcStatus.Code code) {
         return code == GrpcStatus.Code.OK ? OK : CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, code.name());
     }
@@ -87,7 +90,7 @@ public final class CallMetrics {
                     "grpc_type", STREAMS.getOrDefault(name, UNARY), "grpc_service", parts[0], "grpc_method", parts[1]);
             started = metrics.counter(
                     "grpc.server.started", "Calls of etcd's API that have begun", labels.toArray(String[]::new));
-            handled(OK); // dashboards subtract it from the other, and show nothing while it is missing
+            handled(OK); // dashboards subtract it from the started calls, and show nothing while it is missing
         }
 
         Counter handled(String code) {

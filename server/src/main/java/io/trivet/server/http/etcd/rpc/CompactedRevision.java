@@ -23,13 +23,19 @@ public final class CompactedRevision {
         return new Command.Compact(Math.max(1, etcds) - 1);
     }
 
-    /** The oldest revision that a client may read. The store can read its compacted revision, unless a client has asked it not to. */
+    /**
+     * The oldest revision that a client may read. The store can read its compacted revision, unless a client has
+     * compacted that one.
+     */
     public static long of(ListService lists) {
         long ours = lists.compactedRevision();
         return ours == 0 ? NONE : Math.max(ours, byClients(lists));
     }
 
-    /** The revision of the clients' last compaction. Only that one counts against the next, as etcd does not compact by itself. */
+    /**
+     * The revision of the last compaction by a client. A new compaction is checked only against this one, as etcd does
+     * not compact by itself.
+     */
     public static long byClients(ListService lists) {
         long ours = lists.clientCompacted();
         return ours == 0 ? NONE : Math.min(toEtcd(ours), lists.revision());

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** etcd's errors, and which of them stands for each {@link Problem}. */
+/** etcd's errors, and the mapping from each {@link Problem} to one of them. */
 public final class EtcdErrors {
     public static final GrpcStatus EMPTY_KEY = invalid("key is not provided");
     public static final GrpcStatus KEY_NOT_FOUND = invalid("key not found");
@@ -52,12 +52,12 @@ public final class EtcdErrors {
     static final GrpcStatus TOO_LONG_FOR_JSON =
             of(Code.RESOURCE_EXHAUSTED, "the answer is too long for JSON; set a limit");
 
-    /** Ends a long call so that its client opens it anew. */
+    /** Closes a stream in a way that makes its client reopen it. */
     public static final GrpcStatus TOO_MANY_PENDING = of(Code.UNAVAILABLE, "too many messages are pending");
 
     public static final GrpcStatus NO_LEADER = of(Code.UNAVAILABLE, "no leader");
 
-    /** As etcd's nodes say before they have joined the others. */
+    /** What etcd's nodes return before they have joined the cluster. */
     static final GrpcStatus STARTING = of(Code.UNAVAILABLE, "not capable");
 
     static final GrpcStatus STOPPED = of(Code.UNAVAILABLE, "server stopped");
@@ -80,15 +80,16 @@ public final class EtcdErrors {
     public static final GrpcStatus ALARMS_ARE_AUTOMATIC =
             new GrpcStatus(Code.UNIMPLEMENTED, "Trivet raises alarms by itself, while a disk is full");
 
-    /** gRPC's own, when it is asked whether a part of the server is healthy. */
+    /** gRPC's own error for a health check of a named service. */
     public static final GrpcStatus UNKNOWN_SERVICE = new GrpcStatus(Code.NOT_FOUND, "unknown service");
 
-    /** Only for one who has left. */
+    /** Used only for a client that has disconnected. */
     public static final GrpcStatus CANCELLED = of(Code.UNAVAILABLE, "request canceled");
 
     /**
-     * How much longer etcd's nodes wait for a leader before they say that there is none. Clients of the gateway ask another node only when they get no
-     * answer: Patroni does so after 3 s, and would make PostgreSQL read-only after 10 s of answers that there is no leader.
+     * How much longer etcd's nodes wait for a leader before they report that there is none. Clients of the gateway try
+     * another node only when they get no response: Patroni does so after 3 s, and would make PostgreSQL read-only after
+     * 10 s of no-leader responses.
      */
     private static final Duration LEADERLESS_WAIT = Duration.ofSeconds(5);
 
@@ -107,9 +108,9 @@ public final class EtcdErrors {
     }
 
     /**
-     * What a failure is called here.
+     * Maps a failure to etcd's status.
      *
-     * @param hasToken whether the request had one
+     * @param hasToken whether the request had a token
      */
     public static GrpcStatus status(Throwable failure, boolean hasToken) {
         if (Threads.unwrap(failure) instanceof StatusException e) {
@@ -138,17 +139,20 @@ public final class EtcdErrors {
         };
     }
 
-    /** Ends a stream that this node cannot serve. After any other code clients do not open their watches again. */
+    /**
+     * The status that closes a stream that this node cannot serve. After any code but UNAVAILABLE, clients do not
+     * reopen their watches.
+     */
     public static GrpcStatus forNextNode(GrpcStatus status) {
         return new GrpcStatus(Code.UNAVAILABLE, status.text());
     }
 
-    /** What a failure to log in is called: a wrong secret is a wrong password here. */
+    /** Maps a failed login to etcd's error: a wrong secret is reported as a wrong password. */
     public static Throwable login(Throwable failure) {
         return ErrorAnswers.isRefusal(failure) ? LOGIN_FAILED.exception() : Threads.unwrap(failure);
     }
 
-    /** What our own API would answer. */
+    /** The HTTP status that Trivet's own API would return. */
     public static int httpStatus(GrpcStatus status) {
         return status.equals(NO_USER) || status.equals(LOGIN_FAILED)
                 ? 401
@@ -165,7 +169,7 @@ public final class EtcdErrors {
         };
     }
 
-    /** An answer over gRPC that has no message: its status stands in the headers. */
+    /** A gRPC response without a message, whose status is in the headers. */
     public static Response grpc(GrpcStatus status) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Content-Type", GrpcMessages.MEDIA_TYPE);
@@ -173,19 +177,22 @@ public final class EtcdErrors {
         return Response.empty(200, headers);
     }
 
-    /** Overload is told in JSON as what passes: clients then ask another node, and would give up after a 429. */
+    /**
+     * The code for a status in JSON. Overload is reported as UNAVAILABLE: clients then try another node, whereas they
+     * would give up after a 429.
+     */
     static Code codeInJson(GrpcStatus status) {
         return status.equals(TOO_MANY_REQUESTS) ? Code.UNAVAILABLE : status.code();
     }
 
-    /** Holds back the answer of a node that cannot serve. Must be called before anything of it is sent. */
+    /** Holds back the response of a node that cannot serve. Must be called before any of it is sent. */
     public static void holdInJson(HttpServerExchange exchange, GrpcStatus status) {
         if (status.equals(NO_LEADER) || status.equals(STARTING)) {
             HeldAnswer.hold(exchange, LEADERLESS_WAIT);
         }
     }
 
-    /** The same as JSON. */
+    /** The gateway's JSON response for a status. */
     public static Response json(GrpcStatus status) {
         Code code = codeInJson(status);
         ObjectNode body = Json.object()

@@ -4,18 +4,18 @@ import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.message.Endpoint;
 
 /**
- * One method of etcd's API at one address.
+ * One method of etcd's API at one path.
  *
- * @param path the address
+ * @param path the HTTP path
  * @param rule what a token must allow
  * @param maxBody how many bytes the body may have; 0 where the call reads it itself, for as long as it lasts
  * @param isWrite whether it may change data
  * @param isWebSocket whether the request opens a WebSocket; otherwise it is a POST
- * @param endpoint answers a request
+ * @param endpoint handles a request
  */
 public record EtcdMethod(String path, Rule rule, int maxBody, boolean isWrite, boolean isWebSocket, Endpoint endpoint) {
 
-    /** One whose request is a POST. */
+    /** Creates a method whose request is a POST. */
     public EtcdMethod(String path, Rule rule, int maxBody, boolean isWrite, Endpoint endpoint) {
         this(path, rule, maxBody, isWrite, false, endpoint);
     }

@@ -19,27 +19,29 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
-/** Collects the methods of etcd's API, each at its address over gRPC and at those of the JSON gateway. */
+/** Collects the methods of etcd's API, each at its gRPC path and at its paths in the JSON gateway. */
 public final class EtcdMethods {
     private static final Map<String, String> OK = GrpcMessages.trailers(GrpcStatus.OK);
 
-    /** How much longer a message may be as JSON. */
+    /** The factor by which a message may be longer as JSON. */
     private static final int GATEWAY_FACTOR = 2;
 
-    /** Answers one message with another, or with a whole {@link Response}. Runs on an I/O thread and must not block. */
+    /**
+     * Responds to one message with another, or with a whole {@link Response}. Runs on an I/O thread and must not block.
+     */
     @FunctionalInterface
     public interface Call<Q extends Message, A> {
         CompletableFuture<A> answer(Request request, Q message);
     }
 
     /**
-     * What is to be known of a method before its body is read.
+     * What must be known about a method before its body is read.
      *
      * @param name as in {@code etcdserverpb.KV/Range}
-     * @param gateway the addresses at which it is spoken as JSON
+     * @param gateway its paths in the JSON gateway
      * @param rule what a token must allow
      * @param isWrite whether it may change data
-     * @param maxBytes how long a message of the client may be
+     * @param maxBytes the maximum size of a client's message
      */
     public record Signature(String name, List<String> gateway, Rule rule, boolean isWrite, int maxBytes) {}
 
@@ -50,7 +52,7 @@ public final class EtcdMethods {
     private final List<EtcdMethod> all = new ArrayList<>();
 
     /**
-     * @param streams for calls that last
+     * @param streams the limits for streaming calls
      * @param hasLeader whether this node knows a leader
      */
     public EtcdMethods(AnswerLimits streams, MemoryBudget memory, CallMetrics metrics, BooleanSupplier hasLeader) {
@@ -64,27 +66,27 @@ public final class EtcdMethods {
         return all;
     }
 
-    /** Adds one that is not counted in the metrics. */
+    /** Adds a method that is not counted in the metrics. */
     public void add(EtcdMethod method) {
         all.add(method);
     }
 
-    /** @param prototype of the message that the client sends */
+    /** @param prototype the default instance of the message that the client sends */
     public <Q extends Message, A extends Message> void add(Signature signature, Q prototype, Call<Q, A> call) {
         add(
                 signature,
                 prototype,
                 (request, message) -> call.answer(request, message).thenApply(EtcdMethods::overGrpc),
-                // A write is done, and its answer is short enough.
+                // A write is applied already, and its response is short enough.
                 (request, message) -> call.answer(request, message)
                         .thenApply(answer -> signature.isWrite() ? inJson(answer) : inJsonIfShort(answer)));
     }
 
     /**
-     * Adds one that makes its answers itself.
+     * Adds a method that encodes its responses itself.
      *
-     * @param overGrpc answers a message over gRPC
-     * @param inJson the same where the API is spoken as JSON
+     * @param overGrpc handles a message over gRPC
+     * @param inJson handles a message through the JSON gateway
      */
     public <Q extends Message> void add(
             Signature signature, Q prototype, Call<Q, Response> overGrpc, Call<Q, Response> inJson) {
@@ -96,7 +98,7 @@ public final class EtcdMethods {
         addGrpc(signature, prototype, overGrpc);
     }
 
-    /** Adds one that is spoken over gRPC alone. */
+    /** Adds a method that is served over gRPC only. */
     public <Q extends Message> void addGrpc(Signature signature, Q prototype, Call<Q, Response> overGrpc) {
         int maxBytes = signature.maxBytes();
         addGrpc(signature, maxBytes + GrpcMessages.HEADER_BYTES, request -> {
@@ -106,7 +108,7 @@ public final class EtcdMethods {
         });
     }
 
-    /** A call that needs a leader anyway may wait for an election, unless this node is cut off. */
+    /** A call that needs a leader anyway may wait for an election, unless this node is partitioned from the others. */
     private void requireLeader(Request request, Message message) {
         boolean isRefused = LeaderNeed.isImplied(message)
                 ? request.isLeaderless()
@@ -116,22 +118,24 @@ public final class EtcdMethods {
         }
     }
 
-    /** An answer over gRPC that is one message. */
+    /** A gRPC response with one message. */
     public static Response overGrpc(Message answer) {
         return overGrpc(GrpcMessages.encode(answer));
     }
 
-    /** The same for a message that is encoded, with its header. */
+    /** A gRPC response with one message that is already encoded, including its header. */
     public static Response overGrpc(byte[] answer) {
         return new Response(200, Map.of(), GrpcMessages.MEDIA_TYPE, new Body.Whole(answer, OK));
     }
 
-    /** One that is made part by part: of one message, or of several. */
+    /** A gRPC response that is produced part by part. It may hold one message or several. */
     public static Response overGrpc(Body.Parts parts, Executor executor) {
         return new Response(200, Map.of(), GrpcMessages.MEDIA_TYPE, new Body.InParts(parts, executor, OK));
     }
 
-    /** An answer as JSON. The text takes several times as much memory as the message. */
+    /**
+     * Encodes a response as JSON, unless it is too long: the text needs several times as much memory as the message.
+     */
     private Response inJsonIfShort(Message answer) {
         if (answer.getSerializedSize() > maxJsonBytes) {
             throw EtcdErrors.TOO_LONG_FOR_JSON.exception();
@@ -145,9 +149,9 @@ public final class EtcdMethods {
     }
 
     /**
-     * Adds one in which messages go both ways for as long as it lasts. The gateway has it as a POST and as a WebSocket.
+     * Adds a bidirectional streaming method. The gateway serves it as a POST and as a WebSocket.
      *
-     * @param call begins it
+     * @param call creates the handler of each call
      */
     public <Q extends Message> void addStream(
             Signature signature, Q prototype, BiFunction<Request, MessageStream<Q>, StreamedCall<Q>> call) {
@@ -158,7 +162,7 @@ public final class EtcdMethods {
         addWebSocket(
                 signature, request -> lasting(signature, request, starter.overWebSocket(request, lines, maxBytes)));
         addGrpc(signature, 0, request -> {
-            if (request.isLeaderless()) { // a watch would stay here, and hear nothing
+            if (request.isLeaderless()) { // a watch would stay here, and receive no changes
                 throw EtcdErrors.NO_LEADER.exception();
             }
             StreamFormat<Q> format =
@@ -167,7 +171,10 @@ public final class EtcdMethods {
         });
     }
 
-    /** For a stream that lasts for as long as its client likes. One whose messages have all come lasts only by its watches, which have their quota. */
+    /**
+     * Admits a stream that stays open for as long as its client likes, if the quota has room. A stream whose messages
+     * have all arrived needs no such check: only its watches keep it open, and they have their own quota.
+     */
     private static CompletableFuture<Response> lasting(Signature signature, Request request, Response stream) {
         CompletableFuture<Response> allowed = allowed(signature, request, stream);
         if (!request.tryStay()) {

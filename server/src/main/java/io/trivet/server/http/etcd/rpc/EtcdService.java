@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What the methods of a gRPC service have in common. Makes their signatures.
+ * What the methods of a gRPC service have in common. Builds their signatures.
  *
  * @param name as in {@code etcdserverpb.KV}
- * @param gateway how their paths in the JSON gateway begin
+ * @param gateway the prefix of their paths in the JSON gateway
  * @param rule what a token must allow
- * @param maxBytes how long a message of the client may be
+ * @param maxBytes the maximum size of a client's message
  */
 public record EtcdService(String name, String gateway, Rule rule, int maxBytes) {
 
-    /** For a method that changes no data. It has no path if the gateway does not have it. */
+    /** The signature of a method that changes no data. It has no path if the gateway does not serve it. */
     public Signature read(String method, String... paths) {
         return signature(method, paths, false);
     }
 
-    /** The same for one that may change data. */
+    /** The signature of a method that may change data. */
     public Signature write(String method, String... paths) {
         return signature(method, paths, true);
     }

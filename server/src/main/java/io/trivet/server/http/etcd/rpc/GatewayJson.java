@@ -30,7 +30,7 @@ public final class GatewayJson {
 
     private GatewayJson() {}
 
-    /** Reads the message of a body; an empty body is one without fields. */
+    /** Reads the message of a body; an empty body is a message without fields. */
     static <M extends Message> M message(byte[] body, M prototype) {
         List<M> all = messages(body, prototype);
         if (all.size() > 1) {
@@ -39,7 +39,7 @@ public final class GatewayJson {
         return all.isEmpty() ? prototype : all.get(0);
     }
 
-    /** Reads messages that follow each other. */
+    /** Reads a sequence of messages. */
     static <M extends Message> List<M> messages(byte[] body, M prototype) {
         List<M> all = new ArrayList<>();
         try (MappingIterator<JsonNode> values = READER.readValues(body)) {
@@ -64,7 +64,10 @@ public final class GatewayJson {
         }
     }
 
-    /** Base64 may have line breaks and any padding. The parser takes no line break, and only the exact padding or none. */
+    /**
+     * Base64 may have line breaks and any padding. The parser accepts no line break, and only the exact padding or
+     * none.
+     */
     private static void normalizeBase64(JsonNode json, Descriptor type) {
         if (json.isArray()) {
             json.forEach(element -> normalizeBase64(element, type));
@@ -93,7 +96,7 @@ public final class GatewayJson {
         }
     }
 
-    /** A message of a stream: a line. */
+    /** Encodes a message of a stream as one line. */
     public static byte[] streamed(Message message) {
         return ("{\"result\":" + text(message) + "}\n").getBytes(StandardCharsets.UTF_8);
     }

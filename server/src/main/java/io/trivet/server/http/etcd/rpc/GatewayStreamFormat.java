@@ -14,8 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Messages as etcd's gateway writes them: each is a line of JSON, and over HTTP/1.1 one chunk, as clients parse chunk by chunk.
- * The client's messages come whole: as its body, or over a WebSocket.
+ * Messages as etcd's gateway writes them: each is a line of JSON, and over HTTP/1.1 one chunk, as clients parse chunk
+ * by chunk. The client's messages arrive whole: in the request's body, or over a WebSocket.
  */
 final class GatewayStreamFormat<Q extends Message> implements StreamFormat<Q> {
     private static final byte[] NOTHING = {};
@@ -34,7 +34,7 @@ final class GatewayStreamFormat<Q extends Message> implements StreamFormat<Q> {
         this.isChunked = isChunked;
     }
 
-    /** @param prototype of the client's messages */
+    /** @param prototype the default instance of the client's messages */
     static <Q extends Message> StreamFormat<Q> overWebSocket(Q prototype) {
         return new GatewayStreamFormat<>(prototype, false);
     }

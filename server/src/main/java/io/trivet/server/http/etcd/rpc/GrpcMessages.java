@@ -18,11 +18,11 @@ import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** How gRPC writes messages and their end: a flag and a length before each message, and a status behind the last. Stateless. */
+/** gRPC's framing: a flag and a length before each message, and a status after the last. Stateless. */
 public final class GrpcMessages {
     public static final String MEDIA_TYPE = "application/grpc";
 
-    /** A flag that tells whether the message is compressed, and its length. */
+    /** The size of a message's header: the compression flag and the length. */
     public static final int HEADER_BYTES = 1 + Integer.BYTES;
 
     private GrpcMessages() {}
@@ -31,7 +31,7 @@ public final class GrpcMessages {
         return encode(message, 0);
     }
 
-    /** The beginning of a message that has so many more bytes. */
+    /** Encodes the beginning of a message, of which {@code rest} more bytes follow. */
     static byte[] encode(Message message, long rest) {
         int size = message.getSerializedSize();
         byte[] bytes = begin(Math.toIntExact(size + rest), size);
@@ -46,8 +46,8 @@ public final class GrpcMessages {
     /**
      * Writes the header of a message.
      *
-     * @param length that of the whole message
-     * @param room how many bytes to leave behind the header
+     * @param length the length of the whole message
+     * @param room how many bytes to leave after the header
      */
     public static byte[] begin(int length, int room) {
         byte[] bytes = new byte[HEADER_BYTES + room];
@@ -60,7 +60,10 @@ public final class GrpcMessages {
         return type != null && type.startsWith(MEDIA_TYPE);
     }
 
-    /** The length of a request's body by its first bytes; negative if they do not tell how much memory it takes. */
+    /**
+     * The length of a request's body according to its first bytes; negative if they do not show how much memory it
+     * needs.
+     */
     public static long announcedLength(HttpServerExchange exchange, byte[] body, int size) {
         return size >= HEADER_BYTES && body[0] == 0 && isGrpc(exchange)
                 ? HEADER_BYTES + Integer.toUnsignedLong(ByteBuffer.wrap(body).getInt(1))
@@ -72,7 +75,7 @@ public final class GrpcMessages {
         return size > 0 && body[0] != 0 && isGrpc(exchange) ? Math.max(size, gunzippedLength(body, size)) : size;
     }
 
-    /** The last four bytes of gzip have it (RFC 1952, 2.3.1). */
+    /** The uncompressed length, which is in the last four bytes of gzip (RFC 1952, 2.3.1). */
     private static long gunzippedLength(byte[] gzip, int size) {
         return size < Integer.BYTES
                 ? 0
@@ -81,10 +84,10 @@ public final class GrpcMessages {
     }
 
     /**
-     * Reads the one message of a body.
+     * Reads the single message of a body.
      *
-     * @param encoding as {@code grpc-encoding} names it, null without that
-     * @param maxBytes how long it may be once it is unpacked
+     * @param encoding the value of {@code grpc-encoding}; null without that header
+     * @param maxBytes the maximum size after decompression
      */
     public static <M extends Message> M decode(byte[] body, M prototype, @Nullable String encoding, long maxBytes) {
         if (body.length < HEADER_BYTES || ByteBuffer.wrap(body).getInt(1) != body.length - HEADER_BYTES) {
@@ -117,7 +120,7 @@ public final class GrpcMessages {
             byte[] plain = in.readNBytes(Math.toIntExact(length + 1));
             if (plain.length > maxBytes) {
                 throw EtcdErrors.TOO_LARGE.exception();
-            } else if (plain.length > length) { // its memory was reserved by that length
+            } else if (plain.length > length) { // its memory was reserved for that length
                 throw new IOException("it is longer than its last bytes say");
             }
             return ByteBuffer.wrap(plain);
@@ -126,7 +129,7 @@ public final class GrpcMessages {
         }
     }
 
-    /** How a call ends, for the headers behind its answer. */
+    /** The trailers that report a call's status. */
     public static Map<String, String> trailers(GrpcStatus status) {
         String code = String.valueOf(status.code().number());
         return status.text().isEmpty()
@@ -139,7 +142,7 @@ public final class GrpcMessages {
         return PercentEncoding.encode(text.getBytes(StandardCharsets.UTF_8), c -> c >= ' ' && c <= '~' && c != '%');
     }
 
-    /** Has a status sent behind the last message. */
+    /** Sets the status that is sent after the last message. */
     public static void endWith(HttpServerExchange exchange, GrpcStatus status) {
         Responder.putTrailers(exchange, trailers(status));
     }

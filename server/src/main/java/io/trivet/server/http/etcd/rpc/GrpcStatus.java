@@ -1,14 +1,14 @@
 package io.trivet.server.http.etcd.rpc;
 
 /**
- * How a call of etcd's API has ended.
+ * The final status of a call of etcd's API.
  *
- * @param text by which etcd's clients know what has happened; they compare it
+ * @param text the message, which etcd's clients compare to recognize the error
  */
 public record GrpcStatus(Code code, String text) {
     public static final GrpcStatus OK = new GrpcStatus(Code.OK, "");
 
-    /** Those codes of gRPC that a server sends, with the HTTP status that goes with them where the API is spoken as JSON. */
+    /** The gRPC codes that a server sends, each with its HTTP status in the JSON gateway. */
     public enum Code {
         OK(0, 200),
         UNKNOWN(2, 500),
@@ -40,7 +40,7 @@ public record GrpcStatus(Code code, String text) {
         }
     }
 
-    /** Ends a call with this status. */
+    /** The exception that fails a call with this status. */
     public StatusException exception() {
         return new StatusException(this);
     }

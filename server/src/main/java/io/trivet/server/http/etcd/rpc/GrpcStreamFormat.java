@@ -18,15 +18,18 @@ final class GrpcStreamFormat<Q extends Message> implements StreamFormat<Q> {
     private final int maxBytes;
     private final ByteBuffer header = ByteBuffer.allocate(GrpcMessages.HEADER_BYTES);
 
-    /** What has come of the latest message; grows with it, so that a length alone takes no memory. */
+    /**
+     * The bytes of the current message received so far. The array grows as they arrive, so that a length alone takes no
+     * memory.
+     */
     private byte[] message = NOTHING;
 
     private int received;
 
     /**
-     * @param prototype of the client's messages
-     * @param encoding as {@code grpc-encoding} names it, null without that
-     * @param maxBytes how long a message may be
+     * @param prototype the default instance of the client's messages
+     * @param encoding the value of {@code grpc-encoding}; null without that header
+     * @param maxBytes the maximum size of a message
      */
     public GrpcStreamFormat(Q prototype, @Nullable String encoding, int maxBytes) {
         this.prototype = prototype;

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** How long a client of gRPC waits, as {@code grpc-timeout} says it. Stateless. */
+/** Parses a gRPC client's timeout from {@code grpc-timeout}. Stateless. */
 final class GrpcTimeout {
     private static final Pattern TIMEOUT = Pattern.compile("([0-9]{1,8})([HMSmun])");
     private static final Map<String, ChronoUnit> UNITS = Map.of(
@@ -21,7 +21,7 @@ final class GrpcTimeout {
 
     private GrpcTimeout() {}
 
-    /** The time for a call: the client's, as far as this node gives so much; null if it has none. */
+    /** The client's timeout, capped at this node's maximum; null if it has sent none. */
     public static @Nullable Duration of(Request request) {
         String text = request.header("grpc-timeout");
         Matcher timeout = TIMEOUT.matcher(text == null ? "" : text);

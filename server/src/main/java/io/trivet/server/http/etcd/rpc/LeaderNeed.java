@@ -28,7 +28,10 @@ public final class LeaderNeed {
         return "true".equals(request.header("hasleader")) || "true".equals(request.header("Grpc-Metadata-hasleader"));
     }
 
-    /** etcd needs a leader for a login too. Trivet does not, so that watches can be opened again during an election. */
+    /**
+     * Whether a call needs a leader by its nature. etcd needs one for a login too. Trivet does not, so that watches can
+     * be reopened during an election.
+     */
     static boolean isImplied(Message message) {
         return !((message instanceof RangeRequest range && range.getSerializable())
                 || (message instanceof TxnRequest transaction && isSerializable(transaction))
@@ -42,7 +45,10 @@ public final class LeaderNeed {
                 || message instanceof HealthCheckRequest);
     }
 
-    /** Does a read that etcd serves from the member's own state. It is linearizable here, unless this node has no leader. */
+    /**
+     * Runs a read that etcd serves from the member's own state. It is linearizable here, unless this node has no
+     * leader.
+     */
     public static <T> CompletableFuture<T> freshIfPossible(
             Request request, Function<Consistency, CompletableFuture<T>> read) {
         return read.apply(request.isLeaderless() ? Consistency.STALE : Consistency.LINEARIZABLE)

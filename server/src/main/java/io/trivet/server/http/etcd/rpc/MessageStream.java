@@ -32,16 +32,16 @@ import org.xnio.XnioExecutor;
 import org.xnio.channels.StreamSourceChannel;
 
 /**
- * Carries the messages of a {@link StreamedCall}, without a thread of its own. What the client sends is read at once, as what is left unread would
- * hold up the connection's other calls. Runs on the connection's I/O thread, except for {@link #wake}, {@link #execute} and {@link #end}, which any
- * thread may call.
+ * Carries the messages of a {@link StreamedCall}, without a thread of its own. What the client sends is read at once,
+ * as unread data would block the connection's other calls. Runs on the connection's I/O thread, except for
+ * {@link #wake}, {@link #execute} and {@link #end}, which any thread may call.
  */
 public final class MessageStream<Q extends Message> implements Sender.Source {
     private static final Logger LOG = LoggerFactory.getLogger(MessageStream.class);
 
     private static final int READ_BYTES = 16 << 10;
 
-    /** What a client may take to read the end of a call when the node stops. */
+    /** How long a client may take to read the end of a call when the node stops. */
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
     private final HttpServerExchange exchange;
@@ -74,14 +74,14 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     }
 
     /**
-     * Makes the responses with which the calls of a method begin.
+     * Builds the responses that start the calls of a method.
      *
-     * @param call makes one; may use the stream later
+     * @param call creates a call; may use the stream later
      */
     record Starter<Q extends Message>(
             AnswerLimits limits, BiFunction<Request, MessageStream<Q>, StreamedCall<Q>> call) {
 
-        /** What the client sends is read as it comes. */
+        /** Starts a gRPC call, whose messages are read as they arrive. */
         Response overGrpc(Request request, StreamFormat<Q> format) {
             return response(200, GrpcMessages.MEDIA_TYPE, exchange -> {
                 MessageStream<Q> stream = inBody(exchange, request, format);
@@ -91,7 +91,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
             });
         }
 
-        /** The request's body is all that the client sends. */
+        /** Starts a gateway call, whose request body holds all of the client's messages. */
         Response inJson(Request request, Q prototype) {
             return response(200, Json.MEDIA_TYPE, exchange -> {
                 MessageStream<Q> stream = inBody(exchange, request, GatewayStreamFormat.inBody(prototype, exchange));
@@ -100,7 +100,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
             });
         }
 
-        /** @param maxBytes how long a message of the client may be */
+        /** @param maxBytes the maximum size of a client's message */
         Response overWebSocket(Request request, StreamFormat<Q> format, int maxBytes) {
             return response(101, null, exchange -> {
                 Function<MessageStream<Q>, Sender> sender =
@@ -125,7 +125,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
         sender.start();
     }
 
-    /** Runs a task on the call's thread. If it fails, the call ends with that failure. */
+    /** Runs a task on the call's thread. If it throws, the call fails with that error. */
     public void execute(Runnable task) {
         Threads.execute(exchange.getIoThread(), () -> {
             try {
@@ -151,17 +151,17 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
         return sender.hasRoom(bytes);
     }
 
-    /** How many bytes an element of a message's last field takes in this stream. Any thread. */
+    /** The encoded size, in this stream, of an element of a message's last field. May be called on any thread. */
     public int elementBytes(Message element) {
         return format.elementBytes(element);
     }
 
-    /** Says that there is something to send. */
+    /** Signals that there is something to send. */
     public void wake() {
         sender.wake();
     }
 
-    /** Ends the call behind the message that is being sent. */
+    /** Closes the call with a status, after the message that is being sent. */
     public void end(GrpcStatus with) {
         execute(() -> {
             if (status == null) {
@@ -171,7 +171,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
         });
     }
 
-    /** Ends the call because the node stops, which waits for no client that reads nothing. */
+    /** Closes the call because the node is stopping, and aborts it after a moment if the client reads nothing. */
     private void stop() {
         end(EtcdErrors.STOPPED);
         sender.cutOffAfter(FAREWELL);
@@ -228,7 +228,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
         }
     }
 
-    /** The status is set at once, so that nothing more is decoded. */
+    /** Fails the call because of an unfinished message. The status is set at once, so that nothing more is decoded. */
     private void refuse(Transfers.Reason why) {
         unfinished.finished();
         format.discard();
@@ -242,7 +242,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
         wake();
     }
 
-    /** Takes a message of a WebSocket. */
+    /** Handles a WebSocket message. */
     private void receive(ByteBuffer message) {
         try {
             if (status == null && !isClosed) {
@@ -264,7 +264,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
         } else if (status == null) {
             return null;
         } else if (isWithinMessage) {
-            throw status.exception(); // the sender cuts the call off, so no client takes a part for the whole
+            throw status.exception(); // the sender aborts the call, so no client mistakes a part for the whole
         }
         hasEnded = true;
         CallMetrics.endsWith(exchange, status);

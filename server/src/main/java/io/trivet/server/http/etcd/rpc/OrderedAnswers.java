@@ -8,10 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers to the messages of a {@link StreamedCall}, in the order of those, also where a later one is done before. Used on the call's thread.
+ * The responses to the messages of a {@link StreamedCall}, in the order of those messages, even if a later one
+ * completes first. Used on the call's thread.
  */
 public final class OrderedAnswers {
-    /** More from one client at a time than any has use for. */
+    /** The limit of pending messages, which is more than any client needs. */
     public static final int MAX_PENDING = 10_000;
 
     private final MessageStream<?> stream;
@@ -21,7 +22,7 @@ public final class OrderedAnswers {
         this.stream = stream;
     }
 
-    /** Adds the answer to the client's latest message. If it fails, the call ends with that failure. */
+    /** Adds the response to the client's latest message. If it fails, the call fails with that error. */
     public void add(CompletableFuture<? extends Message> answer) {
         if (pending.size() == MAX_PENDING) {
             throw EtcdErrors.TOO_MANY_PENDING.exception();
@@ -30,7 +31,7 @@ public final class OrderedAnswers {
         answer.whenComplete((done, failure) -> stream.wake());
     }
 
-    /** Adds an answer that is there already. */
+    /** Adds a response that is ready. */
     public void add(Message answer) {
         add(CompletableFuture.completedFuture(answer));
     }
@@ -39,7 +40,7 @@ public final class OrderedAnswers {
         return pending.isEmpty();
     }
 
-    /** The next answer; null when it is not there yet. */
+    /** The next response; null if it is not ready yet. */
     public @Nullable Message next() {
         CompletableFuture<? extends Message> first = pending.peek();
         if (first == null || !first.isDone()) {

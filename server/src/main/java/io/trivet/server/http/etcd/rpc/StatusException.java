@@ -1,6 +1,6 @@
 package io.trivet.server.http.etcd.rpc;
 
-/** Ends a call with a status. It has no stack trace, since it is an answer and not an error in the program. */
+/** Fails a call with a status. It has no stack trace, since it is a response and not a bug. */
 public final class StatusException extends RuntimeException {
     private final transient GrpcStatus status;
 

@@ -6,21 +6,22 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * How the messages of a {@link StreamedCall} are written. One that keeps an unfinished message serves one call.
+ * The wire format of the messages of a {@link StreamedCall}. An instance that buffers an unfinished message serves only
+ * one call.
  *
- * @param <Q> what the client sends
+ * @param <Q> the type of the client's messages
  */
 interface StreamFormat<Q extends Message> {
 
-    /** Takes what the client has sent, and returns the messages that are whole now. */
+    /** Consumes the received bytes, and returns the messages that are complete now. */
     List<Q> decode(ByteBuffer received);
 
-    /** How much memory the message takes of which only a part was received; negative when there is none. */
+    /** The memory held by a partly received message; negative when there is none. */
     default int unfinishedBytes() {
         return -1;
     }
 
-    /** Forgets that message. */
+    /** Discards the partly received message. */
     default void discard() {}
 
     /**
@@ -30,9 +31,12 @@ interface StreamFormat<Q extends Message> {
      */
     byte[] encode(Message part, boolean isFirst, long rest);
 
-    /** How many bytes {@link #encode} makes of an element of a message's last field. Any thread. */
+    /** The size that {@link #encode} gives an element of a message's last field. May be called on any thread. */
     int elementBytes(Message element);
 
-    /** The end of the call: bytes behind the last message, or none where the exchange carries the status otherwise. */
+    /**
+     * Encodes the end of the call: the bytes after the last message, or none if the exchange carries the status in
+     * another way.
+     */
     byte[] end(HttpServerExchange exchange, GrpcStatus status);
 }

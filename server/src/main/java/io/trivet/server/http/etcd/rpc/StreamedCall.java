@@ -4,35 +4,36 @@ import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call in which both sides send messages for as long as it lasts. Everything is called on the connection's I/O thread, and must not block.
+ * A bidirectional streaming call. All methods are called on the connection's I/O thread, and must not block.
  *
- * @param <Q> what the client sends
+ * @param <Q> the type of the client's messages
  */
 public interface StreamedCall<Q extends Message> {
 
-    /** Takes the client's next message. */
+    /** Handles the client's next message. */
     void received(Q message);
 
     /**
-     * The client sends nothing more, and still reads. So most calls go on: gRPC's clients end a watch by cancelling the call, and those
-     * of the gateway send one request, and read on.
+     * Called when the client has finished sending, but still reads. Most calls continue: gRPC clients stop a watch by
+     * cancelling the call, and gateway clients send one request and keep reading.
      */
     default void halfClosed() {}
 
     /**
-     * What to send next; null when there is nothing yet. The call wakes the stream by {@link MessageStream#wake} once there is something. Asked for only when
-     * the client has taken everything before. A message that may be long needs {@link MessageStream#reserve} first.
+     * What to send next; null when there is nothing yet. The call wakes the stream by {@link MessageStream#wake} once
+     * there is something. Called only when the client has accepted all earlier messages. A message that may be long
+     * needs {@link MessageStream#reserve} first.
      */
     @Nullable Message next();
 
     /**
-     * How many bytes of the last message are still to come; 0 if it is whole. {@link #next} then returns them in parts. Each has only further elements
-     * of the message's last field.
+     * How many bytes of the last message are still to come; 0 if it is complete. {@link #next} then returns them in
+     * parts. Each has only further elements of the message's last field.
      */
     default long rest() {
         return 0;
     }
 
-    /** The call is over, ended by the client or by this node: gives back what it holds. Called once. */
+    /** Releases the call's resources. Called once, when the client or this node has closed it. */
     void closed();
 }
