@@ -33,14 +33,14 @@ public final class Internals {
     private static final VarHandle UNPARSED_OR_DUE = field(Http2PushBackParser.class, "remainingData");
     private static final Method HANDLE_UPGRADED = handleUpgraded();
 
-    /** Makes something of a frame's header. */
+    /** Builds an object from the fields of a frame's header. */
     public interface Header<T> {
         T of(int length, int type, int flags, int stream);
     }
 
     private Internals() {}
 
-    /** Only loads this class. */
+    /** Loads this class, which checks that Undertow's internals are as expected. */
     public static void check() {}
 
     private static VarHandle field(Class<?> owner, String name) {
@@ -63,21 +63,21 @@ public final class Internals {
         }
     }
 
-    /** Has the stream and the connection of a request over HTTP/2. */
+    /** The response channel of an HTTP/2 request, which has its stream and its connection. */
     public static Http2StreamSinkChannel response(ServerConnection request) {
         return (Http2DataStreamSinkChannel) RESPONSE.get((Http2ServerConnection) request);
     }
 
-    /** Whether a frame is a part of a block of headers, and not the last. */
+    /** Whether a frame is part of a header block, and not its last. */
     public static boolean isFollowed(FrameHeaderData parsed) {
         return ((Http2FrameHeaderParser) parsed).getContinuationParser() != null;
     }
 
     /**
-     * Lets Undertow go on to the CONTINUATION after a frame that ends within a header. It would wait for more of that frame for ever. The
-     * header's beginning stays with the parser of the block.
+     * Lets Undertow advance to the CONTINUATION after a frame that ends within a header. It would wait for more of that
+     * frame for ever. The header's beginning stays with the parser of the block.
      *
-     * @return whether it stood at the end of such a frame
+     * @return whether the parser was at the end of such a frame
      */
     public static boolean passSplitHeader(Http2Channel connection) {
         Http2FrameHeaderParser frame = (Http2FrameHeaderParser) FRAME.get(connection);
@@ -119,7 +119,7 @@ public final class Internals {
         return removed;
     }
 
-    /** Undertow keeps each stream that was reset for a minute, with its request. */
+    /** Clears Undertow's record of reset streams, which would keep each for a minute, with its request. */
     public static void forgetResets(Http2Channel connection) {
         Object resets = RESETS.get(connection);
         ((Queue<?>) RESET_TIMES.get(resets)).clear();

@@ -24,8 +24,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of every change of users and roles: decided by all accounts, and decided again if another change came first. Of changes
- * that are decided at the same time only one can succeed, so those that come through here wait for each other. Thread-safe.
+ * The path of every change to users and roles. A change is computed from all accounts, and computed again if another
+ * change came first. Only one of several concurrent changes can succeed, so this class runs them one at a time.
+ * Thread-safe.
  */
 public final class AccountWrites {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
@@ -36,7 +37,7 @@ public final class AccountWrites {
     private final TokenService tokens;
     private final Semaphore places = new Semaphore(MAX_WAITING);
 
-    /** Completes when all changes so far have ended; never fails. */
+    /** Completes when all changes so far have finished; never fails. */
     private final AtomicReference<CompletableFuture<Void>> latest = new AtomicReference<>(DONE);
 
     public AccountWrites(Services services) {
@@ -48,7 +49,7 @@ public final class AccountWrites {
     /**
      * Makes a change.
      *
-     * @param decision the change, or null when there is nothing to do; throws what is wrong with the request
+     * @param decision returns the change, or null when there is nothing to do; throws if the request is invalid
      */
     public CompletableFuture<Void> change(Request request, Function<Accounts, @Nullable AccountChange> decision) {
         Deadline deadline = Deadline.after(request.timeout(), scheduler);

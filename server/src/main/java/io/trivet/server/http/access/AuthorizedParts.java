@@ -5,10 +5,10 @@ import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.Body;
 import org.jspecify.annotations.Nullable;
 
-/** Ends a long answer when the token ends that it was asked for with: the client notices that it was cut off. */
+/** Aborts a long response when the request's token is no longer valid. The client notices the abort. */
 record AuthorizedParts(Body.Parts parts, Authorization authorization) implements Body.Parts {
 
-    /** @throws FailureException when the token has ended already; then nothing is sent of the answer */
+    /** @throws FailureException when the token is invalid already; then nothing of the response is sent */
     static Body.InParts of(Body.InParts body, Authorization authorization) {
         try {
             authorization.requireCurrent();

@@ -22,8 +22,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of every write of a client: allowed by its token, once, while a lock is held, and bound to the token, so that it is not done if that
- * ends before the log has it. Thread-safe.
+ * The path of every client write. It checks the token's permissions, and adds the idempotency key and the lock that
+ * must be held. It binds the write to the token, so that it is not applied if the token expires or is revoked before
+ * the write is in the log. Thread-safe.
  */
 public final class ClientWrites {
     private static final CompletableFuture<Void> ALLOWED = CompletableFuture.completedFuture(null);
@@ -36,13 +37,16 @@ public final class ClientWrites {
         this.leases = leases;
     }
 
-    /** Has a command applied as the headers of the request ask. */
+    /** Applies a command with the idempotency key and the lock from the request's headers. */
     public CompletableFuture<Outcome> write(Request request, Command command) {
         HeldLock lock = LockGuard.of(request);
         return write(request, command, Idempotency.of(request, command, lock), lock);
     }
 
-    /** The same with an idempotency key and a lock that do not follow from the headers and the command alone. */
+    /**
+     * Applies a command with an explicit idempotency key and lock, where these do not follow from the headers and the
+     * command alone.
+     */
     public CompletableFuture<Outcome> write(
             Request request, Command command, @Nullable IdempotencyKey key, @Nullable HeldLock lock) {
         Write write = new Write(command, request.authorization().token(), key, lock);
@@ -57,7 +61,7 @@ public final class ClientWrites {
                         request::reserveResponse));
     }
 
-    /** Does a transaction through the log, or where it cannot change anything as a linearizable read. */
+    /** Runs a transaction through the log or, if it cannot change anything, as a linearizable read. */
     public CompletableFuture<Outcome> transact(Request request, Command.Transaction transaction) {
         return transact(request, transaction, Consistency.LINEARIZABLE);
     }
@@ -107,7 +111,7 @@ public final class ClientWrites {
                 });
     }
 
-    /** Requires that the caller may read all keys that a lease has; there may be none. */
+    /** Requires that the caller may read all keys of a lease; it may have none. */
     public CompletableFuture<Void> requireReadOfLease(Request request, long lease) {
         Authorization authorization = request.authorization();
         authorization.requireSome(Access.READ);

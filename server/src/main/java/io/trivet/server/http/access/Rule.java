@@ -11,34 +11,37 @@ import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** What a token must allow for a call. Decided before the body is read, but for {@link #IN_HANDLER}. */
+/** What a token must allow for a call. Checked before the body is read, except for {@link #IN_HANDLER}. */
 public enum Rule {
-    /** Nothing; not even a token is needed. */
+    /** No token is needed. */
     OPEN,
-    /** Nothing, but there must be one. */
+    /** Any valid token is enough. */
     ANY_TOKEN,
-    /** To read the key in the path. */
+    /** The token must allow reading the key in the path. */
     READ_KEY,
-    /** To write the key in the path. */
+    /** The token must allow writing the key in the path. */
     WRITE_KEY,
-    /** To write all keys that begin with the path. */
+    /** The token must allow writing all keys with the prefix in the path. */
     WRITE_PREFIX,
-    /** To read all keys. */
+    /** The token must allow reading all keys. */
     READ_ALL,
     OPERATE,
-    /** The same by the tokens that this node knows, for what is done when there is no majority to ask. */
+    /** Like {@link #OPERATE}, but checked against this node's own tokens, for calls that must work without a quorum. */
     OPERATE_ALONE,
-    /** By the tokens that this node knows, too: a stale backup needs no quorum. */
+    /** The token must allow backups. Checked against this node's own tokens, as a stale backup needs no quorum. */
     BACKUP,
     ADMIN,
-    /** What the parameters or the body say, which the handler knows. An answer without such a decision is not sent. */
+    /**
+     * The handler checks the permissions, which depend on the parameters or the body. A response without such a check
+     * is not sent.
+     */
     IN_HANDLER;
 
     /**
-     * Lets a caller pass.
+     * Checks that a caller has the permissions of this rule.
      *
-     * @param key in the path; empty where there is none
-     * @throws FailureException that says what is missing
+     * @param key the key in the path; empty if there is none
+     * @throws FailureException that names the missing permission
      */
     public void check(Authorization authorization, byte[] key) {
         switch (this) {
@@ -54,12 +57,13 @@ public enum Rule {
     }
 
     /**
-     * Checks an answer before it is sent: what it tells was read after the call was allowed, and this node may have heard only then that
-     * the token has ended. A write was bound to its token.
+     * Checks the token again before a response is sent: the data was read after the call was authorized, and this node
+     * may have learned only then that the token is no longer valid. A write needs no check, as it was bound to its
+     * token.
      *
      * @param response null when there was a failure
-     * @param failure tells something too, such as that there is no key
-     * @throws FailureException when the token has ended or was changed
+     * @param failure reveals data too, such as that a key does not exist
+     * @throws FailureException when the token has expired, or was revoked or changed
      */
     public Response checked(
             @Nullable Response response, @Nullable Throwable failure, Authorization authorization, boolean write) {
@@ -74,7 +78,7 @@ public enum Rule {
             return response;
         } else if (response.body() instanceof Body.InParts parts) {
             return response.with(AuthorizedParts.of(parts, authorization));
-        } else if (this != OPERATE) { // which has done something, and asked the cluster before
+        } else if (this != OPERATE) { // an operation has had its effect, and checked the token with the cluster before
             authorization.requireCurrent();
         }
         return response;

@@ -16,9 +16,9 @@ import io.trivet.server.service.usage.UsageService;
 import io.trivet.server.service.watch.WatchService;
 
 /**
- * All that a node does for clients, whichever API they speak.
+ * The services that a node offers its clients, whichever API they speak.
  *
- * @param scheduler of the node
+ * @param scheduler the node's scheduler
  */
 public record Services(
         Scheduler scheduler,

@@ -32,16 +32,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes a range that is too large for one revision, in steps, between which other writes get their turn. It goes on to its end
- * when its client has left and when the leader changes; only the end of this node, or of the client's permission, stops it.
+ * Deletes a range that is too large for one revision in steps, between which other writes get their turn. It runs to
+ * completion even if its client disconnects or the leader changes. It stops only if this node does, or if the client
+ * loses its permission.
  *
- * <p>Records that are written after its beginning stay, as they do behind a deletion at one revision. A step lists the next keys,
- * and deletes each run of old records if the run has still no newer one. The steps follow each other on the request's thread.
+ * <p>Records that are written after it began stay, as they do after a deletion at one revision. A step lists the next
+ * keys, and deletes each run of old records if the run still has no newer one. The steps run one after the other on the
+ * request's thread.
  */
 public final class StepwiseDeletion {
     private static final Logger LOG = LoggerFactory.getLogger(StepwiseDeletion.class);
 
-    /** How many records a step deletes at most: other writes hardly notice it. */
+    /** The maximum number of records per step, so that other writes hardly notice it. */
     private static final int MAX_RECORDS = 5_000;
 
     private static final int MAX_KEY_BYTES = 1 << 20;
@@ -49,7 +51,10 @@ public final class StepwiseDeletion {
     /** Each run has four keys in the log entry. */
     private static final int MAX_RUNS = 100;
 
-    /** Other writes wait for each step that fails, so there are few until one is short enough. */
+    /**
+     * The divisor for the size of a step after a failure. Other writes wait for each step that fails, so it must take
+     * few attempts to reach one that is short enough.
+     */
     private static final int SHRINK = 10;
 
     private static final Duration RETRY = Duration.ofMillis(200);
@@ -65,7 +70,7 @@ public final class StepwiseDeletion {
     private long deleted;
 
     /**
-     * @param request its timeout is that of each step
+     * @param request supplies the timeout of each step
      * @param begunAt the revision whose records are deleted
      */
     public StepwiseDeletion(Services services, Request request, KeyRange range, long begunAt) {
@@ -81,7 +86,7 @@ public final class StepwiseDeletion {
         return outcome instanceof Outcome.NotPossible notPossible && notPossible.reason() == Outcome.Reason.TOO_LARGE;
     }
 
-    /** Completes with the last revision and how many records there were. Called once. */
+    /** Completes with the last revision and the number of deleted records. Called once. */
     public CompletableFuture<Outcome.RecordsDeleted> run() {
         step(range, MAX_RECORDS);
         return result;
@@ -123,7 +128,7 @@ public final class StepwiseDeletion {
         });
     }
 
-    /** The first ranges in which a page has old records alone. */
+    /** The first ranges in which a page has only old records. */
     private List<KeyRange> runs(ListResult.Page page) {
         List<KeyRange> runs = new ArrayList<>();
         boolean isInRun = false;
@@ -140,7 +145,7 @@ public final class StepwiseDeletion {
         return runs.subList(0, Math.min(MAX_RUNS, runs.size()));
     }
 
-    /** The idempotency key lets a step be repeated whose outcome is not known, and keeps the count right. */
+    /** Writes a step. Its idempotency key allows a retry after an unknown outcome, and keeps the count right. */
     private CompletableFuture<Outcome> write(List<KeyRange> runs) {
         Command step = new Command.Transaction(
                 List.of(), runs.stream().map(this::deleteIfOld).toList(), List.of());
@@ -167,7 +172,7 @@ public final class StepwiseDeletion {
                 new Command.Transaction(List.of(isOld), List.of(new Operation.DeleteRange(run, 0)), List.of()));
     }
 
-    /** Counts what a step has deleted. Returns whether that was each of its runs. */
+    /** Counts what a step has deleted. Returns whether it deleted all of its runs. */
     private boolean count(Outcome.Transacted step) {
         boolean isWhole = true;
         for (OperationResult one : step.results()) {
@@ -180,7 +185,7 @@ public final class StepwiseDeletion {
         return isWhole;
     }
 
-    /** Repeats a call until the cluster answers it. Completes on the request's thread. */
+    /** Retries a call for as long as its failure is transient. Completes on the request's thread. */
     private <T> CompletableFuture<T> persistently(Supplier<CompletableFuture<T>> call) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         attempt(call, answer);
@@ -213,7 +218,10 @@ public final class StepwiseDeletion {
                 || Failure.causeOf(failure) == Failure.Cause.OVERLOADED;
     }
 
-    /** Whatever the failure says, some records may be deleted. The client may have left, so the log says it too. */
+    /**
+     * Fails with an unknown outcome, as some records may be deleted whatever the failure says. The client may have
+     * disconnected, so the failure is logged too.
+     */
     private @Nullable Void fail(Throwable failure) {
         String detail = "the deletion of a range has stopped after " + deleted + " records: "
                 + Threads.unwrap(failure).getMessage();

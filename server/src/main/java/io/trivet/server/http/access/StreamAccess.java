@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Decides about each message of a stream by what its client may do when the message comes. A stream can last for months, in which
- * its user gains and loses roles. The same goes for each step of a long deletion. Thread-safe; no method blocks.
+ * Authorizes each message of a stream by its client's permissions when the message arrives. A stream can last for
+ * months, during which its user gains and loses roles. Each step of a long deletion is authorized in the same way.
+ * Thread-safe; no method blocks.
  */
 public final class StreamAccess {
     private final Scheduler scheduler;
@@ -24,11 +25,11 @@ public final class StreamAccess {
     }
 
     /**
-     * Does what a message asks for. A refusal is certain: this node had heard of all changes of users and roles.
+     * Runs the action for a message. A refusal is definite: this node had applied all changes of users and roles.
      *
      * @param stream the request that has opened the stream
-     * @param action checks the permissions of the request that it gets, and has done nothing if it is refused. Runs here, and
-     *     perhaps again on the request's thread
+     * @param action checks the permissions of the request that it gets, and has no effect if it is refused. Runs here,
+     *     and perhaps again on the request's thread
      */
     public <T> CompletableFuture<T> decide(Request stream, Function<Request, CompletableFuture<T>> action) {
         return attempt(stream, action, Deadline.after(stream.timeout(), scheduler), true);

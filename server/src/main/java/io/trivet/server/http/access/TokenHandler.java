@@ -38,7 +38,7 @@ public final class TokenHandler {
         this.authenticator = authenticator;
     }
 
-    /** While tokens are off, any client could otherwise make a token for later. */
+    /** Refuses the call while tokens are off. Any client could otherwise create a token for later. */
     private void requireOn() {
         if (!authenticator.isOn()) {
             throw ErrorAnswers.tokensOff();
@@ -125,7 +125,7 @@ public final class TokenHandler {
         return TokenJson.of(token, all.permissions(token).list(), tokens.left(token));
     }
 
-    /** The token that came with the request. */
+    /** Describes the token that came with the request. */
     public CompletableFuture<Response> self(Request request) {
         requireOn();
         Authorization authorization = request.authorization();

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file of lines that only grows. A full one is renamed to {@code name.1}, the one before to {@code name.2} and so on, and
- * the oldest is deleted. When another program has moved the file away, a new one is begun. After a failure the next call opens
- * the file anew. Used by one thread at a time; every method blocks.
+ * An append-only file of lines, with rotation. A full file is renamed to {@code name.1}, the previous one to
+ * {@code name.2} and so on, and the oldest is deleted. When another program has moved the file away, a new one is
+ * started. After a failure the next call reopens the file. Used by one thread at a time; every method blocks.
  */
 final class AuditFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
@@ -40,14 +40,14 @@ final class AuditFile implements AutoCloseable {
     /** The permissions of the last full file, which the next one gets: its readers are the same. */
     private Set<PosixFilePermission> permissions = Set.of();
 
-    /** @param key tells the file from another one with the same name; null where the file system has none */
+    /** @param key distinguishes the file from another one with the same name; null where the file system has none */
     private record OpenFile(FileChannel channel, @Nullable Object key) {}
 
     /**
-     * Opens nothing yet.
+     * Does not open the file yet.
      *
-     * @param maxBytes after how many bytes the file is full
-     * @param maxFiles how many files there are at most, from 2
+     * @param maxBytes the size at which the file is full
+     * @param maxFiles the maximum number of files, at least 2
      */
     AuditFile(Path path, long maxBytes, int maxFiles) {
         this.path = path;
@@ -93,7 +93,7 @@ final class AuditFile implements AutoCloseable {
                 Files.setPosixFilePermissions(path, permissions);
             }
             Disk.sync(Disk.parent(path));
-        } else if (!endsWithLine()) { // a kill -9, a power cut or a full disk has left a part of one
+        } else if (!endsWithLine()) { // a kill -9, a power cut or a full disk has left a partial line
             channel.write(ByteBuffer.wrap(new byte[] {'\n'}));
         }
         return channel;
@@ -137,7 +137,9 @@ final class AuditFile implements AutoCloseable {
         }
     }
 
-    /** A folder in which nothing can be renamed is no reason to write nothing. */
+    /**
+     * Rotates the file. If the directory allows no renaming, the file keeps growing, so that lines are still written.
+     */
     private void replace(long size) {
         try {
             rotate();

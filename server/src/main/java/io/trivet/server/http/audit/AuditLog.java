@@ -25,22 +25,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the lines of the audit log on a thread of its own, those that have come meanwhile at a time. What cannot be written is
- * tried again every second. Thread-safe; only {@link #start} and {@link #close} block.
+ * Writes the lines of the audit log on its own thread, in batches. A failed write is retried every second. Thread-safe;
+ * only {@link #start} and {@link #close} block.
  */
 public final class AuditLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
-    /** Some 50,000 lines. Once so much waits, further lines are dropped, and counted. */
+    /** The limit for pending lines, about 50,000 of them. Further lines are dropped, and counted. */
     private static final long MAX_WAITING_BYTES = 16 << 20;
 
-    /** Where no request waits for them, lines are gathered for so long: waking a thread for each would cost more than the line. */
+    /**
+     * How long lines are batched when no request waits for them: waking a thread for each would cost more than the
+     * line.
+     */
     private static final Duration LINGER = Duration.ofMillis(10);
 
-    /** How often lines are synced for which no request waits, and how often a file is tried again. */
+    /** How often lines are synced when no request waits for them, and how often a failed write is retried. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** A disk that takes longer counts as broken. */
+    /** A write that takes longer counts as a disk failure. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final Duration END = Duration.ofSeconds(2);
@@ -67,7 +70,7 @@ public final class AuditLog implements AutoCloseable {
     private long missing;
     private boolean closed;
 
-    /** Lines that are written together, and what tells those who wait for that. */
+    /** Lines that are written together, and the future on which their requests wait. */
     private record Batch(List<byte[]> lines, CompletableFuture<Void> recorded) {
         Batch() {
             this(new ArrayList<>(), new CompletableFuture<>());
@@ -90,7 +93,7 @@ public final class AuditLog implements AutoCloseable {
         return metrics.counter("trivet.audit.lines", "Lines of the audit log", "result", result);
     }
 
-    /** Opens the file. Where that fails, the log begins once it is possible. */
+    /** Opens the file. If that fails, logging starts as soon as it is possible. */
     public static AuditLog start(Scheduler scheduler, String nodeId, NodeConfig.Audit config, Metrics metrics) {
         AuditLog log = new AuditLog(scheduler, nodeId, config, metrics);
         log.write(new Batch(), true);
@@ -98,12 +101,12 @@ public final class AuditLog implements AutoCloseable {
         return log;
     }
 
-    /** Whether nothing may be done that is not recorded, and nothing can be recorded. */
+    /** Whether requests must be refused, because the log is required and cannot record them now. */
     boolean isRefusing() {
         return config.isRequired() && (failing || isHalfFull());
     }
 
-    /** The other half is for requests that are under way. */
+    /** Whether half of the buffer is used. The other half is for requests in flight. */
     private synchronized boolean isHalfFull() {
         return waitingBytes >= MAX_WAITING_BYTES / 2;
     }
@@ -122,7 +125,7 @@ public final class AuditLog implements AutoCloseable {
         return true;
     }
 
-    /** The beginning of a line. */
+    /** Starts a line, with the time and the node. */
     ObjectNode line() {
         return Json.object().put("time", TIME.format(Instant.now())).put("node", nodeId);
     }
@@ -130,8 +133,8 @@ public final class AuditLog implements AutoCloseable {
     /**
      * Adds lines.
      *
-     * @return completes when the request may be answered: at once, or where the log is required when the lines are on disk. In that
-     *     case it fails when they could not be written, though they may be later
+     * @return completes when the response may be sent: at once or, if the log is required, when the lines are on disk.
+     *     In that case it fails if they could not be written, though they may be written later
      */
     synchronized CompletableFuture<Void> append(List<byte[]> lines) {
         if (closed || waitingBytes >= MAX_WAITING_BYTES) {
@@ -177,7 +180,10 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** Lines that have come; after a second without any an empty batch, with which the file is synced; null at the end. */
+    /**
+     * Returns the pending lines; after a second without any, an empty batch, with which the file is synced; null once
+     * the log is closed.
+     */
     private @Nullable Batch next() throws InterruptedException {
         boolean hasLines = arrivals.tryAcquire(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         if (hasLines && !config.isRequired()) {
@@ -232,13 +238,13 @@ public final class AuditLog implements AutoCloseable {
             if (failing) {
                 LOG.info("the audit log {} is written again", config.file());
                 failing = false;
-                waiting = new Batch(waiting.lines, new CompletableFuture<>()); // who waited for it was answered
+                waiting = new Batch(waiting.lines, new CompletableFuture<>()); // the old future has failed already
             }
         }
         batch.recorded.complete(null);
     }
 
-    /** Says so once, and lets no request wait. */
+    /** Logs the failure once, and fails all requests that wait for their lines. */
     private void failed(Batch batch, Throwable failure) {
         CompletableFuture<Void> next;
         synchronized (this) {
@@ -262,7 +268,7 @@ public final class AuditLog implements AutoCloseable {
         return closed;
     }
 
-    /** Writes what is left. */
+    /** Writes the pending lines, and stops the thread. */
     @Override
     public void close() {
         synchronized (this) {

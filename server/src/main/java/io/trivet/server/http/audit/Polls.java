@@ -11,7 +11,7 @@ import java.util.Map;
 final class Polls {
     static final Duration INTERVAL = Duration.ofHours(1);
 
-    /** Beyond so many, some get their next line early. */
+    /** The limit of tracked pollers. Beyond it, some get their next line early. */
     private static final int MAX_POLLERS = 1024;
 
     private record Poller(String path, String token, InetAddress address) {}
@@ -32,7 +32,7 @@ final class Polls {
         return last != null && scheduler.nanoTime() - last < INTERVAL.toNanos();
     }
 
-    /** A poll that has succeeded is in the log. */
+    /** Notes that a successful poll is in the log. */
     synchronized void recorded(Caller caller, String path) {
         if (recordedAt.size() >= MAX_POLLERS) {
             recordedAt.clear();

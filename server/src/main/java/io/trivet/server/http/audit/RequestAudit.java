@@ -25,8 +25,9 @@ import java.util.function.Predicate;
 import org.xnio.IoUtils;
 
 /**
- * Decides which requests belong in the audit log, and has them recorded before they are answered: whatever may change something, who
- * was refused, backups, some {@link Polls}, and on request every other read of data. Thread-safe; no method blocks.
+ * Decides which requests belong in the audit log, and records them before their response is sent: all that may change
+ * something, refusals, backups, some {@link Polls}, and optionally every other read of data. Thread-safe; no method
+ * blocks.
  */
 public final class RequestAudit {
     private static final Set<String> READ_METHODS = Set.of("GET", "HEAD", "OPTIONS");
@@ -71,11 +72,11 @@ public final class RequestAudit {
     }
 
     /**
-     * Records a request, and sends its answer: at once, or where the log is required not before its success is on disk.
+     * Records a request, and sends its response: at once or, if the log is required, only after its success is on disk.
      *
-     * @param path as it was sent
-     * @param status tells whether it was done or refused
-     * @param errors tells the client that its request could not be recorded
+     * @param path the path as it was sent
+     * @param status shows whether the request succeeded or was refused
+     * @param errors formats the error if the request could not be recorded
      * @param send may be called on another thread
      */
     public void answer(
@@ -121,7 +122,7 @@ public final class RequestAudit {
         if (body == null || body instanceof Body.Whole) {
             send.accept(errors.response(write ? ErrorAnswers.notRecorded() : ErrorAnswers.auditUnavailable(), write));
         } else {
-            send.accept(response); // which releases what it holds once it fails
+            send.accept(response); // the body releases what it holds once sending fails
             IoUtils.safeClose(exchange.getConnection());
         }
     }

@@ -1,4 +1,4 @@
-/** The audit log: who has asked this node for what, and with which result. */
+/** The audit log: who requested what from this node, and with which result. */
 @NullMarked
 package io.trivet.server.http.audit;
 

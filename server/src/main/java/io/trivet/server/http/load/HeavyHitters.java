@@ -8,15 +8,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds what occurs most often in a stream of any length, in bounded memory: the Space-Saving algorithm (Metwally, Agrawal and El
- * Abbadi, 2005). It has a counter for each of some items. One that has none takes over the smallest counter, whose count is from then
- * on the most by which its own may be wrong. So an item that makes more than one in {@code capacity} occurrences has a counter.
+ * Finds the most frequent items in a stream of any length, in bounded memory: the Space-Saving algorithm (Metwally,
+ * Agrawal and El Abbadi, 2005). It has counters for a limited number of items. An item without one takes over the
+ * smallest counter, whose count becomes the bound on the new item's error. So an item that accounts for more than one
+ * in {@code capacity} occurrences has a counter.
  *
- * <p>Older occurrences count less and less. As in forward decay (Cormode, Shkapenyuk, Srivastava and Xu, 2009), nothing is made
- * smaller for that: the weight of new ones grows. Not thread-safe.
+ * <p>Older occurrences count less and less. As in forward decay (Cormode, Shkapenyuk, Srivastava and Xu, 2009), no
+ * count is reduced for that: the weight of new occurrences grows. Not thread-safe.
  */
 final class HeavyHitters<T> {
-    /** Weights are kept below e to this. */
+    /** Weights are kept below e to this power. */
     private static final double MAX_EXPONENT = 100;
 
     private final int capacity;
@@ -36,13 +37,13 @@ final class HeavyHitters<T> {
         }
     }
 
-    /** How often an item occurs in a second, at least. */
+    /** A lower bound on how often an item occurs per second. */
     record Rate<T>(T item, double perSecond) {}
 
     /**
      * @param capacity how many items have a counter
-     * @param decay after which an occurrence counts 1/e, about a third
-     * @param now by {@link Scheduler#nanoTime}
+     * @param decay the time after which an occurrence counts 1/e, about a third
+     * @param now the time from {@link Scheduler#nanoTime}
      */
     HeavyHitters(int capacity, Duration decay, long now) {
         this.capacity = capacity;
@@ -50,7 +51,7 @@ final class HeavyHitters<T> {
         this.origin = now;
     }
 
-    /** Counts so many occurrences of an item. */
+    /** Counts {@code times} occurrences of an item. */
     void add(T item, long times, long now) {
         if ((now - origin) / decayNanos > MAX_EXPONENT) {
             scale(now);
@@ -86,7 +87,7 @@ final class HeavyHitters<T> {
         return counter;
     }
 
-    /** The items that occur most often, beginning with the first. */
+    /** The most frequent items, in descending order. */
     List<Rate<T>> top(int limit, long now) {
         double weightedSeconds = weight(now) * decayNanos / 1e9;
         return counters.entrySet().stream()

@@ -12,8 +12,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /**
- * Finds the clients and the prefixes with the most requests in the last minute. It looks at about {@link #SAMPLES} requests a
- * second, each of which stands for those in between, so the others cost next to nothing. Thread-safe; no method blocks for long.
+ * Finds the clients and the prefixes with the most requests in the last minute. It samples about {@link #SAMPLES}
+ * requests per second, each of which stands for those in between, so the others cost next to nothing. Thread-safe; no
+ * method blocks for long.
  */
 final class RequestCounts {
     private static final int SAMPLES = 500;
@@ -22,19 +23,19 @@ final class RequestCounts {
     private static final Duration DECAY = Duration.ofMinutes(1);
     private static final long SECOND = 1_000_000_000;
 
-    /** Longer prefixes are cut, so that memory is bounded. */
+    /** Longer prefixes are truncated, so that memory is bounded. */
     private static final int MAX_PREFIX = 128;
 
     private static final int MAX_FOLDERS = 2;
 
-    /** @param token its name; empty without one */
+    /** @param token the token's name; empty without a token */
     record Client(String address, String token) {}
 
     private final Scheduler scheduler;
     private final HeavyHitters<Client> clients;
     private final HeavyHitters<ByteBuffer> prefixes;
 
-    /** Of so many requests, one is looked at. */
+    /** The sampling interval: one in this many requests is counted. */
     private volatile int interval = 1;
 
     private long since;
@@ -47,7 +48,7 @@ final class RequestCounts {
         this.prefixes = new HeavyHitters<>(ITEMS, DECAY, since);
     }
 
-    /** @param subjects what the request is about; asked only if it is looked at */
+    /** @param subjects what the request is about; called only if it is sampled */
     void count(Caller caller, Supplier<List<Subject>> subjects) {
         int times = interval;
         if (times > 1 && ThreadLocalRandom.current().nextInt(times) > 0) {
@@ -77,12 +78,14 @@ final class RequestCounts {
         }
     }
 
-    /** The folder that has a key, and at most two deep: {@code config/db/} for {@code config/db/primary/port}. */
+    /**
+     * The folder that contains a key, at most two levels deep: {@code config/db/} for {@code config/db/primary/port}.
+     */
     static byte[] prefix(byte[] key) {
         int length = Math.min(key.length, MAX_PREFIX);
         int end = 0;
         int folders = 0;
-        for (int i = 1; i < length && folders < MAX_FOLDERS; i++) { // a slash in front ends no folder
+        for (int i = 1; i < length && folders < MAX_FOLDERS; i++) { // a leading slash ends no folder
             if (key[i] == '/') {
                 end = i + 1;
                 folders++;

@@ -23,9 +23,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Follows each request from its head to the end of its answer. Thread-safe; no method blocks. */
+/** Tracks each request from its head to the end of its response. Thread-safe; no method blocks. */
 public final class RequestLoad {
-    private static final double LEAST_SHOWN = 0.05; // a second
+    private static final double LEAST_SHOWN = 0.05; // requests per second
 
     private final Scheduler scheduler;
     private final String nodeId;
@@ -43,14 +43,17 @@ public final class RequestLoad {
         this.refusals = new RequestCounts(scheduler);
     }
 
-    /** Must be called first, if at all. */
+    /** Starts timing a request. Must be called before the other methods, if at all. */
     public void begins(HttpServerExchange exchange, long now) {
         if (slowNanos > 0) {
             exchange.putAttachment(Request.THREAD, new TimedRequest(scheduler, exchange.getIoThread(), now));
         }
     }
 
-    /** Ends a phase of a request, and says what it was spent on, as far as the services do not know better. */
+    /**
+     * Ends a phase of a request, and records what it was spent on, unless the services have recorded something more
+     * precise.
+     */
     public static void endPhase(HttpServerExchange exchange, Wait reason) {
         TimedRequest thread = exchange.getAttachment(Request.THREAD);
         if (thread != null) {
@@ -58,7 +61,7 @@ public final class RequestLoad {
         }
     }
 
-    /** The request is about to be answered. */
+    /** Called when the response is about to be sent. */
     public void answering(HttpServerExchange exchange, Response response) {
         endPhase(exchange, Wait.STORE);
         if (response.body() instanceof Body.Pushed) {
@@ -67,11 +70,11 @@ public final class RequestLoad {
     }
 
     /**
-     * The request was answered.
+     * Called when a request has completed.
      *
-     * @param route the path with a name in place of the key
-     * @param path as it was sent
-     * @param nanos how long it took
+     * @param route the path with a placeholder for the key
+     * @param path the path as it was sent
+     * @param nanos how long the request took
      */
     public void ended(HttpServerExchange exchange, Caller caller, String route, String path, int status, long nanos) {
         counts.count(caller, () -> Subject.of(exchange, path));
@@ -90,7 +93,7 @@ public final class RequestLoad {
         }
     }
 
-    /** A request was answered, perhaps before its route was known. Counts its client if it was refused. */
+    /** Counts the client of a completed request if that was refused, even before its route was known. */
     public void countRefusal(Caller caller, int status) {
         if (status == 401 || status == 403 || status == 429 || status == 503 || status == 507) {
             refusals.count(caller, List::of);

@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 /**
  * A request that took longer than {@code http.slow_request}.
  *
- * @param time when it ended
- * @param route the path with a name in place of the key
- * @param waits milliseconds by what it waited for, the most first
+ * @param time when it completed
+ * @param route the path with a placeholder for the key
+ * @param waits the milliseconds spent on each kind of wait, longest first
  */
 record SlowRequest(
         Instant time,
@@ -32,10 +32,10 @@ record SlowRequest(
     /** A key can have thousands of bytes, each of which can take six characters. */
     private static final int MAX_LOGGED_SUBJECT = 1000;
 
-    /** Members send each other their slow requests every ten seconds. */
+    /** Keys are truncated to this size, as members send each other their slow requests every ten seconds. */
     private static final int MAX_KEY_BYTES = 256;
 
-    /** Its line in the log. */
+    /** Formats the request as a log line. */
     String line() {
         return String.format(
                 Locale.ROOT,
@@ -51,7 +51,7 @@ record SlowRequest(
                 chosenByClient());
     }
 
-    /** It is in JSON and ASCII, so that it cannot look like another line. */
+    /** The part of the line that the client controls. It is ASCII JSON, so that it cannot look like another line. */
     private String chosenByClient() {
         ObjectNode json = withToken(Json.object()).setAll(subject.fields());
         if (json.isEmpty()) {
@@ -65,7 +65,7 @@ record SlowRequest(
         return caller.name().isEmpty() ? json : json.put("token_name", caller.name());
     }
 
-    /** Its entry in {@code GET /v1/load}. */
+    /** Formats the request as an entry of {@code GET /v1/load}. */
     ObjectNode json() {
         ObjectNode json = withToken(Json.object()
                 .put("time", time.toString())

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs slow requests, on a thread of its own: when all requests are slow, the log may be on the same disk. There are {@link #LINES}
- * a second, and then the number of the others. It keeps the last {@link #KEPT} of those that it has logged. Thread-safe; no method blocks.
+ * Logs slow requests, on a thread of its own: when all requests are slow, the log may be on the same disk. It logs at
+ * most {@link #LINES} per second, and then the number of the others. It keeps the last {@link #KEPT} of those that it
+ * has logged. Thread-safe; no method blocks.
  */
 final class SlowRequests {
     static final int LINES = 10;
@@ -34,7 +35,7 @@ final class SlowRequests {
         this(scheduler, LOG::warn);
     }
 
-    /** @param log takes a line, and may block */
+    /** @param log writes a line, and may block */
     SlowRequests(Scheduler scheduler, Consumer<String> log) {
         this.scheduler = scheduler;
         this.log = log;
@@ -42,7 +43,7 @@ final class SlowRequests {
         this.second = scheduler.nanoTime();
     }
 
-    /** @param request asked only if it is logged */
+    /** @param request called only if the request is logged */
     synchronized void add(Supplier<SlowRequest> request) {
         long now = scheduler.nanoTime();
         if (now - second >= SECOND) {
@@ -50,7 +51,7 @@ final class SlowRequests {
             lines = 0;
         }
         if (lines++ < LINES
-                && write(keep(request.get()).line())) { // a line that the log does not take has its cost too
+                && write(keep(request.get()).line())) { // a line that the log rejects has its cost too
             return;
         }
         if (others++ == 0) {
@@ -66,7 +67,7 @@ final class SlowRequests {
         return request;
     }
 
-    /** The newest comes first. */
+    /** The requests that were logged last, newest first. */
     synchronized List<SlowRequest> last() {
         return List.copyOf(last);
     }
@@ -75,7 +76,7 @@ final class SlowRequests {
         try {
             writer.execute(() -> log.accept(line));
             return true;
-        } catch (RejectedExecutionException e) { // the log takes no lines
+        } catch (RejectedExecutionException e) { // the log accepts no lines
             return false;
         }
     }

@@ -1,4 +1,4 @@
-/** What makes the load of this node: slow requests, and the clients and prefixes with the most requests. */
+/** The sources of this node's load: slow requests, and the clients and prefixes with the most requests. */
 @NullMarked
 package io.trivet.server.http.load;
 

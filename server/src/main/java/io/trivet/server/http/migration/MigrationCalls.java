@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 
 /** {@code trivet.Migration}, for {@code bin/trivet migrate}. */
 public final class MigrationCalls {
-    /** Of the records of a step, unless one value is longer. */
+    /** The maximum size of the records in a step, unless one value is longer. */
     public static final int MAX_STEP_BYTES = 8 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(MigrationCalls.class);
@@ -57,7 +57,7 @@ public final class MigrationCalls {
     private final NodeConfig.Auth auth;
     private final Scheduler scheduler;
 
-    /** The highest revision that a status or a step has told, and since when. Guarded by this. */
+    /** The highest revision that a status or a step has reported, and since when. Guarded by this. */
     private long toldRevision = -1;
 
     private long toldSince;
@@ -180,7 +180,7 @@ public final class MigrationCalls {
         };
     }
 
-    /** Enough must be left for the revisions that follow. */
+    /** Checks that a revision leaves enough room for those that follow. */
     private static long revision(long revision) {
         if (revision > Long.MAX_VALUE / 2) {
             throw new IllegalArgumentException("revision " + revision + " is too high");
@@ -198,7 +198,9 @@ public final class MigrationCalls {
         return records.stream().map(limits::copied).toList();
     }
 
-    /** etcd rounds the time down, and no lease may end early. */
+    /**
+     * Converts a lease, and adds a second to its remaining time: etcd rounds that down, and no lease may expire early.
+     */
     private static CopiedLease lease(LeaseTimeToLiveResponse lease) {
         return new CopiedLease(
                 lease.getID(), lease.getGrantedTTL(), Math.max(0, Math.min(lease.getGrantedTTL(), lease.getTTL() + 1)));

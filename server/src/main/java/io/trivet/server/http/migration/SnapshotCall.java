@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code Maintenance/Snapshot}: a backup that etcd restores. As in etcd, a node that has lost its quorum gives what it has. A node that is
- * catching up does not, as its store may be empty.
+ * {@code Maintenance/Snapshot}: a backup that etcd can restore. As in etcd, a node that has lost its quorum sends what
+ * it has. A node that is catching up does not, as its store may be empty.
  */
 public final class SnapshotCall {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCall.class);

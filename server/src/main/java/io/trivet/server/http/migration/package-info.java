@@ -1,4 +1,4 @@
-/** The calls by which data comes from etcd, and goes back. */
+/** The calls that migrate data from etcd, and back to it. */
 @NullMarked
 package io.trivet.server.http.migration;
 

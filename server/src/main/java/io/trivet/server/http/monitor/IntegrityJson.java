@@ -5,7 +5,7 @@ import io.trivet.server.folder.Repair;
 import io.trivet.server.raft.peer.Integrity;
 import java.util.Locale;
 
-/** What {@code GET /v1/cluster} says of the soundness of a member's data. Stateless. */
+/** Writes the fields of {@code GET /v1/cluster} about the integrity of a member's data. Stateless. */
 public final class IntegrityJson {
     private IntegrityJson() {}
 

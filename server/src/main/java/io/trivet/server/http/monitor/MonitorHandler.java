@@ -25,7 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers from what the {@link Monitor} has in memory, so it asks no other member. */
+/** Responds from what the {@link Monitor} has in memory, so it contacts no other member. */
 public final class MonitorHandler {
     private static final MathContext DIGITS = new MathContext(4);
 
@@ -34,7 +34,10 @@ public final class MonitorHandler {
     private final String nodeId;
     private final Executor executor;
 
-    /** @param executor makes the answers, as an hour takes some milliseconds; rejects what is too much */
+    /**
+     * @param executor builds the responses, as an hour of history takes some milliseconds; rejects tasks when
+     *     overloaded
+     */
     public MonitorHandler(Monitor monitor, ArchiveMonitor reports, String nodeId, Executor executor) {
         this.monitor = monitor;
         this.reports = reports;
@@ -42,7 +45,7 @@ public final class MonitorHandler {
         this.executor = executor;
     }
 
-    /** Adds what is wrong to the answer of {@code GET /v1/cluster}. */
+    /** Adds the alerts to the response of {@code GET /v1/cluster}. */
     public void addAlerts(ArrayNode alerts, ClusterStatus status) {
         for (Alert alert : monitor.alerts(status)) {
             ObjectNode json = alerts.addObject()
@@ -57,7 +60,7 @@ public final class MonitorHandler {
         }
     }
 
-    /** Adds how far the archive is complete to the same answer, if an archiver is known. */
+    /** Adds how far the archive is complete to the response of {@code GET /v1/cluster}, if an archiver is known. */
     public void addArchive(ObjectNode cluster) {
         ArchiveStatus archive = monitor.archive();
         if (archive != null) {
@@ -102,7 +105,7 @@ public final class MonitorHandler {
         return body;
     }
 
-    /** @param points null where the node was no member */
+    /** @param points null where the node was not a member */
     private static void addFigures(ObjectNode member, List<@Nullable Figures> points) {
         ArrayNode answered = member.putArray("answered");
         for (Figures point : points) {

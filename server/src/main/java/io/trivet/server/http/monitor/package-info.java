@@ -1,4 +1,4 @@
-/** The alerts, the last hour and the load of all members, as JSON. */
+/** The alerts, the history of the last hour, and the load of all members, as JSON. */
 @NullMarked
 package io.trivet.server.http.monitor;
 

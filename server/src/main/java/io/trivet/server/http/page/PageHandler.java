@@ -69,8 +69,8 @@ public final class PageHandler {
             "svg", "image/svg+xml");
 
     /**
-     * Nothing runs or is loaded but these files, whatever keys and values hold. Images of values are blobs. Trusted types have a browser
-     * refuse to make elements from text.
+     * Headers that let only these files run or load, whatever keys and values hold. Images of values are blobs. Trusted
+     * types make a browser refuse to create elements from text.
      */
     private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy",
@@ -81,7 +81,7 @@ public final class PageHandler {
             "Referrer-Policy",
             "no-referrer");
 
-    /** In memory, as the JAR may be replaced while the node runs. */
+    /** The responses for all files. They are kept in memory, as the JAR may be replaced while the node runs. */
     private static final Map<String, Response> ANSWERS =
             FILES.stream().collect(Collectors.toUnmodifiableMap(Function.identity(), PageHandler::load));
 
@@ -109,7 +109,7 @@ public final class PageHandler {
         return CompletableFuture.completedFuture(answer);
     }
 
-    /** Leads a browser that asks for the node itself to the page; null for all other requests. */
+    /** Redirects {@code /ui}, and a browser's request for {@code /}, to the page; null for all other requests. */
     public static @Nullable Response redirect(HttpServerExchange exchange, String path) {
         boolean leads = path.equals("/ui") || (path.equals("/") && asksForPage(exchange));
         // A proxy may have put the node below some path, so this is relative.

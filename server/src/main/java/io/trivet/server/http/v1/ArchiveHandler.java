@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The calls of an archiver: {@code /v1/log} and {@code /v1/archive}. */
 public final class ArchiveHandler {
-    /** Longer than an archive lasts, and short enough to lie after 1970. */
+    /** The maximum age: longer than any archive exists, and short enough that the time lies after 1970. */
     private static final Duration MAX_AGE = Duration.ofDays(50 * 365);
 
     private final Services services;
@@ -30,7 +30,7 @@ public final class ArchiveHandler {
     public CompletableFuture<Response> log(Request request) {
         Instant time = Instant.now();
         ReadOptions options = request.readOptions();
-        request.expectToLast(); // when it is slow, so are the requests that people wait for
+        request.expectToLast(); // when this is slow, so are the requests that people wait for
         return services.log().read(after(request), options, request.executor(), page -> response(page, time, options));
     }
 

@@ -29,11 +29,14 @@ import org.jspecify.annotations.Nullable;
 public final class KvHandler {
     private static final String DEFAULT_CONTENT_TYPE = "application/octet-stream";
 
-    /** A client that may write a value could otherwise store a page, whose scripts would have the origin of {@code /ui/} and so its tokens. */
+    /**
+     * Headers that keep a browser from running a value. A client that may write a value could otherwise store a page,
+     * whose scripts would have the origin of {@code /ui/} and so its tokens.
+     */
     private static final Map<String, String> AS_DATA =
             Map.of("X-Content-Type-Options", "nosniff", "Content-Security-Policy", "sandbox");
 
-    /** What curl sends unless it is given a type. */
+    /** The content type that curl sends by default. */
     private static final Pattern CURL_CONTENT_TYPE =
             Pattern.compile("application/x-www-form-urlencoded\\s*(;.*)?", Pattern.CASE_INSENSITIVE);
 
@@ -80,7 +83,7 @@ public final class KvHandler {
         return new Response(200, headers, record.contentType(), record.value());
     }
 
-    /** The headers of every answer to a read. */
+    /** The headers of every response to a read. */
     public static Map<String, String> readHeaders(KvRead read) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Kv-Revision", String.valueOf(read.revision()));

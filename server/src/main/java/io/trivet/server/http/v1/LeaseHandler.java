@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/leases}: what records end with. */
+/** {@code /v1/leases}: grants, renews, revokes and lists leases. */
 public final class LeaseHandler {
     public static final String PATH = "/v1/leases";
     private static final String KEEPALIVE = "/keepalive";
@@ -42,7 +42,7 @@ public final class LeaseHandler {
     private final ListService lists;
     private final ClientWrites writes;
 
-    /** @param lists has the threads that send long answers */
+    /** @param lists supplies the threads that produce long responses */
     public LeaseHandler(KeyValueService keys, LeaseService leases, ListService lists, ClientWrites writes) {
         this.keys = keys;
         this.writes = writes;
@@ -100,7 +100,10 @@ public final class LeaseHandler {
                 .thenApply(found -> got(found, request.authorization()));
     }
 
-    /** It may have got other keys since it was decided that the caller may see them. */
+    /**
+     * Builds the response for a lease. Its keys are checked again, as it may have gained others since the caller was
+     * authorized.
+     */
     private Response got(@Nullable LeaseKeys found, Authorization authorization) {
         if (found == null) {
             throw ErrorAnswers.leaseNotFound();
@@ -131,7 +134,7 @@ public final class LeaseHandler {
         private final Deque<String> names = new ArrayDeque<>(List.of("keys", "keys_base64"));
         private List<byte[]> page;
 
-        /** What stands before the next key. */
+        /** The text to write before the next key. */
         private String separator;
 
         KeysInParts(ObjectNode lease, LeaseKeys found, Authorization authorization) {
@@ -159,7 +162,7 @@ public final class LeaseHandler {
 
         private void addPage(String name, StringBuilder text) {
             if (!authorization.allows(Access.READ, page)) {
-                throw authorization.mayNotReadLease(); // it has got another key
+                throw authorization.mayNotReadLease(); // the lease has gained another key
             }
             ObjectNode some = Json.object();
             page.forEach(key -> RecordJson.add(some, "keys", key));
@@ -183,7 +186,7 @@ public final class LeaseHandler {
         }
     }
 
-    /** However many there are, they are read and sent some at a time. */
+    /** Lists all leases. They are read and sent page by page, however many there are. */
     public CompletableFuture<Response> list(Request request) {
         return leases.leases(request.timeout(), request.executor()).thenApply(first -> inParts(new AllInParts(first)));
     }

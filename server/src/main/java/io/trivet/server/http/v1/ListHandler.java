@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class ListHandler {
     static final String LINES = "application/x-ndjson";
 
-    /** Not with a quality of 0, which refuses the type. */
+    /** Matches the type in an Accept header, except with a quality of 0, which refuses it. */
     private static final Pattern ACCEPTS_LINES =
             Pattern.compile(Pattern.quote(LINES) + "(?![^,;]*;\\s*q=0(\\.0*)?\\s*(,|$))", Pattern.CASE_INSENSITIVE);
 
@@ -95,7 +95,7 @@ public final class ListHandler {
                     list.revision(),
                     options.timeout(),
                     options.queueTimeout());
-            // The range begins with a key that the list has.
+            // The range begins with a key from the list.
             request.authorization().require(Access.READ, range, "the keys of the cursor");
         } else {
             list = list(parameters, options.revision(), pageLimit);
@@ -110,13 +110,15 @@ public final class ListHandler {
                 first -> lines && asked.detail() != Detail.COUNT ? stream(asked, first, limit) : answer(asked, first));
     }
 
-    /** Only if the type is named: a client that accepts anything gets JSON. */
+    /**
+     * Whether the client asks for lines of JSON. It must name the type: a client that accepts anything gets plain JSON.
+     */
     static boolean acceptsLines(Request request) {
         String accept = request.header("Accept");
         return accept != null && ACCEPTS_LINES.matcher(accept).find();
     }
 
-    /** @param absent what counts when nothing is said */
+    /** @param absent the default when the parameter is missing */
     static long limit(Parameters parameters, long most, long absent) {
         String text = parameters.text("limit");
         if (text == null) {
@@ -168,7 +170,7 @@ public final class ListHandler {
         } else if (prefix != null) {
             return KeyRange.ofPrefix(prefix);
         } else if (end != null && end.length == 0) {
-            // A variable of the client's script is not set. The answer would be that there is nothing.
+            // Probably an unset variable in the client's script. The response would be an empty list.
             throw ErrorAnswers.badRequest(
                     "missing_parameter",
                     "end is empty, and no key is before that; leave it out to go on to the last key");
@@ -187,8 +189,8 @@ public final class ListHandler {
     }
 
     /**
-     * The revision of the cursor was compacted. The answer has a cursor with which a client can continue on the current
-     * data.
+     * If the cursor's revision was compacted, adds a cursor to the error with which the client can continue on the
+     * current data.
      */
     private static Throwable withNewCursor(Throwable failure, ListRequest list) {
         Throwable cause = Threads.unwrap(failure);
@@ -204,7 +206,7 @@ public final class ListHandler {
         return new ListCursor(at(list, rest, revision), consistency).encode();
     }
 
-    /** The same list of another range and revision. */
+    /** Returns a copy of a list request with another range and revision. */
     private static ListRequest at(ListRequest list, KeyRange range, long revision) {
         return new ListRequest(
                 range, revision, list.reverse(), list.detail(), list.folding(), list.limit(), list.maxBytes());
@@ -258,7 +260,7 @@ public final class ListHandler {
         return headers;
     }
 
-    /** One record on each line. */
+    /** Builds a response with one record on each line. */
     private Response stream(ListRequest list, KvList first, long limit) {
         Map<String, String> headers = headers(first);
         headers.put("X-Accel-Buffering", "no"); // nginx would hold the lines back
@@ -272,7 +274,10 @@ public final class ListHandler {
         return new Response(200, headers, LINES, new Body.InParts(lines, lists.parts(), Map.of()));
     }
 
-    /** The pages are read from the store one by one, so a list of any length takes only the memory of a page. Once it has begun, no compaction ends it. */
+    /**
+     * Produces the lines of a list. The pages are read from the store one by one, so a list of any length needs only
+     * the memory of one page. Once it has begun, compaction cannot fail it.
+     */
     private final class Lines implements Body.Parts {
         private final Consistency consistency;
         private final long limit;

@@ -29,11 +29,14 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code /v1/locks/{key}}: records that only one can create, and that the next gets when they are deleted. */
+/**
+ * {@code /v1/locks/{key}}: locks. A lock is a record that only one client can create, and that passes to the next
+ * waiter when it is deleted.
+ */
 public final class LockHandler {
     public static final String PATH = "/v1/locks/";
 
-    /** Stands for the ticket in the digest of a request, because the ticket is made from this digest. */
+    /** A placeholder for the ticket in the digest of a request, because the ticket is derived from this digest. */
     private static final byte[] UNKNOWN_TICKET = new byte[1];
 
     private final KeyValueService keys;
@@ -64,7 +67,10 @@ public final class LockHandler {
                 });
     }
 
-    /** A client that repeats a request with its {@code Idempotency-Key} has the same ticket, and so the same place or lock. */
+    /**
+     * A client that retries a request with its {@code Idempotency-Key} has the same ticket, and so the same place in
+     * the queue, or the same lock.
+     */
     private LockService.Request wanted(Request request, byte[] key, LockJson asked) {
         Command asking = new Command.Lock(key, asked.request(UNKNOWN_TICKET), false);
         IdempotencyKey idempotencyKey = Idempotency.of(request, asking, null);
@@ -115,12 +121,12 @@ public final class LockHandler {
                                 : CompletableFuture.completedFuture(ended));
     }
 
-    /** Renews the lease with which a lock ends, if the caller may do that. */
+    /** Renews the lease to which a lock is attached, if the caller may do that. */
     private CompletableFuture<Outcome> renewLease(Request request, Command renew, byte[] key) {
         ReadOptions newest = request.readOptions(ReadOptions.Consistency.LINEARIZABLE, 0);
         return keys.read(key, newest, request.executor()).thenCompose(read -> {
             KeyRecord lock = read.record();
-            if (lock == null || lock.lease() == 0) { // it has changed since
+            if (lock == null || lock.lease() == 0) { // the lock has changed since
                 return renewLock(request, renew, key);
             }
             return writes.write(

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 public final class LockListHandler {
     public static final String PATH = "/v1/locks";
 
-    /** Enough for about 100,000 small records that expire, wherever their keys are. */
+    /** The limit of rows to scan. Enough for about 100,000 small records that expire, wherever their keys are. */
     private static final long MAX_ROWS = 1_000_000;
 
     private final ListService lists;
@@ -55,7 +55,10 @@ public final class LockListHandler {
         });
     }
 
-    /** Refuses a token that may read no key, because an empty result would tell it that there is nothing. */
+    /**
+     * The ranges that a token may read. Refuses a token that may read no key, because an empty result would suggest
+     * that there is nothing.
+     */
     static List<KeyRange> readable(Authorization authorization) {
         authorization.requireSome(Access.READ);
         return authorization.allowsAll() ? List.of(KeyRange.ALL) : authorization.keys(Access.READ);

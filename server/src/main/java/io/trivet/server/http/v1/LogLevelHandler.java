@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code /v1/log-level}: the log levels of the node that is asked. */
+/** {@code /v1/log-level}: the log levels of the node that receives the request. */
 public final class LogLevelHandler {
     private static final String CONFIGURED = "configured";
     private static final String DEFAULT_TTL = "1h";

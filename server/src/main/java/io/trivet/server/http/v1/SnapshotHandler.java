@@ -21,7 +21,7 @@ public final class SnapshotHandler {
     private final BackupService backups;
     private final AnswerLimits limits;
 
-    /** @param idleTimeout how long a client may take nothing */
+    /** @param idleTimeout how long a client may read nothing */
     public SnapshotHandler(Services services, Duration idleTimeout) {
         this.backups = services.backups();
         this.limits = new AnswerLimits(services.scheduler(), idleTimeout);

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Makes the members that answer a cluster of their own, or says what that would do. */
+/** Makes the reachable members a cluster of their own, or reports what that would do. */
 public final class TakeoverHandler {
     private static final String LOST = "lost";
 
@@ -41,7 +41,7 @@ public final class TakeoverHandler {
                 .thenApply(decided -> Response.json(decided(decided)));
     }
 
-    /** @param formation has come from a takeover */
+    /** @param formation a cluster incarnation that began with a takeover */
     static ObjectNode decided(Formation formation) {
         return Json.object()
                 .put("id", formation.id())

@@ -25,7 +25,7 @@ import java.util.function.BiFunction;
 
 /** {@code POST /v1/txn}, and the writes that are short forms of a transaction with one operation. */
 public final class TransactionHandler {
-    /** As many as one revision may have. */
+    /** The maximum number of records that one revision may delete. */
     private static final int MAX_DELETED = 100_000;
 
     private final KeyValueService keys;

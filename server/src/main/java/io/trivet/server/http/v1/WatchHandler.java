@@ -31,13 +31,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** {@code GET /v1/watch}: changes as they come. */
+/** {@code GET /v1/watch}: streams changes as they happen. */
 public final class WatchHandler {
     private static final String EVENTS = "text/event-stream";
     private static final Set<Integer> WILL_PASS = Set.of(429, 503, 504);
     private static final byte[] RETRY = "retry: 1000\n\n".getBytes(StandardCharsets.US_ASCII);
 
-    /** There may be thousands of watches, each with as many. */
+    /** The limit of keys and prefixes per watch. There may be thousands of watches, each with this many. */
     private static final int MAX_KEYS = 1_000;
 
     private static final Duration MAX_PROGRESS_INTERVAL = Duration.ofSeconds(8);
@@ -98,7 +98,10 @@ public final class WatchHandler {
         return new WatchedKeys(keys, prefixes, null);
     }
 
-    /** What the client has last received goes first: a browser repeats the whole request. */
+    /**
+     * Where a watch starts. {@code Last-Event-ID} takes precedence, as a browser repeats the whole request when it
+     * reconnects.
+     */
     private static Start start(Request request) {
         String from = request.parameters().text("from");
         if (from != null && isWithState(request.parameters())) {
@@ -148,8 +151,8 @@ public final class WatchHandler {
     }
 
     /**
-     * A browser's {@code EventSource} comes back by itself, but never after a status other than 200. So what will pass is sent to it as
-     * an empty stream.
+     * A browser's {@code EventSource} reconnects by itself, but never after a status other than 200. So a transient
+     * error is sent to it as an empty stream.
      */
     public static Response forBrowser(HttpServerExchange exchange, Response response) {
         boolean passes = WILL_PASS.contains(response.status());

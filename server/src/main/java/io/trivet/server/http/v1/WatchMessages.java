@@ -11,7 +11,7 @@ import io.trivet.statemachine.changes.KeyChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what a watch tells into the messages that its client gets. One thread. */
+/** Turns the output of a watch into the messages that its client receives. Used by one thread. */
 final class WatchMessages {
     private static final byte[] NOTHING = {};
 
@@ -20,7 +20,7 @@ final class WatchMessages {
     private final long limit;
     private long revisions;
 
-    /** The last id that the client has. */
+    /** The last id that the client was sent. */
     private long lastId;
 
     /** The revision of which the client has a part, without an id; 0 when there is none. */
@@ -28,7 +28,7 @@ final class WatchMessages {
 
     private boolean ended;
 
-    /** @param limit after how many revisions they end */
+    /** @param limit the number of revisions after which the watch stops */
     WatchMessages(Watch watch, WatchFormat format, long limit) {
         this.watch = watch;
         this.format = format;
@@ -36,7 +36,7 @@ final class WatchMessages {
         this.lastId = watch.reached();
     }
 
-    /** Whether nothing follows. */
+    /** Whether there are no further messages. */
     boolean hasEnded() {
         return ended;
     }
@@ -97,7 +97,7 @@ final class WatchMessages {
         return joined(before, messages);
     }
 
-    /** The end of a revision in parts, if the rest of it is about other keys. */
+    /** The closing message of a revision sent in parts, if the rest of that revision is about other keys. */
     private byte @Nullable [] rest() {
         return unfinished > 0 && watch.reached() >= unfinished ? finished() : null;
     }
@@ -115,7 +115,7 @@ final class WatchMessages {
         ended |= revisions >= limit;
     }
 
-    /** What to send to a client that has heard nothing for a while. */
+    /** The progress message for a client that was sent nothing for a while. */
     byte[] progress() {
         long reached = watch.reached();
         if (reached < 0) {

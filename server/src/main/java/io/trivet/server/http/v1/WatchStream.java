@@ -12,9 +12,12 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.XnioExecutor;
 import org.xnio.XnioIoThread;
 
-/** Sends a watch to its client: the changes, and after a while without any how far the watch is. Runs on the connection's I/O thread. */
+/**
+ * Sends a watch to its client: the changes, and a progress message after a while without any. Runs on the connection's
+ * I/O thread.
+ */
 final class WatchStream implements Sender.Source {
-    /** How long the end of a watch waits for a client that has a part of a message. */
+    /** How long a failed watch waits for its client to read the rest of a message before it is aborted. */
     private static final Duration FAREWELL = Duration.ofSeconds(1);
 
     private static final byte[] NOTHING = {};
@@ -49,9 +52,9 @@ final class WatchStream implements Sender.Source {
     }
 
     /**
-     * Begins the body of an answer. Any thread.
+     * Starts the body of a response. May be called on any thread.
      *
-     * @param progressInterval how long to send nothing at most
+     * @param progressInterval the longest time without a message
      */
     static void start(
             HttpServerExchange exchange,
@@ -78,7 +81,7 @@ final class WatchStream implements Sender.Source {
         return next;
     }
 
-    /** There is something after there was nothing, or the watch has failed. Any thread. */
+    /** Called when the watch has a message again, or has failed. May run on any thread. */
     private void ready() {
         sender.wake();
         if (watch.hasFailed()) {
@@ -86,7 +89,7 @@ final class WatchStream implements Sender.Source {
         }
     }
 
-    /** Tells a client that has heard nothing for a while how far the watch is; null before that. */
+    /** Returns a progress message if the client was sent nothing for a while; otherwise null. */
     private byte @Nullable [] progress() {
         Duration left = progressInterval.minusNanos(scheduler.nanoTime() - sentAt);
         if (left.toMillis() <= 0) {
