@@ -5,33 +5,39 @@ import java.time.Duration;
 
 /** The sizes and times of flow control that are not settings. Sizes are in bytes. */
 public final class FlowLimits {
-    /** Bodies and responses up to this length may use the reserve. A connection has made progress when it has moved as much. */
+    /**
+     * Bodies and responses up to this length may use the reserve. A connection has made progress when it has
+     * transferred this much.
+     */
     public static final int SMALL_BYTES = 64 << 10;
 
-    /** One part in so many of a pool or quota is its reserve. */
+    /** The reserve of a pool or quota is its limit divided by this number. */
     static final int RESERVE_DIVISOR = 8;
 
-    /** Responses that cannot be made again may fill their pool to this multiple of its limit. */
+    /** Responses that cannot be regenerated may fill their pool to this multiple of its limit. */
     static final int OVERDRAFT_FACTOR = 2;
 
-    /** What a request takes beside its body. It covers a response of up to this length too. */
+    /** The memory of a request without its body. It also covers a response of up to this length. */
     public static final int REQUEST_BYTES = 4 << 10;
 
-    /** A body is in memory as it has arrived, and as it is decoded. */
+    /** A body is in memory twice: as received, and decoded. */
     static final int BODY_COPIES = 2;
 
-    /** The head of a request is in memory as it has arrived, as Undertow has split it, and as keys and ranges. */
+    /** The head of a request is in memory as received, as Undertow has parsed it, and as keys and ranges. */
     private static final int HEAD_COPIES = 4;
 
-    /** What Undertow holds for a response of HTTP/2 that waits for its client: a buffer for a frame, and one for its header. */
+    /**
+     * The memory that Undertow holds for an HTTP/2 response that waits for its client: a buffer for a frame, and one
+     * for its header.
+     */
     public static final int FRAME_BUFFER_BYTES = 32 << 10;
 
     public static final int CONNECTION_BYTES = 4 << 10;
 
-    /** What a watch takes beside its keys. */
+    /** The memory of a watch without its keys. */
     public static final int WATCH_BYTES = 1_500;
 
-    /** What a key of a sorted range takes beside its bytes. */
+    /** The memory overhead of each key of a sorted range. */
     public static final int SORTED_KEY_BYTES = 24;
 
     /** How many requests a client may have open on one connection. Each watch of a gRPC client may be one. */
@@ -40,22 +46,22 @@ public final class FlowLimits {
     /** A connection is not read while more frames wait for its socket. Responses stay below that by their memory, and floods of pings do not. */
     public static final int MAX_QUEUED_FRAMES = 4_096;
 
-    /** What a client of HTTP/2 may send of a body before that has its reservation. */
+    /** How much of a body an HTTP/2 client may send before the body has its reservation. */
     public static final int STREAM_WINDOW_BYTES = 16 << 10;
 
-    /** That window while a body of the same connection waits: enough to tell a length, and for a renewal. */
+    /** The stream window while a body on the same connection waits: enough to send a length, or a renewal. */
     public static final int NARROW_WINDOW_BYTES = 1 << 10;
 
-    /** What a client of HTTP/2 may have in transit over all streams. */
+    /** How much an HTTP/2 client may have in flight over all streams. */
     public static final int CONNECTION_WINDOW_BYTES = 8 << 20;
 
     /** How much work one source may give an I/O thread between two polls of its sockets. */
     public static final int TURN_BYTES = 1 << 20;
 
-    /** What a frame of HTTP/2 counts against a turn beside its length. */
+    /** The cost of an HTTP/2 frame toward {@link #TURN_BYTES}, in addition to its length. */
     public static final int FRAME_COST = 2 << 10;
 
-    /** What a new connection counts against a turn. */
+    /** The cost of a new connection toward {@link #TURN_BYTES}. */
     public static final int ACCEPT_COST = 16 << 10;
 
     /** A part of a long response is about this long, or as long as the record in it. */
@@ -64,13 +70,18 @@ public final class FlowLimits {
     /** A read that loads more is repeated on the threads for large reads. */
     public static final int READ_BYTES = 256 << 10;
 
-    /** A range or revision that is longer is not in memory as a whole, as hundreds of clients may leave it unread. */
+    /** A longer range or revision is not held in memory as a whole, as hundreds of clients may leave it unread. */
     public static final int WHOLE_BYTES = 512 << 10;
 
-    /** The longest page of a scan. A long range reads as much before its parts take turns, and is no large read for that. */
+    /**
+     * The longest page of a scan. A long range reads this much before its parts take turns, without counting as a large
+     * read.
+     */
     public static final int PAGE_BYTES = 1 << 20;
 
-    /** What a large result takes until it is a response: a page of records, and its copies while it is encoded. */
+    /**
+     * The memory of a large result until it becomes a response: a page of records, and its copies while it is encoded.
+     */
     public static final int RESULT_BYTES = 8 << 20;
 
     /** A connection has stalled if it makes no progress for this long, which is less than the default timeout of etcd's clients. */
@@ -79,13 +90,22 @@ public final class FlowLimits {
     /** A connection's time is counted in ticks of this length, so a pause of the node does not count against it. */
     static final Duration TICK = Duration.ofMillis(500);
 
-    /** How long memory is kept for a client that moves nothing: a part of a list, which can be made again, or room for a body that others need. */
+    /**
+     * How long memory is kept for an idle client: a part of a list, which can be regenerated, or room for a body that
+     * others need.
+     */
     public static final Duration KEEP_PART = Duration.ofMillis(200);
 
-    /** How long memory is kept that only saves work: for a message that a stream has to read again, or the values of a sorted range. */
+    /**
+     * How long memory that only saves work is kept: for a message that a stream has to read again, or the values of a
+     * sorted range.
+     */
     public static final Duration KEEP_RESERVATION = Duration.ofSeconds(1);
 
-    /** In bytes a second. A list or backup that is read more slowly is aborted, as it keeps old data on the disk. */
+    /**
+     * The minimum rate in bytes per second. A list or backup that is read more slowly is aborted, as it keeps old data
+     * on the disk.
+     */
     public static final int MIN_RATE = 64 << 10;
 
     static {
@@ -105,7 +125,10 @@ public final class FlowLimits {
         }
     }
 
-    /** What a request with a head of this length takes beyond {@link #REQUEST_BYTES}. That is nothing unless its keys or headers are long. */
+    /**
+     * Returns the memory that a request with a head of this length needs beyond {@link #REQUEST_BYTES}. That is 0
+     * unless its keys or headers are long.
+     */
     public static long headBytes(int length) {
         return Math.max(0, (long) HEAD_COPIES * length - REQUEST_BYTES);
     }
@@ -115,7 +138,7 @@ public final class FlowLimits {
         return Math.max(0, parts * MemoryBudget.TRANSACTION_PART_BYTES - REQUEST_BYTES);
     }
 
-    /** What a request takes with a body of this length. */
+    /** Returns the memory of a request with a body of this length. */
     static long requestBytes(long bodyBytes) {
         return REQUEST_BYTES + BODY_COPIES * bodyBytes;
     }

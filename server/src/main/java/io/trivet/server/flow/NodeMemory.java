@@ -9,7 +9,10 @@ import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The pools and quotas of one node, sized by its {@link MemoryBudget}. What lasts comes first: the pools shrink as it grows. Thread-safe. */
+/**
+ * The pools and quotas of one node, sized by its {@link MemoryBudget}. Long-lived memory has priority: the pools shrink
+ * as it grows. Thread-safe.
+ */
 public final class NodeMemory {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMemory.class);
 
@@ -19,16 +22,16 @@ public final class NodeMemory {
     private final Pool sorts;
     private final Quota lasting;
 
-    /** For requests with their bodies, until their work ends. */
+    /** The pool for requests with their bodies, until their work completes. */
     final Pool requests;
 
     /**
-     * The pool for decoded transactions, which can be a hundred times as large as their bodies. Those that hold it need no more of
-     * {@link #requests}.
+     * The pool for decoded transactions, which can be a hundred times as large as their bodies. A request that holds
+     * memory of this pool needs no more from {@link #requests}.
      */
     final Pool transactions;
 
-    /** For what has arrived of requests and messages that have no reservation yet. */
+    /** The quota for the bytes received of requests and messages that have no reservation yet. */
     final Quota buffers;
 
     /** Limits the large bodies within {@link #lasting}, so that lock waiters leave most of that to watches. */
@@ -57,22 +60,22 @@ public final class NodeMemory {
         return budget;
     }
 
-    /** The memory of requests that do not last, with and without a reservation. */
+    /** The memory of short-lived requests, with and without a reservation. */
     public long requestBytes() {
         return requests.used() + transactions.used() + buffers.used();
     }
 
-    /** For what clients have not read yet. */
+    /** The pool for responses that clients have not read yet. */
     public Pool responses() {
         return responses;
     }
 
-    /** For sorted ranges and usage scans. */
+    /** The pool for sorted ranges and usage scans. */
     public Pool sorts() {
         return sorts;
     }
 
-    /** For connections, streams, watches and waiters. */
+    /** The quota for long-lived memory: connections, streams, watches and waiters. */
     public Quota lasting() {
         return lasting;
     }
@@ -87,7 +90,7 @@ public final class NodeMemory {
         }
     }
 
-    /** Connections leave most of {@link #lasting} to the rest. */
+    /** The connection limit, which leaves most of {@link #lasting} to streams, watches and waiters. */
     public int maxConnections() {
         return (int) Math.min(Integer.MAX_VALUE, budget.lastingBytes() / 2 / FlowLimits.CONNECTION_BYTES);
     }

@@ -28,7 +28,7 @@ public final class Pool {
     private long inReserve;
     private int largeReservations;
 
-    /** The only account that has asked for a large reservation since none was held. */
+    /** The only account that has requested a large reservation since the pool last had none; otherwise null. */
     private @Nullable Account alone;
 
     /** The lines in which a reservation waits, in the order of their turns. */
@@ -40,7 +40,10 @@ public final class Pool {
     /** The line whose turn it is, and whose reservation does not fit yet. */
     private @Nullable Line blocked;
 
-    /** How many bytes a line would have got that had always waited. Turns are points on this clock. */
+    /**
+     * The virtual time of fair queuing: the bytes that a line would have received if it had always been waiting. Turns
+     * are points on this clock.
+     */
     private long clock;
 
     private long tickets;
@@ -224,7 +227,7 @@ public final class Pool {
             }
         }
 
-        /** Counts memory that is in use already, also above the limit. */
+        /** Counts memory that is in use already, even above the limit. */
         public Reservation take(long bytes) {
             Reservation reservation = new Reservation(this, bytes, held -> {});
             synchronized (Pool.this) {
@@ -265,7 +268,7 @@ public final class Pool {
             return waitingLines() > 0;
         }
 
-        /** Whether it holds memory while another account waits. */
+        /** Whether this account holds memory while another one waits. */
         public boolean holdsUpOthers() {
             return !isEmpty() && othersWait();
         }
@@ -301,19 +304,22 @@ public final class Pool {
             return bytes;
         }
 
-        /** Whether it was granted, and is not closed. */
+        /** Whether the reservation is granted and not closed. */
         public boolean isHeld() {
             return isHeld;
         }
 
-        /** Whether it is held, and its memory is still there: others may have turned out larger than they were granted. */
+        /**
+         * Whether the reservation is held and its memory is still available: others may have grown beyond what they
+         * were granted.
+         */
         public boolean isCovered() {
             synchronized (Pool.this) {
                 return isHeld && (isInReserve || inCommon <= commonLimit() || largeReservations <= 1);
             }
         }
 
-        /** Sets the real size of a reservation that is held, also above the limit. */
+        /** Sets the real size of a reservation that is held, even above the limit. */
         public void resize(long size) {
             synchronized (Pool.this) {
                 if (isHeld && size != bytes) {
@@ -341,7 +347,7 @@ public final class Pool {
             }
         }
 
-        /** Frees the memory, or leaves the queue. May be called again. */
+        /** Frees the memory, or leaves the queue. Idempotent. */
         @Override
         public void close() {
             synchronized (Pool.this) {

@@ -3,7 +3,7 @@ package io.trivet.server.flow;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/** Counts bytes against a limit, for what cannot wait for them. Thread-safe. */
+/** Counts bytes against a limit, for users that cannot wait for memory. Thread-safe. */
 public final class Quota {
     private final LongSupplier limit;
     private final AtomicLong used = new AtomicLong();
@@ -38,7 +38,7 @@ public final class Quota {
         return used.getAndUpdate(now -> now + bytes <= most ? now + bytes : now) + bytes <= most;
     }
 
-    /** Takes bytes, also above the limit. */
+    /** Takes bytes, even above the limit. */
     public void take(long bytes) {
         used.addAndGet(bytes);
     }

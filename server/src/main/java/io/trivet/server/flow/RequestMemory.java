@@ -8,20 +8,21 @@ import org.jspecify.annotations.Nullable;
  * All memory of one request. The request is counted in one place at a time:
  *
  * <ol>
- *   <li>What has arrived of it is in {@link NodeMemory#buffers}, until it has its reservation.
- *   <li>That lasts until both its work and its exchange have ended. A write goes on after its client has left.
+ *   <li>The bytes received so far count in {@link NodeMemory#buffers}, until the request has its reservation.
+ *   <li>The reservation is held until both the work and the exchange have completed. A write continues after its client
+ *       has left.
  *   <li>A stream or waiter moves on to {@link NodeMemory#lasting}.
  * </ol>
  *
  * <p>Its response has a reservation of its own, until that is handed to the writer. Thread-safe.
  */
 public final class RequestMemory {
-    /** The client of a request. It is asked only if the request has to wait, and on the connection's thread. */
+    /** The client of a request. It is called only if the request has to wait, and on the connection's thread. */
     public interface Client {
-        /** How long it waits for memory; null if it has not said. */
+        /** How long the client waits for memory; null if it has given no deadline. */
         @Nullable Duration deadline();
 
-        /** Completes when it has left. */
+        /** Completes when the client has left. */
         CompletableFuture<Void> departure();
     }
 
@@ -51,10 +52,10 @@ public final class RequestMemory {
     }
 
     /**
-     * Counts a request that has no reservation yet. Returns false if too many do.
+     * Counts a request that has no reservation yet. Returns false if the buffers are full.
      *
-     * @param arrived the memory of what has arrived of its body
-     * @param expected the length of its body, as far as that is known
+     * @param arrived the memory of the body's bytes received so far
+     * @param expected the length of the body, as far as it is known
      */
     public synchronized boolean buffer(long arrived, long expected) {
         long more = FlowLimits.REQUEST_BYTES + headBytes + arrived - bufferedBytes;
@@ -66,7 +67,10 @@ public final class RequestMemory {
         return fits;
     }
 
-    /** Counts a body that grows without a reservation, if it leaves as much free as it takes of one half of the buffers. The other half is for waiting. */
+    /**
+     * Counts a body that grows without a reservation, if it leaves as much free as it takes within one half of the
+     * buffers. The other half is for waiting requests.
+     */
     public synchronized boolean tryBufferMore(long bytes) {
         boolean fits =
                 memory.buffers.used() - bufferedBytes + 2 * bytes <= memory.buffers.limit() / 2 && buffer(bytes, bytes);
@@ -87,7 +91,10 @@ public final class RequestMemory {
         return holdRequest(connection.requests.tryReserve(bytesWith(length)), length);
     }
 
-    /** Waits for that reservation. The result is false if the time is over or the client has left, and completes on the connection's thread. */
+    /**
+     * Waits for the request's reservation. The result is false on timeout or if the client has left, and completes on
+     * the connection's thread.
+     */
     public CompletableFuture<Boolean> reserve(long length) {
         return await(connection.requests, bytesWith(length)).thenApply(granted -> holdRequest(granted, length));
     }
@@ -102,12 +109,15 @@ public final class RequestMemory {
         return granted != null;
     }
 
-    /** Whether it has a reservation, or buffers in place of one, while another connection waits for one. */
+    /** Whether the request holds a reservation, or buffers in place of one, while another connection waits for one. */
     public synchronized boolean holdsUpOthers() {
         return (request != null || isGrowing) && connection.requests.othersWait();
     }
 
-    /** Gives its reservation to those that wait, if the buffers have room for so much of its body. Returns whether it did. */
+    /**
+     * Yields the reservation to waiting requests, if the buffers have room for {@code bytes} of the body. Returns
+     * whether it did.
+     */
     public synchronized boolean tryGiveWay(long bytes) {
         Pool.Reservation held = request;
         if (held == null || !holdsUpOthers()) {
@@ -130,13 +140,19 @@ public final class RequestMemory {
         }
     }
 
-    /** Reserves memory for the decoded transaction with so many comparisons and operations, unless it would have to wait. May be called again. */
+    /**
+     * Reserves memory for the decoded transaction with this number of comparisons and operations, unless it would have
+     * to wait. Idempotent.
+     */
     public synchronized boolean tryReserveTransaction(long parts) {
         long bytes = FlowLimits.transactionBytes(parts);
         return bytes == 0 || transaction != null || holdTransaction(connection.transactions.tryReserve(bytes));
     }
 
-    /** Waits for that reservation. The result is as for {@link #reserve}. Must be called on the connection's thread. */
+    /**
+     * Waits for the transaction's reservation. The result is as for {@link #reserve}. Must be called on the
+     * connection's thread.
+     */
     public CompletableFuture<Boolean> reserveTransaction(long parts) {
         return await(connection.transactions, FlowLimits.transactionBytes(parts))
                 .thenApply(this::holdTransaction);
@@ -148,7 +164,10 @@ public final class RequestMemory {
         return granted != null;
     }
 
-    /** Lets the request last as a stream or waiter. Returns false if too many do. May be called again. */
+    /**
+     * Makes the request long-lived, as a stream or waiter. Returns false if the quota for those is exhausted.
+     * Idempotent.
+     */
     public synchronized boolean tryStay() {
         if (isLasting) {
             return true;
@@ -162,7 +181,7 @@ public final class RequestMemory {
         return true;
     }
 
-    /** Lets the request last also above the quota, as another limit has admitted it. */
+    /** Makes the request long-lived even above the quota, as another limit has admitted it. */
     public synchronized void stay() {
         if (!isLasting) {
             memory.lastingBodies.take(lastingBodyBytes());
@@ -191,14 +210,17 @@ public final class RequestMemory {
         return holdResponse(connection.responses().tryReserve(bytes));
     }
 
-    /** Waits for that reservation. The result is as for {@link #reserve}. Must be called on the connection's thread. */
+    /**
+     * Waits for the response's reservation. The result is as for {@link #reserve}. Must be called on the connection's
+     * thread.
+     */
     public CompletableFuture<Boolean> reserveResponse(long bytes) {
         return tryReserveResponse(bytes)
                 ? CompletableFuture.completedFuture(true)
                 : await(connection.responses(), bytes).thenApply(this::holdResponse);
     }
 
-    /** Counts a response that cannot be made again. Returns false only far above the limit. */
+    /** Counts a response that cannot be regenerated. Returns false only far above the limit. */
     public synchronized boolean takeResponse(long bytes) {
         Pool responses = memory.responses();
         if ((response == null || response.bytes() < bytes)
@@ -234,7 +256,7 @@ public final class RequestMemory {
         return granted;
     }
 
-    /** Keeps the memory until {@link #workEnds}, also if the client leaves. */
+    /** Keeps the memory until {@link #workEnds}, even if the client leaves. */
     public synchronized void workBegins() {
         isWorking = true;
     }
@@ -252,7 +274,7 @@ public final class RequestMemory {
         }
     }
 
-    /** The exchange has ended. */
+    /** Reports that the exchange has completed. The memory is freed once the work has completed too. */
     public void end() {
         synchronized (this) {
             hasEnded = true;

@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The accounts of one connection, and its transfers that wait for the client. Progress is that of the whole connection, as one of a thousand streams
- * waits long for its turn. A connection that makes none has stalled, and its transfers are aborted if another client needs its memory.
+ * The accounts of one connection, and its transfers that wait for the client. Progress is measured for the whole
+ * connection, as one of a thousand streams waits long for its turn. A connection that makes none has stalled, and its
+ * transfers are aborted if another client needs its memory.
  *
  * <p>Transfers belong to the connection's thread. Any thread may use the rest.
  */
@@ -21,17 +22,20 @@ public final class Transfers {
 
     /** A connection, with its thread. */
     public interface Link extends Executor {
-        /** Runs a task on the thread after some time, and after the thread has served its sockets once more. */
+        /** Runs a task on the thread after a delay, and after the thread has polled its sockets once more. */
         void later(Duration time, Runnable task);
 
-        /** Writes what the socket takes now. It reports room only when a third of its buffer is free, which takes a slow client long. */
+        /**
+         * Writes what the socket accepts now. The socket reports itself writable only when a third of its buffer is
+         * free, which takes long with a slow client.
+         */
         void flush();
 
         /** Whether, since the last call, the node has left input unread that the client's progress may depend on. */
         boolean isNodeBehind();
     }
 
-    /** Why the node does not wait for a client any longer. */
+    /** Why the node stops waiting for a client. */
     public enum Reason {
         /** The connection has stalled, and others need its memory. */
         STALLED,
@@ -105,11 +109,11 @@ public final class Transfers {
     }
 
     /**
-     * Queues a reservation of one of this connection's accounts. The result completes on the connection's thread. A caller that completes it before
-     * gives the place up.
+     * Queues a reservation of one of this connection's accounts. The result completes on the connection's thread. A
+     * caller that completes it first cancels the reservation.
      *
      * @param deadline the time that the client has given; without one, the wait lasts while the connection makes progress
-     * @return null if the time is over
+     * @return null on timeout
      */
     CompletableFuture<Pool.@Nullable Reservation> await(Pool.Account account, long bytes, @Nullable Duration deadline) {
         CompletableFuture<Pool.@Nullable Reservation> result = new CompletableFuture<>();
@@ -171,7 +175,7 @@ public final class Transfers {
             this.isUpload = isUpload;
         }
 
-        /** Ends the transfer and frees its memory. */
+        /** Aborts the transfer and frees its memory. */
         protected abstract void abort(Reason reason);
 
         /** Runs once a tick while the transfer is open. */
@@ -204,7 +208,10 @@ public final class Transfers {
             return ticks - Math.max(openedTick, progressTick);
         }
 
-        /** A request cannot wait for buffers, so they are needed once half of them are taken. */
+        /**
+         * Whether the transfer holds memory that others need. A request cannot wait for buffers, so they count as
+         * needed once half of them are taken.
+         */
         private boolean isInTheWay() {
             return (request != null && request.holdsUpOthers())
                     || (isUpload ? memory.buffers.used() > memory.buffers.limit() / 2 : responses.holdsUpOthers());
@@ -217,7 +224,7 @@ public final class Transfers {
         }
     }
 
-    /** Counts the message that a stream's client is in the middle of. Such messages are short, so they need no reservation. */
+    /** Counts a partly received message of a stream. Such messages are short, so they need no reservation. */
     public abstract class UnfinishedMessage extends Transfer {
         private long bytes;
 
@@ -225,7 +232,7 @@ public final class Transfers {
             super(true, null);
         }
 
-        /** Sets how much memory the message takes by now. Returns false if there is not as much. */
+        /** Sets how much memory the message takes so far. Returns false if the buffers have no room for it. */
         public final boolean holds(long size) {
             if (size > bytes && !memory.buffers.tryTake(size - bytes)) {
                 return false;
@@ -235,7 +242,7 @@ public final class Transfers {
             return true;
         }
 
-        /** The message is whole, or its stream has ended. */
+        /** Frees the memory, as the message is complete or its stream has closed. */
         public final void finished() {
             close();
             memory.buffers.giveBack(bytes);

@@ -2,12 +2,13 @@
  * Flow control: grants memory to requests, and aborts stalled transfers. It knows nothing of HTTP. {@code docs/limits.md} has the rules for operators.
  *
  * <ol>
- *   <li>A request has one reservation, until its work ends: {@link io.trivet.server.flow.RequestMemory}.
+ *   <li>A request has one reservation, until its work completes: {@link io.trivet.server.flow.RequestMemory}.
  *   <li>What does not fit waits, and connections take turns: {@link io.trivet.server.flow.Pool}.
- *   <li>One size is small, and has a reserve: {@link io.trivet.server.flow.FlowLimits#SMALL_BYTES}.
+ *   <li>One threshold defines what is small, and may use the reserve:
+ *       {@link io.trivet.server.flow.FlowLimits#SMALL_BYTES}.
  *   <li>One rule says when a connection has stalled: {@link io.trivet.server.flow.Transfers}.
- *   <li>What stays has a quota of its own: {@link io.trivet.server.flow.NodeMemory#lasting}.
- *   <li>What has begun is finished. Only rule 4 and the timeouts take memory back.
+ *   <li>Long-lived memory has a quota of its own: {@link io.trivet.server.flow.NodeMemory#lasting}.
+ *   <li>Admitted work runs to completion. Only rule 4 and the timeouts take memory back.
  * </ol>
  *
  * <p>This must hold: no request waits for a pool while it holds memory of that pool, and a response never waits for the memory of requests. Otherwise

@@ -4,7 +4,7 @@ import io.trivet.server.metrics.Metrics;
 import java.time.Duration;
 import java.time.Instant;
 
-/** The last backup that a client has taken from this node. Thread-safe. */
+/** Metrics of the last backup that a client downloaded from this node. Thread-safe. */
 final class BackupMetrics {
     private record Taken(Instant created, Duration duration) {}
 
@@ -24,10 +24,10 @@ final class BackupMetrics {
     }
 
     /**
-     * A client has taken a whole backup.
+     * Records that a client has downloaded a complete backup.
      *
      * @param created when its content was current
-     * @param duration since the client asked for it
+     * @param duration the time since the client's request
      */
     void taken(Instant created, Duration duration) {
         last = new Taken(created, duration);

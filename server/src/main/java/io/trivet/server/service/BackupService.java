@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes backups of this node's store, one at a time, on a thread of their own. Thread-safe; only {@link #close} blocks.
+ * Makes backups of this node's store, one at a time, on a dedicated thread. Thread-safe; only {@link #close} blocks.
  *
  * <p>While a backup is being made, there is a checkpoint on disk. It consists of hard links to the store's files, so it
  * takes only the space of files that the store replaces during that time.
@@ -59,13 +59,13 @@ public final class BackupService implements AutoCloseable {
     private final AtomicBoolean inProgress = new AtomicBoolean();
 
     /**
-     * Removes what an earlier process left in the folder.
+     * Removes what an earlier process left in the directory.
      *
      * @param folder for checkpoints only; must be on the store's file system
      * @param version of this software, written into backups
-     * @param digests those of the snapshots, so that a backup begins without reading the whole store
-     * @param damaged receives what a backup finds to be damaged in the store
-     * @throws StoreException when the folder cannot be emptied
+     * @param digests the known digests of the snapshots' files, so that a backup starts without reading the whole store
+     * @param damaged receives any corruption that a backup finds in the store
+     * @throws StoreException when the directory cannot be emptied
      */
     public BackupService(
             Scheduler scheduler,
@@ -92,8 +92,8 @@ public final class BackupService implements AutoCloseable {
     /**
      * Starts a backup.
      *
-     * @param consistency whether it holds every write acknowledged before this call, or what this node has. A stale one does not count
-     *     for the metrics, so the alert still says when there is no good one
+     * @param consistency whether it holds every write acknowledged before this call, or what this node has. A stale
+     *     backup does not update the metrics, so the alert still fires when there is no good one
      * @param timeout for the read barrier only, not for the checkpoint and its digests
      * @return the backup, ready to be written, which the caller must close; or fails with {@link FailureException}
      */
@@ -186,14 +186,14 @@ public final class BackupService implements AutoCloseable {
         void write(RecordsByRevision records) throws IOException;
     }
 
-    /** A backup that is ready to be written, once. No other can be made until it is closed. */
+    /** A backup that is ready to be written, once. No other backup can start until it is closed. */
     public final class Backup implements AutoCloseable {
         private final CheckpointManifest manifest;
         private final @Nullable Duration staleness;
         private final long begun;
         private final boolean isStale;
 
-        /** @param begun when the client asked for it, by {@link Scheduler#nanoTime} */
+        /** @param begun when the client requested it, by {@link Scheduler#nanoTime} */
         private Backup(CheckpointManifest manifest, @Nullable Duration staleness, long begun, boolean isStale) {
             this.manifest = manifest;
             this.staleness = staleness;
@@ -201,12 +201,11 @@ public final class BackupService implements AutoCloseable {
             this.isStale = isStale;
         }
 
-        /** The description of its content. */
         public CheckpointManifest manifest() {
             return manifest;
         }
 
-        /** How much older than the checkpoint its data is at most; null when that is not known. */
+        /** The maximum staleness of the data when the checkpoint was taken; null if unknown. */
         public @Nullable Duration staleness() {
             return staleness;
         }
@@ -222,7 +221,7 @@ public final class BackupService implements AutoCloseable {
         }
 
         /**
-         * Writes the backup file. Blocks; ends early when the node stops.
+         * Writes the backup file. Blocks; aborts when the node stops.
          *
          * @throws IOException when the stream fails
          * @throws StoreException when the checkpoint cannot be read
@@ -237,7 +236,7 @@ public final class BackupService implements AutoCloseable {
             taken();
         }
 
-        /** As {@link #writeTo}, for another format. */
+        /** Writes the backup in another format; otherwise like {@link #writeTo}. */
         public void convert(Conversion conversion) throws IOException {
             try (RecordsByRevision records = RecordsByRevision.open(checkpoint, checkpoint.resolveSibling("sorted"))) {
                 conversion.write(records);

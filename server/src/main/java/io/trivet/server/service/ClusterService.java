@@ -29,14 +29,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the cluster and of this node, and changes of the members and the leader. Thread-safe; no method blocks.
+ * Reports the state of the cluster and of this node, changes the membership, and transfers leadership. Thread-safe; no
+ * method blocks.
  */
 public final class ClusterService {
 
     /**
      * Whether this node can serve.
      *
-     * @param reason one line for people
+     * @param reason one human-readable line
      */
     public record Health(boolean ok, String reason) {}
 
@@ -55,7 +56,7 @@ public final class ClusterService {
     private long spaceAskedAt;
     private volatile boolean stopping;
 
-    /** @param hang what hangs on this node's disk; empty when nothing does */
+    /** @param hang describes the operation that hangs on this node's disk; empty when none does */
     public ClusterService(
             Scheduler scheduler,
             NodeConfig config,
@@ -79,7 +80,7 @@ public final class ClusterService {
         return config.clusterId();
     }
 
-    /** Whether the cluster has a level; it keeps it for ever. */
+    /** Whether the cluster has reached a level. The level never drops. */
     public boolean hasLevel(int level) {
         return store.level() >= level;
     }
@@ -93,22 +94,22 @@ public final class ClusterService {
         return config.nodeId();
     }
 
-    /** The latest Raft term that this node has seen a leader of, 0 before the first. */
+    /** The latest Raft term in which this node has seen a leader; 0 before the first. */
     public long term() {
         return cluster.term();
     }
 
-    /** Whether this node takes itself for the leader. */
+    /** Whether this node believes that it is the leader. */
     public boolean isLeader() {
         return nodeId().equals(cluster.leader());
     }
 
-    /** What this node says of itself. */
+    /** This node's own status. */
     public MemberStatus own() {
         return cluster.own();
     }
 
-    /** About how many bytes this node's store has. */
+    /** The approximate size of this node's store. */
     public long storeBytes() {
         StoreFigures figures = store.figures();
         return figures.tableBytes() + figures.memoryTableBytes();
@@ -124,12 +125,15 @@ public final class ClusterService {
         return cluster.hasVote(member);
     }
 
-    /** The state of the cluster, from all members; takes half a second at most and never fails. */
+    /** Collects the status of all members. Takes half a second at most, and never fails. */
     public CompletableFuture<ClusterStatus> status() {
         return onWorker(cluster.status());
     }
 
-    /** Whether all members that answer have space, as of a second ago at most: probes need no token. Never fails. */
+    /**
+     * Whether all reachable members have disk space. The result is cached for a second, as probes need no token. Never
+     * fails.
+     */
     public synchronized CompletableFuture<Boolean> hasSpace() {
         if (space == null || scheduler.nanoTime() - spaceAskedAt > TimeUnit.SECONDS.toNanos(1)) {
             spaceAskedAt = scheduler.nanoTime();
@@ -145,7 +149,7 @@ public final class ClusterService {
         return new Health(!lacksVote, lacksVote ? "this node is a learner" : "");
     }
 
-    /** Whether the store has had a state of the cluster since this node became a member. It may be stale. */
+    /** Whether the store has received the cluster's data since this node became a member. The data may be stale. */
     public boolean hasData() {
         return cluster.hasData() || log.staleness() != null;
     }
@@ -167,7 +171,7 @@ public final class ClusterService {
     /**
      * Makes a member the leader, and completes when the cluster has its new leader.
      *
-     * @param token the client's, here and in the changes of members; null without one
+     * @param token the client's token, here and in membership changes; null if it has none
      */
     public CompletableFuture<Void> transferLeadership(String to, @Nullable TokenVersion token, Duration timeout) {
         if (!cluster.hasMember(to)) {
@@ -197,7 +201,7 @@ public final class ClusterService {
         return onWorker(cluster.router().addMember(member, observer, token, Deadline.after(timeout, scheduler)));
     }
 
-    /** Changes the address at which clients are told to find a member. */
+    /** Changes the HTTP address that a member advertises to clients. */
     public CompletableFuture<Void> updateMember(
             String id, String httpAddress, @Nullable TokenVersion token, Duration timeout) {
         NodeConfig.Address http;
@@ -214,25 +218,28 @@ public final class ClusterService {
                 new FailureException(new Failure.Invalid("invalid_member", String.valueOf(why.getMessage()))));
     }
 
-    /** Has a member observe from now on, or vote, and completes when it does. */
+    /** Makes a member an observer or a voter, and completes when the change has taken effect. */
     public CompletableFuture<Void> observe(
             String id, boolean observes, @Nullable TokenVersion token, Duration timeout) {
         return onWorker(cluster.router().observe(id, observes, token, Deadline.after(timeout, scheduler)));
     }
 
-    /** Removes a member for ever, and completes when it does not vote any more. */
+    /** Removes a member permanently, and completes when it no longer votes. */
     public CompletableFuture<Void> removeMember(String id, @Nullable TokenVersion token, Duration timeout) {
         return onWorker(cluster.router().removeMember(id, token, Deadline.after(timeout, scheduler)));
     }
 
-    /** Has every member read its files and compare its replica now. Completes with the log index of that check, when it has begun. */
+    /**
+     * Starts a check in which every member reads its files and compares its replica. Completes with the check's log
+     * index once it has started.
+     */
     public CompletableFuture<Long> check(Duration timeout) {
         return onWorker(log.propose(
                         new Write(new Command.Check(true)), Deadline.after(timeout, scheduler), Runnable::run))
                 .thenApply(outcome -> ((Outcome.Checked) outcome).index());
     }
 
-    /** How the cluster was formed, perhaps by a takeover. */
+    /** The cluster incarnation, which a takeover may have started. */
     public Formation formation() {
         return takeovers.formation();
     }
@@ -247,7 +254,7 @@ public final class ClusterService {
         return onWorker(takeovers.takeOver(lost, token));
     }
 
-    /** The cluster's futures complete on threads that must not be blocked. */
+    /** Moves completion to a worker, because the cluster's futures complete on threads that must not block. */
     private <T> CompletableFuture<T> onWorker(CompletableFuture<T> operation) {
         return operation.whenCompleteAsync((result, failure) -> {}, workers);
     }
@@ -257,7 +264,7 @@ public final class ClusterService {
         stopping = true;
     }
 
-    /** Whether this node serves stale reads, for which it needs no other. */
+    /** Whether this node serves stale reads, for which it needs no other member. */
     public Health localReadiness() {
         return stopping ? new Health(false, "not ready: shutting down") : new Health(true, "ready");
     }
@@ -267,7 +274,7 @@ public final class ClusterService {
         return log.staleness() != null && cluster.leader() == null;
     }
 
-    /** Whether this node's data is not known to be damaged, or to differ from that of the others. */
+    /** Healthy unless this node's data is known to be corrupt, or to differ from the other replicas. */
     public Health soundness() {
         return own().isSuspect()
                 ? new Health(false, "not ready: its data is damaged or differs")
@@ -283,7 +290,7 @@ public final class ClusterService {
             return new Health(false, "not ready: shutting down");
         }
         String hangs = hang.get();
-        if (!hangs.isEmpty()) { // reads are still confirmed then, unless others write
+        if (!hangs.isEmpty()) { // reads are still confirmed during a hang, unless there are writes
             return new Health(false, "not ready: " + hangs);
         }
         Duration staleness = log.staleness();

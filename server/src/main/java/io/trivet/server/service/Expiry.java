@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has records and leases ended whose time is over. Only the leader looks for them, and proposes them in steps, so that other writes do
- * not wait long; what is renewed meanwhile stays. While anything can end, it also has the time written into the log: at once when it begins
- * to lead, as that renews all leases and locks, and then every second, so that the next leader goes on from there.
+ * Expires records and leases. Only the leader looks for them. It proposes them in batches, so that other writes do not
+ * wait long; whatever is renewed meanwhile stays. While anything has a TTL, the leader also writes the time into the
+ * log: at once when it becomes leader, as that renews all leases and locks, and then every second, so that the next
+ * leader continues from there.
  */
 public final class Expiry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
@@ -35,7 +36,7 @@ public final class Expiry implements AutoCloseable {
     private final Counter expired;
     private final TimerThread timer;
 
-    /** Whether this node led when it last looked, and the log has its time. */
+    /** Whether this node was the leader at the last check, and has written its time into the log. */
     private boolean hasBegun;
 
     private record Found(long index, Due due) {}
@@ -56,11 +57,12 @@ public final class Expiry implements AutoCloseable {
         timer.every(INTERVAL, this::expire);
     }
 
-    /** Ends what is over, step by step, if this node leads. Completes after the last step, also if that failed. */
+    /** Expires what is due, in batches, if this node leads. Completes after the last batch, even if that failed. */
     CompletableFuture<Void> expire() {
         if (!log.isLeader()) {
             hasBegun = false;
-            // The last write may have followed another leader, and may wait for it until after this node leads again.
+            // The last write may have been forwarded to another leader, and may still be pending when this node leads
+            // again.
             running = CompletableFuture.completedFuture(null);
         } else if (running.isDone()) {
             running = CompletableFuture.completedFuture(null)
@@ -90,8 +92,9 @@ public final class Expiry implements AutoCloseable {
     }
 
     /**
-     * Ends what is over by the time that is in the log. Otherwise a leader without a majority, which no client reaches to renew anything,
-     * could have things ended once it has one again. Null when there is nothing to end or to write.
+     * Returns the next command, or null when there is nothing to expire and no time to write. It expires only what is
+     * due by the time in the log. Otherwise a leader without a quorum, through which no client can renew anything,
+     * could expire records and leases when it regains the quorum.
      */
     private @Nullable Command next() {
         Due due = due();
@@ -101,7 +104,9 @@ public final class Expiry implements AutoCloseable {
         return isDue || isSilent ? new Command.Expire(due.keys(), due.leases()) : null;
     }
 
-    /** Only an entry changes it, so an idle leader does not read its store. */
+    /**
+     * Returns what is due. The result is cached until the next log entry, so an idle leader does not read its store.
+     */
     private Due due() {
         long index = store.appliedIndex();
         Found last = found;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** How long the stages of reads take, and the last stage of writes, and why operations failed. Thread-safe. */
+/** Times the stages of reads and the last stage of writes, and counts failures by cause. Thread-safe. */
 final class KeyValueMetrics {
     private static final String STAGE = "trivet.read.stage";
     private static final String STAGE_IS =
@@ -50,14 +50,14 @@ final class KeyValueMetrics {
                 "trivet.operations.refused", "Reads and writes that were refused, and had no effect", "reason", reason);
     }
 
-    /** A read has passed its barrier. Returns how many nanoseconds that took. */
+    /** Records that a read has passed its barrier. Returns the wait in nanoseconds. */
     long barrier(long begun) {
         long nanos = scheduler.nanoTime() - begun;
         barrier.record(nanos, TimeUnit.NANOSECONDS);
         return nanos;
     }
 
-    /** A look-up on the I/O thread has ended, whether or not it found the key's record in time. */
+    /** Records a look-up on the I/O thread, whether or not it found the key's record in time. */
     void memory(long begun) {
         memory.record(scheduler.nanoTime() - begun, TimeUnit.NANOSECONDS);
     }
@@ -67,7 +67,7 @@ final class KeyValueMetrics {
     }
 
     /**
-     * The client is about to get the answer to a write.
+     * Records that the response to a write is about to be sent.
      *
      * @param known when this node learned of the outcome, by {@link Scheduler#nanoTime}
      */

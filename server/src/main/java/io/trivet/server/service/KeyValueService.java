@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyValueService {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
-    /** How long a stale read, and the beginning of a watch, wait for what is in this node's log already. */
+    /** How long a stale read or a new watch waits for entries that are already in this node's log. */
     private static final Duration CATCH_UP = Duration.ofSeconds(1);
 
     private final Scheduler scheduler;
@@ -59,7 +59,7 @@ public final class KeyValueService {
     private final FatalErrorHandler fatal;
     private final KeyValueMetrics metrics;
 
-    /** The newest revision that this node has told a client of a write. A follower's store reaches it a moment later. */
+    /** The newest revision of a write that this node has acknowledged. A follower's store reaches it a moment later. */
     private final AtomicLong acknowledged = new AtomicLong();
 
     /**
@@ -90,23 +90,23 @@ public final class KeyValueService {
         this.metrics = new KeyValueMetrics(scheduler, metrics);
     }
 
-    /** The memory for the response to a write. */
+    /** Reserves memory for the response to a write. */
     @FunctionalInterface
     public interface ResponseMemory {
-        /** Waits for it, on the write's thread. The result is false if there is none in time. */
+        /** Waits for the reservation, on the write's thread. The result is false on timeout. */
         CompletableFuture<Boolean> reserve(long bytes);
     }
 
-    /** Has a write committed and applied whose records are sent to no client. */
+    /** Commits and applies a write whose records are not sent to a client. */
     public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread) {
         return write(
                 write, timeout, QueueTimeout.of(timeout), thread, bytes -> CompletableFuture.completedFuture(true));
     }
 
     /**
-     * Has a write committed and applied.
+     * Commits and applies a write.
      *
-     * @param timeout for the cluster; begins anew after a wait for memory
+     * @param timeout how long to wait for the cluster; restarts after a wait for memory
      * @param thread as in {@link ReplicatedLog#propose}; the future completes there, unless the outcome has large records
      * @return its outcome, also when it was refused
      */
@@ -141,7 +141,7 @@ public final class KeyValueService {
         return new RenewalTime(scheduler, () -> DONE.thenApplyAsync(now -> ttl.get(), workers));
     }
 
-    /** Does a transaction that cannot change anything, as a read. */
+    /** Runs a read-only transaction as a read. */
     public CompletableFuture<Outcome> read(Command.Transaction transaction, ReadOptions options, Executor thread) {
         return whenFresh(options, thread, workers, FlowLimits.READ_BYTES, () -> readNow(transaction));
     }
@@ -150,7 +150,7 @@ public final class KeyValueService {
         return view(view -> view.read(transaction));
     }
 
-    /** The end of a write in the cluster, and when this node learned of it, by {@link Scheduler#nanoTime}. */
+    /** The outcome or failure of a write, and when this node learned of it, by {@link Scheduler#nanoTime}. */
     private record WriteResult(
             @Nullable Outcome outcome, @Nullable Throwable failure, long at) {}
 
@@ -169,8 +169,9 @@ public final class KeyValueService {
     }
 
     /**
-     * The revision at which this node is now: with all that it has acknowledged, and with what other nodes have, as far as its
-     * log has that. Without a leader it is what the store has. Completes at once, or on a thread that must not be blocked.
+     * This node's current revision. It includes all writes that this node has acknowledged, and those that other nodes
+     * have acknowledged as far as they are in its log. Without a leader it is the store's revision. Completes at once,
+     * or on a thread that must not block.
      */
     public CompletableFuture<Long> position(Executor thread) {
         long known = Math.max(store.revision(), acknowledged.get());
@@ -202,8 +203,8 @@ public final class KeyValueService {
     }
 
     /**
-     * Looks a key up while the read waits for its barrier, so that it is usually in memory afterwards. This runs after
-     * the tasks that the request's thread already has, as one of them may start that wait.
+     * Prefetches a key while the read waits for its barrier, so that it is usually cached afterwards. This runs after
+     * the tasks already queued on the request's thread, as one of them may start that wait.
      */
     private CompletableFuture<?> fetch(byte[] key, CompletableFuture<?> fresh, Executor thread) {
         return CompletableFuture.supplyAsync(
@@ -215,12 +216,12 @@ public final class KeyValueService {
         try {
             ReadBudget.within(FlowLimits.READ_BYTES, () -> onDisk(key, 0));
         } catch (ReadBudget.ExceededException e) {
-            // it is read once, when there is room for it
+            // a large record is read only once, when there is room for it
         }
     }
 
     /**
-     * Runs a read of another kind as soon as the store is fresh enough for it.
+     * Runs an arbitrary read as soon as the store is fresh enough for it.
      *
      * @param reader runs the read, which may wait for the disk
      */
@@ -229,7 +230,8 @@ public final class KeyValueService {
     }
 
     /**
-     * The same for a read of records. If they have more bytes than the budget, it is repeated as one of the {@link LargeReads}.
+     * Runs a read of records once the store is fresh enough. If they exceed the budget in bytes, the read is repeated
+     * through {@link LargeReads}.
      */
     <T> CompletableFuture<T> whenFresh(
             ReadOptions options, Executor thread, Executor reader, long budget, Supplier<T> read) {
@@ -266,12 +268,12 @@ public final class KeyValueService {
         return memory;
     }
 
-    /** The cluster's time, by which records and leases end. */
+    /** The cluster's time, by which records and leases expire. */
     public long clusterMillis() {
         return log.clusterMillis();
     }
 
-    /** How stale the store is at most; null when that is not known. */
+    /** The maximum staleness of the store; null if unknown. */
     public @Nullable Duration staleness() {
         return log.staleness();
     }
@@ -292,7 +294,7 @@ public final class KeyValueService {
         return staleBarrier(options.maxStale(), Deadline.after(options.timeout(), scheduler), thread);
     }
 
-    /** @param deadline is not postponed: a client that accepts stale data wants no long wait */
+    /** @param deadline is not extended: a client that accepts stale data does not want a long wait */
     private CompletableFuture<?> staleBarrier(@Nullable Duration maxStale, Deadline deadline, Executor thread) {
         Duration staleness = maxStale == null ? null : log.staleness();
         if (maxStale == null || (staleness != null && staleness.compareTo(maxStale) <= 0)) {
@@ -307,8 +309,9 @@ public final class KeyValueService {
     }
 
     /**
-     * A stale read has the writes that this node has acknowledged, or is late. If the node is cut off before its store has
-     * them, reads do not wait for the whole of that time.
+     * Waits until the store has the writes that this node has acknowledged: a stale read sees them, or times out. If
+     * the node is partitioned before its store has them, reads stop waiting for them rather than block for the whole
+     * partition.
      */
     private CompletableFuture<?> ownWrites(Deadline deadline, Executor thread) {
         long newest = acknowledged.get();
@@ -317,7 +320,7 @@ public final class KeyValueService {
         }
         return log.readBarrier(deadline.earlier(Deadline.after(CATCH_UP, scheduler)), thread)
                 .exceptionally(failure -> {
-                    if (deadline.hasPassed()) { // which says nothing about the node
+                    if (deadline.hasPassed()) { // the request's timeout says nothing about the node
                         throw new CompletionException(Threads.unwrap(failure));
                     }
                     acknowledged.compareAndSet(newest, store.revision());
@@ -343,7 +346,7 @@ public final class KeyValueService {
         if (options.consistency() == Consistency.LINEARIZABLE) {
             TimedRequest.waited(thread, Wait.BARRIER, metrics.barrier(begun));
         }
-        // Before the read: a round that ends during it would make the answer look fresher than it is.
+        // Before the read: a round that completes during it would make the response look fresher than it is.
         Duration staleness = options.consistency() == Consistency.STALE ? log.staleness() : null;
         Read found = null;
         if (options.revision() == 0) {
@@ -395,13 +398,13 @@ public final class KeyValueService {
     /**
      * Reads the store at one moment. May block.
      *
-     * @throws FailureException when the store cannot be read, which ends the node
+     * @throws FailureException when the store cannot be read, which halts the node
      */
     public <T extends @Nullable Object> T view(Function<StoreView, T> read) {
         return fromStore(() -> store.view(read));
     }
 
-    /** The same for a read that the store does itself. */
+    /** Runs a read that needs no view, and handles failures as {@link #view} does. */
     public <T extends @Nullable Object> T fromStore(Supplier<T> read) {
         try {
             return read.get();

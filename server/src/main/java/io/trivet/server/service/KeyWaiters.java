@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes the requests that wait until a key changes. Thread-safe. Each reads the key after {@link #add}, not before: then each
- * change that the read did not see wakes it.
+ * Wakes the requests that wait until a key changes. Thread-safe. A request must read the key after {@link #add}, not
+ * before, so that every change that the read missed wakes it.
  */
 final class KeyWaiters implements ChangeListener {
     private final Map<ByteBuffer, Set<Runnable>> waiting = new ConcurrentHashMap<>();
@@ -27,7 +27,7 @@ final class KeyWaiters implements ChangeListener {
 
     /**
      * @param executor wakes the waiters
-     * @param name what a change wakes, null for none: its key, or something else that one can wait for
+     * @param name maps a change to what requests wait on, such as its key; null if it wakes none
      */
     KeyWaiters(Executor executor, Function<KeyChange, @Nullable ByteBuffer> name) {
         this.executor = executor;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param page its records; empty only if nothing follows
  * @param consistency the consistency that the request asked for
- * @param staleness for stale reads, how stale the answer is at most; null when that is not known
+ * @param staleness for stale reads, the maximum staleness; null if unknown
  */
 public record KvList(
         ListResult.Page page,

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A list of locks as this node has read it.
  *
- * @param staleness for stale reads, how stale the answer is at most; null when that is not known
- * @param clusterMillis the cluster's time then, by which locks end
+ * @param staleness for stale reads, the maximum staleness; null if unknown
+ * @param clusterMillis the cluster's time at the read, by which locks expire
  */
 public record KvLocks(LockList list, @Nullable Duration staleness, long clusterMillis) {}

@@ -6,13 +6,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a read.
+ * The result of a read.
  *
- * @param revision the store's revision that the answer reflects
+ * @param revision the store's revision that the result reflects
  * @param record the key's record at that revision, null when it had none
  * @param consistency the consistency that the request asked for
- * @param staleness for stale reads, how stale the answer is at most; null when that is not known
- * @param clusterMillis the cluster's time, by which the record ends
+ * @param staleness for stale reads, the maximum staleness; null if unknown
+ * @param clusterMillis the cluster's time, by which the record expires
  */
 public record KvRead(
         long revision,

@@ -10,14 +10,14 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Keeps large reads out of the way of small ones. A read begins on its usual thread, with a {@link ReadBudget}. If it exceeds that, it begins again
- * on one of a few threads here. So small reads never queue behind large ones, and few large results are in memory before they count as
- * responses. Thread-safe.
+ * Keeps large reads out of the way of small ones. A read starts on its usual thread, with a {@link ReadBudget}. If it
+ * exceeds that, it restarts on one of a few threads here. So small reads never queue behind large ones, and few large
+ * results are in memory before they count as responses. Thread-safe.
  */
 final class LargeReads {
     private final Executor threads;
 
-    /** @param bytes the memory for results, which decides on the number of threads */
+    /** @param bytes the memory for results, which determines the number of threads */
     LargeReads(Scheduler scheduler, long bytes) {
         this.threads =
                 scheduler.pool("trivet-large-reads", (int) Math.max(2, Math.min(16, bytes / FlowLimits.RESULT_BYTES)));

@@ -13,7 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Linearizable reads of leases; they are written as keys are. Thread-safe; only {@link #next} and {@link #keysBehind} may block. */
+/**
+ * Linearizable reads of leases. Writes of leases go through {@link KeyValueService}. Thread-safe; only {@link #next}
+ * and {@link #keysBehind} may block.
+ */
 public final class LeaseService {
     private static final int PAGE = 1_000;
 
@@ -21,7 +24,7 @@ public final class LeaseService {
     private final Store store;
     private final Executor workers;
 
-    /** A lease and the first keys of its records, or all. */
+    /** A lease with the keys of its records: the first page, or all. */
     public record LeaseKeys(Lease lease, List<byte[]> keys) {}
 
     /** @param workers read the store */
@@ -48,7 +51,7 @@ public final class LeaseService {
         });
     }
 
-    /** Reads the ids of all leases, in their order. */
+    /** Reads the ids of all leases, sorted. */
     public CompletableFuture<List<Long>> ids(ReadOptions options, Executor thread) {
         return keys.whenFresh(options, thread, workers, () -> {
             List<Long> ids = new ArrayList<>();
@@ -59,7 +62,7 @@ public final class LeaseService {
         });
     }
 
-    /** Tells whether each key of a lease lies in one of the ranges. */
+    /** Checks whether each key of a lease lies in one of the ranges. */
     public CompletableFuture<Boolean> areKeysWithin(long id, List<KeyRange> ranges, Duration timeout, Executor thread) {
         return ask(timeout, thread, view -> view.areKeysOfLeaseWithin(id, ranges));
     }
@@ -74,12 +77,12 @@ public final class LeaseService {
         return keys.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> keys.view(question));
     }
 
-    /** Whether these are all that follow, as there are fewer than are read at once. */
+    /** Whether these keys are the last page, because it is not full. */
     public static boolean areLast(List<byte[]> keys) {
         return keys.size() < PAGE;
     }
 
-    /** The next keys of a lease; empty behind the last. Blocks. */
+    /** The page of a lease's keys after this key; empty after the last. Blocks. */
     public List<byte[]> keysBehind(long id, byte[] key) {
         return keys.view(view -> view.keysOfLease(id, Arrays.copyOf(key, key.length + 1), PAGE));
     }
@@ -94,7 +97,7 @@ public final class LeaseService {
         return store.revision();
     }
 
-    /** The next leases behind an id; empty behind the last. Blocks. */
+    /** The page of leases after an id; empty after the last. Blocks. */
     public List<Lease> next(long behind) {
         return keys.view(view -> view.leases(behind, PAGE));
     }

@@ -24,9 +24,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists of records and of locks. Thread-safe. They are made on threads of their own, so that a long list does not delay reads of
- * single keys. Each page reads the store only briefly, so that it does not delay the installation of a snapshot either; a list of locks may, for a second.
- * Futures fail with {@link FailureException}.
+ * Lists of records and of locks. Thread-safe. They run on dedicated threads, so that a long list does not delay reads
+ * of single keys. Each page reads the store only briefly, so that it does not delay the installation of a snapshot
+ * either; a list of locks may delay it for a second. Futures fail with {@link FailureException}.
  */
 public final class ListService implements AutoCloseable {
     private static final int PAGE_THREADS = 2;
@@ -40,15 +40,13 @@ public final class ListService implements AutoCloseable {
     private final Executor pages;
     private final Executor parts;
 
-    /** A list of locks may take a second, so the pages do not share their threads with it. */
+    /** Runs the lists of locks. One may take a second, so they do not share the threads for pages. */
     private final Executor locks;
 
     private final Semaphore lockLists = new Semaphore(MAX_LOCK_LISTS);
     private volatile boolean stopping;
 
-    /**
-     * @param partThreads how many parts of long answers may be read at the same time
-     */
+    /** @param partThreads how many parts of long responses may be read at the same time */
     public ListService(Scheduler scheduler, KeyValueService keys, Store store, int partThreads) {
         this.scheduler = scheduler;
         this.keys = keys;
@@ -72,7 +70,10 @@ public final class ListService implements AutoCloseable {
         });
     }
 
-    /** In one view, where its revision stays the newest while others write: a count of an earlier one has to read the changes since. */
+    /**
+     * Counts within one held view, in which the revision stays the newest despite concurrent writes. A count at an
+     * earlier revision would have to read the changes since.
+     */
     private ListResult.Page count(ListRequest request, Deadline deadline) {
         try (HeldView view = hold()) {
             return page(view::list, request, deadline);
@@ -94,7 +95,10 @@ public final class ListService implements AutoCloseable {
                 .whenComplete((read, failure) -> lockLists.release());
     }
 
-    /** Call it before the read: a round that ends during the read would make the answer look fresher than it is. */
+    /**
+     * Must be called before the read: a round that completes during the read would make the response look fresher than
+     * it is.
+     */
     private @Nullable Duration staleness(ReadOptions options) {
         return options.consistency() == Consistency.STALE ? keys.staleness() : null;
     }
@@ -106,7 +110,7 @@ public final class ListService implements AutoCloseable {
      */
     public record Selected(long newest, List<ListResult.Found> items) {}
 
-    /** Reads what a filter wants of a range, as one answer; {@link ReadOptions#revision} says as of when. */
+    /** Reads the records of a range that match a filter, as one result, at {@link ReadOptions#revision}. */
     public CompletableFuture<Selected> select(
             KeyRange range, RangeFilter filter, ReadOptions options, Executor thread) {
         long largest = keys.memory().budget().largestResultBytes();
@@ -121,10 +125,10 @@ public final class ListService implements AutoCloseable {
     }
 
     /**
-     * Reads what a filter wants of a range, however much that is.
+     * Reads the records of a range that match a filter, with no limit on their size.
      *
-     * @param first begins with it, on a thread that may wait for the disk; is called again after {@link LargeReads} or {@link Sorts} have ended
-     *     it; unless it fails, it sees to it that the reader is closed
+     * @param first starts reading, on a thread that may wait for the disk; is called again if {@link LargeReads} or
+     *     {@link Sorts} abort it; unless it fails, it is responsible for closing the reader
      */
     public <T> CompletableFuture<T> read(
             KeyRange range, RangeFilter filter, ReadOptions options, Executor thread, Function<RangeReader, T> first) {
@@ -142,7 +146,7 @@ public final class ListService implements AutoCloseable {
         return keys.whenFresh(options, thread, pages, large -> sorts.read(large, deadline, read));
     }
 
-    /** The store as it is now, for the pages of one list. The caller closes it. */
+    /** Opens a view of the current store, for the pages of one list. The caller closes it. */
     public HeldView hold() {
         return keys.fromStore(store::hold);
     }
@@ -156,7 +160,7 @@ public final class ListService implements AutoCloseable {
         return store.revision();
     }
 
-    /** The newest revision whose state and changes may be forgotten. */
+    /** The newest revision whose state and changes may have been compacted. */
     public long compactedRevision() {
         return store.compactedRevision();
     }
@@ -166,13 +170,13 @@ public final class ListService implements AutoCloseable {
         return store.clientCompacted();
     }
 
-    /** The cluster's time, by which records end. */
+    /** The cluster's time, by which records expire. */
     public long clusterMillis() {
         return keys.clusterMillis();
     }
 
     /**
-     * Reads the next page of a list. Blocks until it has it.
+     * Reads the next page of a list. Blocks.
      *
      * @throws FailureException when the view does not have the revision, or the node stops
      */
@@ -181,8 +185,8 @@ public final class ListService implements AutoCloseable {
     }
 
     /**
-     * A page of the store may be empty, and its count covers only a part. This continues until there is a record, or
-     * the end.
+     * Reads until there is a record or the range is exhausted, because a page of the store may be empty, and its count
+     * covers only part of the range.
      *
      * @param source the store, or a view of it
      */
@@ -195,7 +199,7 @@ public final class ListService implements AutoCloseable {
             ListRequest now = next;
             ListResult.Page page = found(keys.fromStore(() -> source.apply(now)));
             count += page.count();
-            newest = newest == 0 ? page.newest() : newest; // that of the first part, as the revision
+            newest = newest == 0 ? page.newest() : newest; // from the first part, like the revision
             if (!page.entries().isEmpty() || page.rest() == null) {
                 return new ListResult.Page(page.revision(), newest, page.entries(), count, page.rest());
             }
@@ -221,7 +225,7 @@ public final class ListService implements AutoCloseable {
         return store.view(view -> view.list(request));
     }
 
-    /** @throws FailureException when the store cannot tell the state at that revision */
+    /** @throws FailureException when that revision is compacted or in the future */
     public static ListResult.Page found(ListResult result) {
         if (result instanceof ListResult.Page page) {
             return page;
@@ -235,14 +239,14 @@ public final class ListService implements AutoCloseable {
                 "that revision does not exist yet; the newest is " + ((ListResult.Future) result).revision()));
     }
 
-    /** The threads that read long answers, part by part in turns. Shorter ones do not wait for them. */
+    /** The threads that read the parts of long responses, in turns. Shorter responses do not wait for them. */
     public Executor parts() {
         return parts;
     }
 
-    /** Ends the lists in progress after their current page. */
+    /** Aborts the lists in progress after their current page. */
     @Override
     public void close() {
-        stopping = true; // the threads end by themselves when they have nothing to do
+        stopping = true; // the threads exit when they are idle
     }
 }

@@ -28,18 +28,19 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests for locks, and those that wait at this node. Their queue is in the log; here is who is still connected, which the log is told
- * every second. Once a lock was handed over to a request, this node asks for it again and so has it for good. Thread-safe; no method
- * blocks, and a request that waits has no thread. Futures fail with {@link FailureException}.
+ * Serves lock requests, and tracks those that wait at this node. The queue of waiters is in the log; this class knows
+ * which of them are still connected, and writes that to the log every second. Once a lock is handed over to a request,
+ * this node requests it again, which makes the handover final. Thread-safe; no method blocks, and a waiting request has
+ * no thread. Futures fail with {@link FailureException}.
  */
 public final class LockService implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofMillis(200);
 
-    /** After which requests may have lost their tickets. */
+    /** After this long without a committed keep-alive, requests may have lost their tickets. */
     private static final Duration MAX_SILENCE = Duration.ofSeconds(8);
 
-    /** So that each entry stays short. */
+    /** Keeps each keep-alive entry in the log short. */
     private static final int MAX_TICKETS_BYTES = 256 << 10;
 
     private final Scheduler scheduler;
@@ -55,11 +56,11 @@ public final class LockService implements AutoCloseable {
      * A request for a lock.
      *
      * @param ticket as in {@link io.trivet.statemachine.command.LockRequest}
-     * @param isRepeatable whether the client may come back for the lock, should it miss the answer
+     * @param isRepeatable whether the client may come back for the lock, if it misses the response
      */
     public record Request(byte[] key, byte[] ticket, boolean isRepeatable, Asking asking) {}
 
-    /** Asks the log for a lock. */
+    /** Proposes a lock command. */
     @FunctionalInterface
     public interface Asking {
         /** @param waits as in {@link Command.Lock} */
@@ -67,7 +68,7 @@ public final class LockService implements AutoCloseable {
     }
 
     /**
-     * @param executor wakes those who were handed a lock
+     * @param executor wakes the requests that were handed a lock
      * @param maxWaits how many requests may wait; more are refused as overloaded
      */
     public LockService(
@@ -92,17 +93,17 @@ public final class LockService implements AutoCloseable {
         timer.every(INTERVAL, this::keepWaiting);
     }
 
-    /** The ticket of who holds the lock that a key has become. */
+    /** The ticket of the lock's holder after this change; null if the key is not a held lock. */
     private static @Nullable ByteBuffer ticket(KeyChange change) {
         Holder holder = change.holder();
         return holder == null ? null : ByteBuffer.wrap(holder.ticket());
     }
 
     /**
-     * Asks for a lock.
+     * Acquires a lock.
      *
      * @param patience how long to wait for it
-     * @param options for a look at the lock; their timeout is also for the release of a lock whose client has left
+     * @param options for reading the lock; their timeout also bounds the release of a lock whose client has left
      * @return the outcome; {@link Outcome.LockHeld} when another client still has the lock
      */
     public CompletableFuture<Outcome> lock(
@@ -119,7 +120,7 @@ public final class LockService implements AutoCloseable {
                 .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, client, thread));
     }
 
-    /** A request for a free lock does not stay, so it needs no memory for that. */
+    /** Takes the lock only if it is free. Such a request does not wait, so it needs no memory for waiting. */
     private CompletableFuture<Outcome> lockIfFree(Request request, ReadOptions options, Executor thread) {
         return keys.read(request.key(), options, thread)
                 .thenComposeAsync(
@@ -147,7 +148,10 @@ public final class LockService implements AutoCloseable {
         }
     }
 
-    /** Without a leader it fails, and no request is passed over for that. If it was only this node that failed, all ask anew. */
+    /**
+     * Proposes a keep-alive for the tickets. Without a leader it fails, and no request loses its place for that. In
+     * case only this node was out of touch, all requests retry after a long gap.
+     */
     private void keepWaiting(List<LockTicket> tickets) {
         log.propose(new Write(new Command.KeepWaiting(tickets)), Deadline.after(INTERVAL, scheduler), Runnable::run)
                 .thenRun(() -> {
@@ -160,7 +164,7 @@ public final class LockService implements AutoCloseable {
                 });
     }
 
-    /** One request that may wait. */
+    /** A lock request that may wait. */
     private final class WaitingLock extends WaitingRequest<Outcome> {
         private final Request request;
         private boolean hasPlace;
@@ -172,7 +176,7 @@ public final class LockService implements AutoCloseable {
 
         @Override
         void attempt() {
-            if (client.hasLeft()) { // it is passed over as soon as the log hears no more of it
+            if (client.hasLeft()) { // the queue skips it as soon as its keep-alives stop
                 end(null, FailureException.unavailable(Cause.STOPPING, "the client has left"));
                 return;
             }
@@ -180,7 +184,9 @@ public final class LockService implements AutoCloseable {
             request.asking().ask(!isLast).whenComplete((outcome, failure) -> decide(isLast, outcome, failure));
         }
 
-        /** Once it has a place, it may ask as often as it likes: with its ticket it gets one lock at most. */
+        /**
+         * Completes the request, or waits again. Once it is queued, retries are safe: its ticket gets one lock at most.
+         */
         private void decide(boolean isLast, @Nullable Outcome outcome, @Nullable Throwable failure) {
             boolean isQueued = outcome instanceof Outcome.LockQueued;
             if (!isQueued && (outcome != null || isLast || !hasPlace || isRefusal(failure))) {
@@ -191,7 +197,9 @@ public final class LockService implements AutoCloseable {
             awaitChange(isQueued ? end : Deadline.after(RETRY, scheduler));
         }
 
-        /** It may be about a lease that has got other records since. */
+        /**
+         * Whether access was denied. That can happen to a queued request, if its lease has gained other records since.
+         */
         private static boolean isRefusal(@Nullable Throwable failure) {
             return failure != null
                     && Threads.unwrap(failure) instanceof FailureException e
@@ -200,8 +208,8 @@ public final class LockService implements AutoCloseable {
     }
 
     /**
-     * Releases a lock whose client has left before the answer, unless it may come back for it. A client that has closed only its side of the
-     * connection still reads the answer: the lock is lost.
+     * Releases a lock whose client has left before the response, unless the client may come back for it. A client that
+     * has only half-closed the connection still reads the response, which says that the lock is lost.
      */
     private Outcome releaseUnwanted(
             Request request, Outcome outcome, Duration timeout, WaitingClient client, Executor thread) {
@@ -213,7 +221,10 @@ public final class LockService implements AutoCloseable {
         return outcome;
     }
 
-    /** Deletes the record of a lock, if it is still held with this fencing token; then the transaction succeeds. */
+    /**
+     * Returns a transaction that deletes a lock's record, and succeeds, if the lock is still held with this fencing
+     * token.
+     */
     public static Command.Transaction unlock(byte[] key, long fencingToken) {
         return new Command.Transaction(
                 List.of(new Comparison.NumberIs(
@@ -222,7 +233,7 @@ public final class LockService implements AutoCloseable {
                 List.of());
     }
 
-    /** Ends every wait, so that its client asks another node, and refuses further ones. */
+    /** Fails all waiting requests, so that their clients try another node, and refuses new ones. */
     @Override
     public void close() {
         timer.close();

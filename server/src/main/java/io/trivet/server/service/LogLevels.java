@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 public interface LogLevels {
     LogLevels FIXED = new LogLevels() {};
 
-    /** The logger that is the parent of all that Trivet has. */
+    /** The parent of all of Trivet's loggers. */
     String TRIVET = "io.trivet";
 
     /**
      * The level of a logger.
      *
-     * @param configured the level that it has once the change has ended; null without a change
+     * @param configured the level that applies once the change has expired; null without a change
      * @param remaining how long the change lasts; null without one
      */
     record LoggerLevel(
@@ -28,7 +28,10 @@ public interface LogLevels {
             @Nullable String configured,
             @Nullable Duration remaining) {}
 
-    /** All loggers that can be changed and have a level of their own, sorted by name. The others have that of their parent. */
+    /**
+     * All loggers that can be changed and have a level of their own, sorted by name. The others inherit their parent's
+     * level.
+     */
     default List<LoggerLevel> all() {
         return List.of();
     }
@@ -36,7 +39,7 @@ public interface LogLevels {
     /**
      * Changes the level of a logger and its children.
      *
-     * @param name in full, or its end, as log lines have it
+     * @param name the logger's full name, or a suffix, as in log lines
      * @throws FailureException when there is no such logger or level
      */
     default void change(String name, String level, Duration ttl) {

@@ -11,14 +11,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many records followed the pages that were read last. Kubernetes lists page by page, all of one revision, and wants to know each time
- * how many records are left. To count them takes as long as to read them, so without this each page would cost as much as the rest of the
- * list. Thread-safe.
+ * Caches how many records follow the most recently read pages. Kubernetes lists page by page, all at one revision, and
+ * wants the number of remaining records each time. Counting them takes as long as reading them, so without this cache
+ * each page would cost as much as the rest of the list. Thread-safe.
  */
 final class PageCounts implements ChangeListener {
     private static final int MAX_PAGES = 1_000;
 
-    /** The limit for the bounds of all ranges, which are as long as their clients like. */
+    /** The limit on the total size of the ranges' bounds, whose length the clients choose. */
     static final int MAX_BYTES = 2 << 20;
 
     private record Rest(KeyRange range, long revision) {
@@ -31,12 +31,12 @@ final class PageCounts implements ChangeListener {
     private final Map<Rest, Counted> counts = new LinkedHashMap<>();
     private long bytes;
 
-    /** A range that has so many records. */
+    /** A range and the number of its records. */
     record Counted(KeyRange range, long count) {}
 
     /**
-     * The shortest counted range that contains this one and has the same end; null when there is none. It begins earlier if other nodes have
-     * answered the pages between, because etcd's client asks the nodes in turn.
+     * The shortest counted range that contains this one and has the same end; null when there is none. It starts
+     * earlier if other nodes have served the pages in between, because etcd's client uses the nodes round-robin.
      */
     synchronized @Nullable Counted find(KeyRange range, long revision) {
         Counted best = counts.get(new Rest(range, revision));
@@ -78,7 +78,7 @@ final class PageCounts implements ChangeListener {
         return false;
     }
 
-    /** The copy of a migration changes records without a new revision. */
+    /** Clears the cache, because a migration's copy changes records without a new revision. */
     @Override
     public synchronized void replaced() {
         counts.clear();

@@ -24,8 +24,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what a filter wants of a range, a part at a time, all as of one moment. So an answer of any length takes the memory of one
- * part. Its methods wait for the disk, and are for one thread at a time.
+ * Reads the records of a range that match a filter, a part at a time, all at one revision. So a response of any length
+ * needs the memory of only one part. Its methods wait for the disk, and are for one thread at a time.
  */
 public final class RangeReader implements AutoCloseable {
 
@@ -40,7 +40,7 @@ public final class RangeReader implements AutoCloseable {
     private FilteredRecords filtered;
     private @Nullable KeyRange rest;
 
-    /** Has the records of a range that is not sorted by the key, from its first part on. */
+    /** Holds the records from the first part on, if the range is sorted by something other than the key. */
     private final Sorts.Sort sort;
 
     /** How many records were read. */
@@ -52,13 +52,13 @@ public final class RangeReader implements AutoCloseable {
     /** The store's revision, 0 before the first page. */
     private long newest;
 
-    /** How many records the range has, where that is known before its end. */
+    /** The number of records in the range, if that is known before its end. */
     private @Nullable Long known;
 
     /**
      * Records that were read together.
      *
-     * @param bytes what they take in memory, about
+     * @param bytes their approximate size in memory
      * @param behind where the next part begins
      */
     public record Part(List<Found> records, long bytes, boolean isFirst, Position behind) {
@@ -67,7 +67,7 @@ public final class RangeReader implements AutoCloseable {
         }
     }
 
-    /** A place between two parts. It holds no records. */
+    /** A position between two parts. It holds no records. */
     public static final class Position {
         private final FilteredRecords filtered;
         private final @Nullable KeyRange rest;
@@ -91,8 +91,8 @@ public final class RangeReader implements AutoCloseable {
     }
 
     /**
-     * @param revision as of which; 0 for the newest
-     * @param deadline by which all is read once; then it is the client that takes its time
+     * @param revision the revision to read; 0 for the newest
+     * @param deadline for the first pass over the range; after that, the client sets the pace
      */
     RangeReader(
             ListService lists,
@@ -116,9 +116,9 @@ public final class RangeReader implements AutoCloseable {
     }
 
     /**
-     * Reads on. Only the last part can be empty, and a part that reaches the limit is the last.
+     * Reads the next part. Only the last part can be empty, and a part that reaches the limit is the last.
      *
-     * @param bytes a part ends with the record that makes it so long in memory, about
+     * @param bytes the part ends with the record that brings it to about this size in memory
      * @throws FailureException when the revision cannot be read, or too much would have to be sorted
      */
     public Part next(long bytes) {
@@ -180,7 +180,7 @@ public final class RangeReader implements AutoCloseable {
                 : null;
     }
 
-    /** Null if this node has answered no earlier page of the list. */
+    /** Derives the range's count from an earlier page; null if this node has served no earlier page of the list. */
     private @Nullable Long countByEarlierPage() {
         PageCounts.Counted earlier = counts.find(range, revision);
         if (earlier == null) {
@@ -219,10 +219,10 @@ public final class RangeReader implements AutoCloseable {
     }
 
     /**
-     * Adds something up over all that is left, in turns with the executor's other tasks.
+     * Sums a size over all remaining parts, in turns with the executor's other tasks.
      *
      * @param bytes how much to read in each turn
-     * @param timeout for all of it, which takes longer than a short answer
+     * @param timeout for the whole sum, which takes longer than a short response
      */
     public CompletableFuture<Long> sum(Executor executor, long bytes, Duration timeout, ToLongFunction<Part> size) {
         deadline = lists.deadline(timeout);
@@ -246,8 +246,8 @@ public final class RangeReader implements AutoCloseable {
     }
 
     /**
-     * Until {@link #goTo}, parts may have records that are {@link ListResult.Unread}; they end where they would otherwise. Call it after
-     * the first part, for which a range is sorted.
+     * Skips long values until {@link #goTo}: parts may have {@link ListResult.Unread} records, but keep their
+     * boundaries. Call it after the first part, which is when a range is sorted.
      */
     public void skipLongValues() {
         skipsLongValues = true;
@@ -258,22 +258,25 @@ public final class RangeReader implements AutoCloseable {
         return gaps.isEmpty() || lists.readValues(view, gaps, into);
     }
 
-    /** The place before the first part. */
+    /** The position before the first part. */
     public Position start() {
         return new Position(new FilteredRecords(filter), range, 0, false);
     }
 
-    /** Goes on from another place, at the same moment and without a deadline. Parts of the same size have the same records as before. */
+    /**
+     * Continues from another position, at the same revision and without a deadline. Parts of the same size have the
+     * same records as before.
+     */
     public void goTo(Position position) {
         deadline = null;
         skipsLongValues = false;
-        known = hasEnded() ? (Long) count() : known; // so that the records behind the limit are counted only once
+        known = hasEnded() ? (Long) count() : known; // so that the records after the limit are counted only once
         filtered = new FilteredRecords(position.filtered);
         rest = position.rest;
         read = position.read;
     }
 
-    /** The store's revision at that moment; known after the first part. */
+    /** The store's revision when the read began; known after the first part. */
     public long newest() {
         return newest;
     }
@@ -283,7 +286,7 @@ public final class RangeReader implements AutoCloseable {
         return known == null ? filtered.count() : known;
     }
 
-    /** Whether the limit has left out some that are wanted; known after the last part. */
+    /** Whether the limit has left out matching records; known after the last part. */
     public boolean hasMore() {
         return sort.hasMore() || filtered.hasMore();
     }

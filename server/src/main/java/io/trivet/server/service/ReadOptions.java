@@ -7,14 +7,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to answer a read.
+ * The options of a read.
  *
  * @param consistency linearizable, or whatever this node has
- * @param maxStale for stale reads, how stale the answer may be; null for any age
+ * @param maxStale for stale reads, the maximum staleness; null for any age
  * @param minRevision wait until this node has this revision; 0 for none
  * @param revision read the past state at this revision; 0 for the present
  * @param timeout how long the caller waits until the store is fresh enough
- * @param queueTimeout how long it waits in all, with the read's turn on this node
+ * @param queueTimeout how long it waits in total, including the time that the read is queued on this node
  */
 public record ReadOptions(
         Consistency consistency,
@@ -24,16 +24,16 @@ public record ReadOptions(
         Duration timeout,
         QueueTimeout queueTimeout) {
 
-    /** For a caller that has one timeout for both. */
+    /** Uses one duration as both the timeout and the queue timeout. */
     public ReadOptions(
             Consistency consistency, @Nullable Duration maxStale, long minRevision, long revision, Duration timeout) {
         this(consistency, maxStale, minRevision, revision, timeout, QueueTimeout.of(timeout));
     }
 
     public enum Consistency {
-        /** The answer reflects every write that was acknowledged before the read was sent. */
+        /** The result reflects every write that was acknowledged before the read was sent. */
         LINEARIZABLE,
-        /** The answer is what this node has, which may be old. */
+        /** The result is what this node has, which may be old. */
         STALE
     }
 
@@ -42,7 +42,7 @@ public record ReadOptions(
         return Deadline.after(timeout, queueTimeout, scheduler);
     }
 
-    /** For the newest state. */
+    /** Options for a linearizable read of the newest state. */
     public static ReadOptions linearizable(Duration timeout) {
         return new ReadOptions(Consistency.LINEARIZABLE, null, 0, 0, timeout);
     }

@@ -35,7 +35,7 @@ final class RenewalTime {
         return command instanceof Command.RenewLease || command instanceof Command.RenewLock;
     }
 
-    /** Whether the lease or lock can still live. */
+    /** Whether the lease or lock may still be alive. */
     synchronized boolean remains() {
         if (ttl == null) {
             ttl = lookUp.get().exceptionally(failure -> 0L);

@@ -14,13 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the latest revisions readable, as many as configured, and every state for as long as configured, and has older ones
- * compacted. This goes through the log, so that all replicas discard the same. Only the leader proposes it, in steps: a
- * compaction is written in one go, together with the keys that were deleted, and other writes wait for it. Every node
- * follows how old its revisions are, so that a new leader knows.
+ * Compacts old revisions, while keeping the configured number of revisions readable, and every state for the configured
+ * time. Compaction goes through the log, so that all replicas discard the same data. Only the leader proposes it, in
+ * steps: a compaction is written in one batch, together with the keys that were deleted, and other writes wait for it.
+ * Every node tracks the age of its revisions, so that a new leader knows it.
  *
- * <p>While the leader's disk has less room than the store takes, only the number counts: with a snapshot that is being taken
- * the store may grow by that much. While a member has hardly any space left, a long past is not kept at all.
+ * <p>While the leader's disk has less free space than the store's size, only the number of revisions counts: the store
+ * may grow by that much while a snapshot is being taken. While a member is almost out of space, no long history is kept
+ * at all.
  */
 public final class Retention implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
@@ -53,8 +54,8 @@ public final class Retention implements AutoCloseable {
     }
 
     /**
-     * Compacts step by step until the policy is met, or this node does not lead any more. Completes after the last step, also if that
-     * failed.
+     * Compacts step by step until the policy is met, or this node is no longer the leader. Completes after the last
+     * step, even if that failed.
      */
     CompletableFuture<Void> compact() {
         if (running.isDone()) {
@@ -68,7 +69,7 @@ public final class Retention implements AutoCloseable {
         return running;
     }
 
-    /** The revision up to which the policy wants the past to be gone; 0 if this node does not lead. */
+    /** The revision up to which the policy compacts; 0 if this node does not lead. */
     private long target() {
         long revision = store.revision();
         long old = ages.oldBefore(revision, scheduler.nanoTime());

@@ -22,9 +22,10 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Admits the writes whose results have records. Such a write cannot be refused once it is applied, so its response gets its reservation before it is
- * proposed. The length is that of a linearizable read of the same records. A few writes at a time save that read while memory is ample.
- * All failures here mean that the write was not proposed. Thread-safe; no method blocks.
+ * Admits the writes that return records. Such a write cannot be refused once it is applied, so memory for its response
+ * is reserved before it is proposed. The size is measured by a linearizable read of the same records. A few writes at a
+ * time skip that read while memory is ample. All failures here mean that the write was not proposed. Thread-safe; no
+ * method blocks.
  */
 final class ReturningWrites {
     private final Scheduler scheduler;
@@ -35,7 +36,7 @@ final class ReturningWrites {
     private final Pool responses;
     private final Semaphore unmeasured;
 
-    /** Completes large results. While an I/O thread encoded one after the other, it would read no request. */
+    /** Completes large results. An I/O thread would read no requests while it encoded one after another. */
     private final Executor largeResults;
 
     /** @param store measures the response to a transaction that only reads */
@@ -70,7 +71,7 @@ final class ReturningWrites {
     }
 
     /**
-     * @param deadlines begins the write's timeout: now, and again after a reservation
+     * @param deadlines starts the write's timeout: now, and again after a reservation
      * @param proposal is called at most once
      */
     CompletableFuture<Outcome> admit(
@@ -104,7 +105,10 @@ final class ReturningWrites {
         return latest.bound(measured, ReturningWrites::late);
     }
 
-    /** A follower's store may lack the records. Without a leader it is read as it is, so that the write can wait for the next one. */
+    /**
+     * Waits until a follower's store is current, as it may lack the records. Without a leader the store is read as it
+     * is, so that the write can wait for the next leader.
+     */
     private CompletableFuture<Void> whenCurrent(Deadline deadline, Executor thread) {
         return log.isLeader()
                 ? CompletableFuture.completedFuture(null)

@@ -6,8 +6,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Tells which states of the store are old, from samples of its revision. They are few however long the age is, so a state may
- * count as young for a little longer. Used by one thread. Times are those of {@link Scheduler#nanoTime}.
+ * Estimates which states of the store are old, from samples of its revision. The number of samples is bounded whatever
+ * the age, so a state may count as young for a little longer. Used by one thread. Times are from
+ * {@link Scheduler#nanoTime}.
  */
 final class RevisionAges {
     private static final int MAX_SAMPLES = 256;
@@ -25,7 +26,7 @@ final class RevisionAges {
     /**
      * Takes a sample.
      *
-     * @param revision the store's, asked for before {@code now} was
+     * @param revision the store's revision, read before {@code now}
      * @return a revision before which every state was replaced by a newer one at least the minimum age ago
      */
     long oldBefore(long revision, long now) {

@@ -23,9 +23,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts ranges by something other than the key. A sort does not know its size in advance. So large ones run one at a time, each once the pool has room,
- * and the result is counted at its end. A result that its client is slow to read gives its values up to those that wait, and keeps only the keys.
- * Thread-safe.
+ * Sorts ranges by something other than the key. A sort does not know its size in advance. So large ones run one at a
+ * time, each once the pool has room, and the result's memory is counted when the sort finishes. If other sorts wait, a
+ * result whose client reads slowly drops its values and keeps only the keys. Thread-safe.
  */
 final class Sorts {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
@@ -39,7 +39,7 @@ final class Sorts {
     /** A lock with a queue: each reservation is above the limit, and so the only one. */
     private final Pool turns = new Pool(() -> 0, 0);
 
-    /** Those that still have their values after {@link FlowLimits#KEEP_RESERVATION}. */
+    /** The sorts that still hold their values after {@link FlowLimits#KEEP_RESERVATION}. */
     private final Set<Sort> slow = ConcurrentHashMap.newKeySet();
 
     /** @param executor runs short tasks */
@@ -51,7 +51,7 @@ final class Sorts {
         this.largestBytes = memory.budget().largestSortBytes();
     }
 
-    /** Ends a sort that has to wait for its turn. */
+    /** Aborts a sort that has to wait for its turn. */
     private static final class LargeException extends RuntimeException {
         LargeException() {
             super(null, null, false, false);
@@ -61,7 +61,7 @@ final class Sorts {
     /**
      * Runs a read that may sort. It is repeated in its turn if the sort is large.
      *
-     * @param read closes the sort at last, unless it fails
+     * @param read must eventually close the sort, unless it fails
      */
     <T> CompletableFuture<T> read(LargeReads large, Deadline deadline, Function<Sort, T> read) {
         return DONE.thenCompose(now -> large.run(FlowLimits.PAGE_BYTES, deadline, () -> attempt(null, read)))
@@ -114,10 +114,10 @@ final class Sorts {
     final class Sort implements AutoCloseable {
         private Pool.@Nullable Reservation memory;
 
-        /** Empty while it has the records. */
+        /** Empty while {@link #records} is set. */
         private List<byte[]> keys = List.of();
 
-        /** Null if only their keys are kept. */
+        /** Null if only the keys are kept. */
         private @Nullable List<Found> records;
 
         private long count;
@@ -133,8 +133,8 @@ final class Sorts {
         /**
          * Reads the whole range. Blocks.
          *
-         * @param revision as of which; 0 for the newest
-         * @throws FailureException when it would take more than any sort may
+         * @param revision the revision to read; 0 for the newest
+         * @throws FailureException when the records exceed the memory limit of a sort
          */
         synchronized void run(
                 KeyRange range, RangeFilter filter, long revision, Function<ListRequest, ListResult.Page> pages) {
@@ -175,7 +175,7 @@ final class Sorts {
             return filtered;
         }
 
-        /** A request's own reservation covers a tiny result. */
+        /** Reserves memory for the result, unless it is so small that the request's own reservation covers it. */
         private void hold(long bytes) {
             if (memory != null) {
                 memory.resize(bytes);
@@ -220,7 +220,7 @@ final class Sorts {
             return records == null ? keys.get(index) : records.get(index).key();
         }
 
-        /** Null if only its key is kept. */
+        /** Returns null if only the record's key is kept. */
         synchronized @Nullable Found record(int index) {
             return records == null ? null : records.get(index);
         }
@@ -230,7 +230,7 @@ final class Sorts {
             return count;
         }
 
-        /** Whether the limit has left some out. */
+        /** Whether the limit has left out records. */
         synchronized boolean hasMore() {
             return hasMore;
         }
@@ -247,7 +247,7 @@ final class Sorts {
         }
     }
 
-    /** The failure of a range that would take more than so many bytes of memory. */
+    /** The failure of a range that needs more than {@code limit} bytes of memory. */
     static FailureException tooLarge(long limit) {
         return new FailureException(
                 new Failure.Invalid("answer_too_large", "an answer has at most " + limit + " bytes; set a limit"));

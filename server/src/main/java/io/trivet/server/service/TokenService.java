@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster's tokens, users and roles; they are written as keys are. Thread-safe; no method blocks. */
+/**
+ * The cluster's tokens, users and roles. Their writes go through {@link KeyValueService}. Thread-safe; no method
+ * blocks.
+ */
 public final class TokenService {
     private final KeyValueService keys;
     private final Store store;
@@ -23,29 +26,29 @@ public final class TokenService {
         this.store = store;
     }
 
-    /** Those that this node knows of. */
+    /** The accounts in this node's store, which may be stale. */
     public Accounts known() {
         return store.accounts();
     }
 
-    /** All that there are, as a linearizable read. */
+    /** Reads all accounts linearizably. */
     public CompletableFuture<Accounts> latest(Duration timeout, Executor thread) {
         ReadOptions options = ReadOptions.linearizable(timeout);
         return keys.whenFresh(options, thread, thread, store::accounts);
     }
 
-    /** Makes a change in the name of this node, unless the accounts have changed since they were as given. */
+    /** Makes a change on behalf of this node, unless the accounts have changed since {@code all} was read. */
     public CompletableFuture<Outcome> tryChange(Accounts all, AccountChange change, Duration timeout, Executor thread) {
         return keys.write(
                 new Write(new Command.ChangeAccounts(all.revision(), change), root(), null, null), timeout, thread);
     }
 
-    /** What binds the writes of a root token of the configuration; see {@link TokenVersion#ofRoot}. */
+    /** The version that binds the writes of a configured root token; see {@link TokenVersion#ofRoot}. */
     public @Nullable TokenVersion root() {
         return TokenVersion.ofRoot(store.level());
     }
 
-    /** How many milliseconds a token lasts on; 0 when it is over, {@link Long#MAX_VALUE} for ever. */
+    /** The milliseconds until a token expires; 0 if it has expired, {@link Long#MAX_VALUE} if it never does. */
     public long left(Token token) {
         return token.expiry() == null ? Long.MAX_VALUE : token.expiry().left(keys.clusterMillis());
     }

@@ -13,8 +13,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Reads that are held back until their answer is another one. Thread-safe; no method blocks, and a read that is held back has no
- * thread. Each time its key changes it is done anew. Futures fail with {@link FailureException}.
+ * Long-polling reads, which wait until their result changes. Thread-safe; no method blocks, and a waiting read has no
+ * thread. It is repeated each time its key changes. Futures fail with {@link FailureException}.
  */
 public final class WaitService implements AutoCloseable {
     private final Scheduler scheduler;
@@ -24,8 +24,8 @@ public final class WaitService implements AutoCloseable {
     private final WaitingRequests<KvRead, WaitingRequest<KvRead>> waiting;
 
     /**
-     * @param executor wakes those whose key has changed
-     * @param maxWaits how many reads may be held back; more are refused as overloaded
+     * @param executor wakes the reads whose key has changed
+     * @param maxWaits how many reads may wait; more are refused as overloaded
      */
     public WaitService(
             Scheduler scheduler, KeyValueService keys, Store store, Executor executor, int maxWaits, Metrics metrics) {
@@ -39,10 +39,10 @@ public final class WaitService implements AutoCloseable {
     }
 
     /**
-     * Reads a key as {@link KeyValueService#read} does, but not before the answer is one that the caller wants.
+     * Reads a key as {@link KeyValueService#read} does, but waits until the result is one that the caller wants.
      *
-     * @param unwanted what is held back; asked on any thread
-     * @param patience how long; then it is read once more, and that is the answer
+     * @param unwanted whether to keep waiting after a result; called on any thread
+     * @param patience how long to wait; then the key is read once more, and that is the result
      */
     public CompletableFuture<KvRead> read(
             byte[] key,
@@ -69,7 +69,7 @@ public final class WaitService implements AutoCloseable {
         });
     }
 
-    /** Ends every wait, so that its client asks another node, and refuses further ones. */
+    /** Fails all waiting reads, so that their clients try another node, and refuses new ones. */
     @Override
     public void close() {
         timer.close();

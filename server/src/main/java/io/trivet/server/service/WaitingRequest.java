@@ -10,11 +10,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that may be answered only after a change. It is tried at once, and again after each change of its key, until a try
- * answers it. It has no thread while it waits, and its steps follow each other on the request's thread.
+ * A request that may have to wait for a change. It is attempted at once, and again after each change of its key, until
+ * an attempt completes it. It has no thread while it waits, and its steps run in sequence on the request's thread.
  */
 abstract class WaitingRequest<T> {
-    /** When the request is answered with what there is then. */
+    /** When the request stops waiting, and completes with the current state. */
     final Deadline end;
 
     final WaitingClient client;
@@ -29,7 +29,7 @@ abstract class WaitingRequest<T> {
 
     /**
      * @param changes wakes the request
-     * @param key whose changes do, as {@code changes} names it
+     * @param key the key to wait on, as {@code changes} names it
      */
     WaitingRequest(KeyWaiters changes, ByteBuffer key, Deadline end, WaitingClient client, Executor thread) {
         this.changes = changes;
@@ -39,7 +39,7 @@ abstract class WaitingRequest<T> {
         this.thread = thread;
     }
 
-    /** Tries to answer, and then calls {@link #end} or {@link #awaitChange}. */
+    /** Makes one attempt, and then calls {@link #end} or {@link #awaitChange}. */
     abstract void attempt();
 
     final CompletableFuture<T> begin() {
@@ -50,7 +50,7 @@ abstract class WaitingRequest<T> {
 
     private void run() {
         woken = new CompletableFuture<>();
-        changes.add(key, wake); // before the try, so that no change is missed
+        changes.add(key, wake); // before the attempt, so that no change is missed
         if (isStopping) {
             end(null, FailureException.unavailable(Cause.STOPPING, "this node is shutting down; ask another"));
         } else if (!client.isAllowed()) {
@@ -64,14 +64,14 @@ abstract class WaitingRequest<T> {
         woken.complete(null);
     }
 
-    /** Wakes the request if its client may not have the answer any more. */
+    /** Wakes the request if its client is no longer authorized. */
     final void checkAllowed() {
         if (!client.isAllowed()) {
             wake();
         }
     }
 
-    /** Ends the wait, so that the client asks another node. */
+    /** Fails the request, so that the client tries another node. */
     final void stop() {
         isStopping = true;
         wake();

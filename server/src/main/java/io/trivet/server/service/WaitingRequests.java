@@ -11,12 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The requests of one kind that wait at this node, {@code R}, with their number limited. Thread-safe. */
+/** Tracks the requests of type {@code R} that wait at this node, and limits their number. Thread-safe. */
 final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
     private final KeyValueService keys;
-    /** By numbers, which have them in the same order each time that a simulation is repeated. */
+    /** Keyed by sequence number, so that the order is the same each time a simulation is replayed. */
     private final Map<Long, R> all = new ConcurrentHashMap<>();
 
     private final AtomicLong begun = new AtomicLong();
@@ -27,9 +27,9 @@ final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoClose
 
     /**
      * @param keys counts the refusals
-     * @param timer checks whether the clients may still have their answers
+     * @param timer checks whether the clients are still authorized
      * @param max how many requests may wait
-     * @param refusal the reason to refuse another one
+     * @param refusal the message when the limit is reached
      */
     WaitingRequests(KeyValueService keys, TimerThread timer, int max, String refusal) {
         this.keys = keys;
@@ -55,7 +55,7 @@ final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoClose
         });
     }
 
-    /** The failure of a request for whose wait there is no memory. */
+    /** Fails a request because there is no memory for its wait. */
     CompletableFuture<T> noMemory() {
         return keys.counted(CompletableFuture.failedFuture(FailureException.unavailable(
                 Cause.OVERLOADED, "waiting requests and watches take all the memory that this node has for them")));
@@ -69,7 +69,7 @@ final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoClose
         return count.get();
     }
 
-    /** Ends every wait, and refuses further ones. */
+    /** Fails all waiting requests, and refuses new ones. */
     @Override
     public void close() {
         isStopping = true;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Usage}, with what a node knows beside it.
+ * A {@link Usage}, with the node's retention and file sizes.
  *
  * @param retention null for a backup
  * @param files null for a backup, and for a token that may not read all keys

@@ -22,8 +22,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans the store for its {@link Usage}. Thread-safe. Clients that may read all keys have a lane of their own, so that no other token
- * keeps an operator out. Only a running scan holds a view of the store. Futures fail with {@link FailureException}.
+ * Scans the store for its {@link Usage}. Thread-safe. Clients that may read all keys have a lane of their own, so that
+ * no other token can crowd out an operator. Only a running scan holds a view of the store. Futures fail with
+ * {@link FailureException}.
  */
 public final class UsageService implements AutoCloseable {
     private static final int MAX_SCANS = 4;
@@ -62,12 +63,10 @@ public final class UsageService implements AutoCloseable {
         }
     }
 
-    /** @param staleness for stale reads, how stale the store was at most when the scan began; null when that is not known */
+    /** @param staleness for stale reads, the store's maximum staleness when the scan began; null if unknown */
     public record Scanned(UsageReport report, @Nullable Duration staleness) {}
 
-    /**
-     * A scan ends early when its time is up, or its client has left or lost its token.
-     */
+    /** Scans the store. The scan aborts on timeout, or when its client has left or lost its token. */
     public CompletableFuture<Scanned> scan(
             UsageQuery query, ReadOptions options, WaitingClient client, Executor thread) {
         Deadline deadline = options.deadline(scheduler).latest();
@@ -124,7 +123,7 @@ public final class UsageService implements AutoCloseable {
                 "the usage was not ready within the request's timeout; a longer prefix takes less time");
     }
 
-    /** Ends the scans after their current step. */
+    /** Aborts the scans after their current step. */
     @Override
     public void close() {
         stopping = true;

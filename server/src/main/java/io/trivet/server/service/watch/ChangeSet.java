@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one revision, or a part of them, for all who watch them. It forgets them when {@link RecentChanges} needs the
- * memory; who was too slow for it reads them from the store. Thread-safe.
+ * The changes of one revision, or a part of them, shared by all their watches. They are evicted when
+ * {@link RecentChanges} needs the memory; a watch that was too slow then reads them from the store. Thread-safe.
  */
 public final class ChangeSet {
     private final long revision;
@@ -24,7 +24,7 @@ public final class ChangeSet {
 
     /**
      * @param changes at least one, all of one revision
-     * @param more whether the revision has further changes behind them
+     * @param more whether the revision has further changes after them
      */
     ChangeSet(List<KeyChange> changes, boolean more) {
         this.revision = changes.get(0).revision();
@@ -38,7 +38,7 @@ public final class ChangeSet {
         return revision;
     }
 
-    /** The place of the first change in its revision. */
+    /** The index of the first change in its revision. */
     int ordinal() {
         return ordinal;
     }
@@ -52,7 +52,7 @@ public final class ChangeSet {
         return bytes;
     }
 
-    /** Null once they are forgotten. */
+    /** Returns null once the changes are evicted. */
     synchronized @Nullable List<KeyChange> changes() {
         return changes;
     }
@@ -71,7 +71,7 @@ public final class ChangeSet {
         return revisions;
     }
 
-    /** Whether it is known and has changes of these keys. */
+    /** Whether the set is still in memory and has changes of these keys. */
     boolean concerns(WatchedKeys keys) {
         List<KeyChange> known = changes();
         return known != null && known.stream().anyMatch(change -> keys.contains(change.key()));
@@ -81,7 +81,9 @@ public final class ChangeSet {
         changes = null;
     }
 
-    /** Encodes all changes, once for all who want them in the same form while one of them has the bytes. */
+    /**
+     * Encodes all changes. Watches that use the same form share the bytes, as long as one of them holds a reference.
+     */
     public synchronized byte[] encoded(Object form, Supplier<byte[]> encoder) {
         Reference<byte[]> known = encoded.get(form);
         byte[] bytes = known == null ? null : known.get();

@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the watches that keep up of each new revision. The apply thread only hands the changes over; when too many wait, they are
- * dropped, and all watches read them from the store. Everything else belongs to one thread.
+ * Delivers each new revision to the watches that keep up. The apply thread only hands the changes over; when too many
+ * are pending, they are dropped, and all watches read them from the store. Everything else runs on one thread.
  */
 final class LiveChanges implements ChangeListener {
 
@@ -38,7 +38,7 @@ final class LiveChanges implements ChangeListener {
     /** Whether there is a watch. */
     private volatile boolean active;
 
-    /** The last revision that those who are live have heard of, if it was about their keys. */
+    /** The last revision delivered to the live watches whose keys it changed. */
     private volatile long position;
 
     /**
@@ -81,13 +81,13 @@ final class LiveChanges implements ChangeListener {
         return active;
     }
 
-    /** More are always dropped. */
+    /** Larger batches are always dropped, so they need no previous records. */
     @Override
     public boolean needsPrevious(long bytes) {
         return bytes <= maxWaitingBytes;
     }
 
-    /** Changes were dropped, or came with another content of the store. */
+    /** Sends all watches to the store, because changes were dropped or the store's content was replaced. */
     @Override
     public void replaced() {
         if (active && dropped.compareAndSet(false, true)) {
@@ -118,13 +118,13 @@ final class LiveChanges implements ChangeListener {
         if (set.bytes() <= RecentChanges.MAX_SET_BYTES) {
             recent.add(List.of(set));
             watching.forEach(watch -> watch.add(set));
-        } else { // it comes in parts, from the store
+        } else { // a large revision is read from the store, in parts
             recent.clear();
             watching.forEach(watch -> watch.missed(set.revision()));
         }
     }
 
-    /** Has all watches read the revisions up to this one from the store. */
+    /** Makes all watches read the revisions up to this one from the store. */
     private void skipTo(long revision) {
         if (revision > position) {
             index.all().forEach(watch -> watch.missed(position + 1));
@@ -133,14 +133,14 @@ final class LiveChanges implements ChangeListener {
         }
     }
 
-    /** Has a watch go on from its place: from here, if it is close enough, or else from the store. */
+    /** Continues a watch from its position: from memory if it is close enough, or else from the store. */
     void join(Watch watch) {
         thread.execute(() -> {
             if (watch.isClosed()) {
                 return;
             } else if (!active) {
                 active = true;
-                skipTo(newest.getAsLong()); // what came before that was not handed over
+                skipTo(newest.getAsLong()); // earlier changes were not handed over
             }
             index.add(watch);
             List<ChangeSet> since = since(watch);
@@ -152,7 +152,7 @@ final class LiveChanges implements ChangeListener {
         });
     }
 
-    /** What it has to hear of to be live; null when the store has to tell it. */
+    /** The recent changes that a watch needs to become live; null if it has to read the store. */
     private @Nullable List<ChangeSet> since(Watch watch) {
         ChangePosition from = watch.position();
         if (from.ordinal() > 0 || from.revision() <= position - MAX_REPLAYED) {
@@ -174,7 +174,7 @@ final class LiveChanges implements ChangeListener {
         return null;
     }
 
-    /** Runs a task once all that was handed over before is told. */
+    /** Runs a task once all changes handed over so far have been delivered. */
     void afterwards(Runnable task) {
         thread.execute(task);
     }

@@ -4,9 +4,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** The latest sets of changes, up to a size; those that have to go forget their content, also where a watch still has them. One thread. */
+/**
+ * The latest change sets, up to a size limit. An evicted set drops its content, even if a watch still references it.
+ * Not thread-safe.
+ */
 final class RecentChanges {
-    /** More of one revision is read from the store, in parts. */
+    /** A larger revision is read from the store, in parts. */
     static final int MAX_SET_BYTES = 2 << 20;
 
     private static final int MAX_SETS = 10_000;

@@ -23,17 +23,20 @@ final class Resumptions {
     private final Store store;
     private final Executor thread;
 
-    /** Only {@link #thread} uses it. */
+    /** The scans in progress. Only {@link #thread} uses the map. */
     private final Map<KeyRange, SharedScan> running = new HashMap<>();
 
-    /** @param thread a single one, which may wait for the disk */
+    /** @param thread a single thread, which may wait for the disk */
     Resumptions(KeyValueService keys, Store store, Executor thread) {
         this.keys = keys;
         this.store = store;
         this.thread = thread;
     }
 
-    /** The result may be older than the call, which makes it no less true. It may never come if the watch is closed. */
+    /**
+     * Finds the range's last change. The result may come from a scan that began before the call, and is valid all the
+     * same. It may never complete if the watch is closed.
+     */
     CompletableFuture<LastChange> lastChange(KeyRange range, Watch watch) {
         return CompletableFuture.supplyAsync(() -> join(range, watch), thread).thenCompose(scan -> scan.result);
     }

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 
 /**
- * Measures what a long revision has for each watch, so that a message's length can be sent before its content is read. One scan serves all watches
- * that wait for the same revision. Thread-safe.
+ * Measures the size of each watch's changes in a long revision, so that a message's length can be sent before its
+ * content is read. One scan serves all watches that wait for the same revision. Thread-safe.
  */
 final class RevisionSizes {
 

@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
-/** Keeps a view of the store for each revision that is sent in parts, so that no compaction ends an event in transit. Thread-safe. */
+/**
+ * Keeps a view of the store for each revision that is sent in parts, so that no compaction aborts an event in flight.
+ * Thread-safe.
+ */
 final class RevisionViews {
     private final KeyValueService keys;
     private final Store store;
@@ -29,7 +32,7 @@ final class RevisionViews {
                 .share();
     }
 
-    /** Lasts until each of its users has closed it, once. */
+    /** A reference-counted view. Each user must close it exactly once. */
     final class View implements AutoCloseable {
         final long revision;
         private final HeldView held;
@@ -40,7 +43,7 @@ final class RevisionViews {
             this.held = held;
         }
 
-        /** Adds a user. */
+        /** Adds a reference. */
         View share() {
             synchronized (RevisionViews.this) {
                 users++;

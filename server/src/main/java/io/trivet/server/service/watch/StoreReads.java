@@ -34,8 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the store for watches that do not keep up, a page at a time, each when its client has taken the last one. One page serves all that
- * wait for changes from there on: after a node has failed, thousands come to another and are behind by the same. Thread-safe.
+ * Reads the store for watches that do not keep up, a page at a time, each once its client has consumed the last one.
+ * One page serves all watches that wait for changes from there on: after a node has failed, thousands move to another
+ * and lag by the same amount. Thread-safe.
  */
 final class StoreReads {
     private static final Logger LOG = LoggerFactory.getLogger(StoreReads.class);
@@ -46,7 +47,7 @@ final class StoreReads {
     private final KeyValueService keys;
     private final Executor threads;
 
-    /** What was read and not polled yet is among them, unless a client is slow. */
+    /** The latest pages. They include what was read but not yet polled, unless a client is slow. */
     private final RecentChanges pages;
 
     private final RevisionViews views;
@@ -77,7 +78,7 @@ final class StoreReads {
         }
     }
 
-    /** Has a watch get the changes from its position on. */
+    /** Queues a watch to receive the changes from its position on. */
     void read(Watch watch) {
         synchronized (waiting) {
             waiting.add(watch);
@@ -89,7 +90,7 @@ final class StoreReads {
         threads.execute(this::readPage);
     }
 
-    /** Reads one page from the position of the watch that has waited longest, for all that can use it. */
+    /** Reads one page from the position of the watch that has waited longest, for all watches that can use it. */
     private void readPage() {
         WatchIndex group = new WatchIndex();
         ChangePosition start = group(group);
@@ -112,7 +113,7 @@ final class StoreReads {
                 } else if (result instanceof ChangesResult.Compacted compacted) {
                     refuse(compacted.compactedRevision(), group.all());
                 }
-            } catch (RuntimeException | Error e) { // otherwise no watch would get anything from the store any more
+            } catch (RuntimeException | Error e) { // otherwise all reads for watches would stop
                 FailureException failure = failure(e);
                 take(group.all()).forEach(watch -> watch.fail(failure));
             }
@@ -123,7 +124,7 @@ final class StoreReads {
                 return;
             }
         }
-        threads.execute(this::readPage); // behind what others wait for
+        threads.execute(this::readPage); // after the tasks that are already queued
     }
 
     private @Nullable ChangePosition group(WatchIndex group) {
@@ -141,7 +142,9 @@ final class StoreReads {
         }
     }
 
-    /** They do not wait any more; before they are told, as they may ask for the next page at once. */
+    /**
+     * Removes watches from the queue. This must precede their notification, as they may request the next page at once.
+     */
     private Collection<Watch> take(Collection<Watch> served) {
         synchronized (waiting) {
             waiting.removeAll(served);
@@ -214,7 +217,7 @@ final class StoreReads {
         }
     }
 
-    /** Has a watch get the first records that the ranges had at a revision. */
+    /** Reads for a watch the first records that the ranges had at a revision. */
     void list(Watch watch, long revision, List<KeyRange> ranges) {
         threads.execute(() -> {
             try {

@@ -15,41 +15,42 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's view of the changes. It hears of them as fast as it asks by {@link #poll}. While it keeps up, {@link LiveChanges} adds each
- * new revision to what it has not polled yet; once that is too much, or forgotten, it goes on from the store, by {@link StoreReads}. So what
- * a slow client has not heard of yet takes no memory. Thread-safe; no method blocks.
+ * One client's stream of changes, which it consumes at its own pace through {@link #poll}. While it keeps up,
+ * {@link LiveChanges} adds each new revision to its pending queue. Once that is too long, or evicted, the watch
+ * continues from the store, through {@link StoreReads}. So a slow client's backlog takes no memory. Thread-safe; no
+ * method blocks.
  */
 public final class Watch implements AutoCloseable {
-    /** How many revisions wait for a client, at most: thousands of clients may be behind at once. */
+    /** The maximum number of pending revisions per watch: thousands of clients may lag at once. */
     static final int MAX_PENDING = 256;
 
     /** What {@link #poll} returns. */
     public sealed interface Message {}
 
-    /** The client has to forget what it knows, because the changes since then are compacted. */
+    /** The client must discard its state, because the changes since then are compacted. */
     public record Reset() implements Message {}
 
-    /** Changes behind this revision follow. */
+    /** Changes after this revision follow. */
     public record Begun(long revision) implements Message {}
 
-    /** Records that existed at the revision at which the watch began; they look like changes that have put them. */
+    /** Records that existed at the revision at which the watch began, in the form of puts. */
     public record State(long revision, List<KeyChange> records) implements Message {}
 
-    /** The whole state was told; changes behind this revision follow. */
+    /** The initial state is complete; changes after this revision follow. */
     public record Synced(long revision) implements Message {}
 
-    /** Changes of one revision, some of which others watch. */
+    /** Changes of one revision. Some of them may be of keys that only other watches cover. */
     public record Changes(ChangeSet set, List<KeyChange> changes) implements Message {}
 
-    /** All changes that were asked for have been told, up to this revision. */
+    /** All requested changes have been delivered, up to this revision. */
     public record WatchEnd(long revision) implements Message {}
 
     private enum Phase {
-        /** Hears of new revisions as they come. */
+        /** Receives new revisions as they are applied. */
         LIVE,
-        /** Goes on from its position, once all is polled. */
+        /** Continues from its position, once all pending sets are polled. */
         BEHIND,
-        /** Waits for what is read from there. */
+        /** Waits for the changes from its position on. */
         READING
     }
 
@@ -61,7 +62,7 @@ public final class Watch implements AutoCloseable {
     private final Consumer<Watch> whenClosed;
     private Runnable ready = () -> {};
 
-    /** What to tell before everything else. */
+    /** The message to deliver before all others. */
     private @Nullable Message greeting;
 
     private final Deque<ChangeSet> pending = new ArrayDeque<>(1);
@@ -69,34 +70,34 @@ public final class Watch implements AutoCloseable {
     private ChangePosition position;
     private long first;
 
-    /** The last revision that the client has heard of. */
+    /** The last revision delivered to the client. */
     private long lastTold;
 
     private long partlyTold;
 
-    /** Of the revision that comes in parts, until the client has all of them. */
+    /** The view of the revision that is sent in parts, kept until the client has all of them. */
     private RevisionViews.@Nullable View view;
 
-    /** Whether what comes next has happened before the client had caught up. */
+    /** Whether the next changes happened before the client had caught up. */
     private boolean isBehind;
 
     /** How many of the pending sets the client still has to get until it has caught up. */
     private int backlog;
 
-    /** What is left to list of the first state; null once that is told. */
+    /** The ranges of the initial state that are left to list; null once it is delivered. */
     private @Nullable List<KeyRange> unlisted;
 
     private @Nullable ChangeSet page;
     private List<KeyRange> behindPage = List.of();
     private boolean listing;
 
-    /** Whether the client has heard of everything and waits for more. */
+    /** Whether the client has received everything and waits for more. */
     private boolean waits;
 
     private @Nullable FailureException failure;
     private boolean closed;
 
-    /** @param number which no other watch has */
+    /** @param number unique among the watches */
     Watch(
             long number,
             WatchRequest request,
@@ -124,13 +125,13 @@ public final class Watch implements AutoCloseable {
         this.whenClosed = whenClosed;
     }
 
-    /** Sets of watches have the same order each time that a simulation is repeated. */
+    /** Deterministic, so that sets of watches have the same order each time a simulation is replayed. */
     @Override
     public int hashCode() {
         return Long.hashCode(number);
     }
 
-    /** The last revision that it tells of. */
+    /** The last revision to deliver. */
     long until() {
         return start.until();
     }
@@ -144,32 +145,37 @@ public final class Watch implements AutoCloseable {
         return start.newest();
     }
 
-    /** Decides whether a client takes records now. Called with the watch's lock held; must not block. */
+    /** Decides whether a client can accept records now. Called with the watch's lock held; must not block. */
     @FunctionalInterface
     public interface Gate {
-        /** @param bytes how many the changes of the watched keys have, about */
+        /** @param bytes the approximate size of the watched keys' changes */
         boolean admits(ChangeSet set, int bytes);
     }
 
     /**
-     * Adds up the sizes of one revision's changes of the watched keys, on another thread. If they cannot be read, the watch fails, and the result
-     * never comes.
+     * Adds up the sizes of one revision's changes of the watched keys, on another thread. If they cannot be read, the
+     * watch fails, and the result never completes.
      */
     public CompletableFuture<Long> measure(long revision, ToLongFunction<KeyChange> size) {
         return reads.sizes().measure(this, revision, size);
     }
 
     /**
-     * What the client is to hear next; null when there is nothing yet.
+     * Returns the next message for the client; null when there is none yet.
      *
-     * @param whenReady called once there is something after there was nothing, and when the watch fails; must not block
-     * @throws FailureException when the watch has ended, because the next changes are compacted or the node cannot serve it any more
+     * @param whenReady called when a message becomes available after there was none, and when the watch fails; must not
+     *     block
+     * @throws FailureException when the watch has failed, because the next changes are compacted or the node can no
+     *     longer serve it
      */
     public @Nullable Message poll(Runnable whenReady) {
         return poll(whenReady, (set, bytes) -> true);
     }
 
-    /** The same, but also null if the gate does not admit what comes next. The caller then polls again by itself. */
+    /**
+     * Like {@link #poll(Runnable)}, but also returns null if the gate does not admit the next message. The caller must
+     * then poll again without being notified.
+     */
     public synchronized @Nullable Message poll(Runnable whenReady, Gate gate) {
         ready = whenReady;
         Message next = greeting;
@@ -220,7 +226,7 @@ public final class Watch implements AutoCloseable {
         return bytes;
     }
 
-    /** Whether the client has got the beginning of a revision, but not its end. */
+    /** Whether the client has received the start of a revision, but not its end. */
     synchronized boolean hasPartOf(long revision) {
         return partlyTold == revision;
     }
@@ -247,7 +253,7 @@ public final class Watch implements AutoCloseable {
         return null;
     }
 
-    /** Takes the next part of the state, or null when there was nothing in the ranges that were looked at. */
+    /** Receives the next page of the initial state, or null if the scanned ranges were empty. */
     synchronized void listed(@Nullable ChangeSet records, List<KeyRange> rest) {
         listing = false;
         page = records;
@@ -258,9 +264,7 @@ public final class Watch implements AutoCloseable {
         wake();
     }
 
-    /**
-     * The revision up to which the client has heard of all changes; -1 until it knows the first state.
-     */
+    /** The revision up to which the client has received all changes; -1 until it has the initial state. */
     public synchronized long reached() {
         if (unlisted != null) {
             return -1;
@@ -279,7 +283,7 @@ public final class Watch implements AutoCloseable {
         return closed || failure != null;
     }
 
-    /** Whether what comes next has happened before the client had caught up. */
+    /** Whether the next changes happened before the client had caught up. */
     public synchronized boolean isBehind() {
         return isBehind;
     }
@@ -291,7 +295,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** Hears of new revisions from now on; first of those that have come since its position. */
+    /** Makes the watch live, starting with the revisions since its position. */
     synchronized void joined(List<ChangeSet> since) {
         phase = Phase.LIVE;
         backlog = since.size();
@@ -311,7 +315,7 @@ public final class Watch implements AutoCloseable {
         wake();
     }
 
-    /** Says that it will not hear of this revision as those that are live do. */
+    /** Reports that this revision will not be delivered live, so the watch falls behind. */
     synchronized void missed(long next) {
         if (phase == Phase.LIVE) {
             phase = Phase.BEHIND;
@@ -321,7 +325,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** Takes over the view of a revision whose first part it is about to get. */
+    /** Takes ownership of the view of a revision whose first part the watch is about to receive. */
     synchronized void keep(RevisionViews.View next) {
         RevisionViews.View before = view;
         view = next;
@@ -338,7 +342,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** Takes what was read from its position up to the next. */
+    /** Receives the changes that were read from the watch's position up to {@code next}. */
     synchronized void found(List<ChangeSet> sets, ChangePosition next) {
         phase = Phase.BEHIND;
         position = next;
@@ -351,12 +355,15 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** How it may pass compacted revisions; null if it may not, as within a revision. */
+    /** How the watch may resume past compacted revisions; null if it may not, such as in the middle of a revision. */
     synchronized WatchRequest.@Nullable Resumption resumption() {
         return hasPartOf(position.revision()) ? null : request.resumption();
     }
 
-    /** Says that the changes at its position are gone. A watch of the oldest ones goes on with those that are left. */
+    /**
+     * Reports that the changes at the watch's position are compacted. A watch from the oldest revision continues with
+     * those that remain.
+     */
     synchronized void compacted(long compactedRevision) {
         if (request.start() == Start.OLDEST && position.equals(new ChangePosition(first, 0))) {
             first = compactedRevision + 1;
@@ -369,7 +376,10 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** Ends it as compacted if its client relies on the records of this revision, which a migration has changed in place. */
+    /**
+     * Fails the watch as compacted if its client relies on the records of this revision, which a migration has changed
+     * in place.
+     */
     synchronized void rewritten(long revision) {
         if (first <= revision + 1) {
             fail(new FailureException(new Failure.Compacted(
@@ -393,7 +403,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** Whether the rest of what was polled is of no use any more. */
+    /** Whether the watch has failed, so that the rest of what was polled can be discarded. */
     public synchronized boolean hasFailed() {
         return failure != null;
     }

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds those who watch a key, however many watch others: by a look-up for the key, and one for each length that a watched prefix has.
- * One thread.
+ * Finds the watches of a key, however many other watches there are: with one look-up for the key, and one for each
+ * length of a watched prefix. Not thread-safe.
  */
 final class WatchIndex {
     private final Set<Watch> all = new HashSet<>();
@@ -23,7 +23,7 @@ final class WatchIndex {
 
     private final Set<Watch> byRange = new HashSet<>();
 
-    /** Those that end with a revision; they have to know of it whatever it is about. */
+    /** The watches that have a last revision, by that revision. They must receive it whichever keys it changes. */
     private final Map<Long, Set<Watch>> byEnd = new HashMap<>();
 
     Set<Watch> all() {
@@ -63,7 +63,7 @@ final class WatchIndex {
         }
     }
 
-    /** @return whether it was the last one there */
+    /** @return whether it was the last watch under that key */
     private static <K> boolean remove(Map<K, Set<Watch>> watches, K at, Watch watch) {
         Set<Watch> there = watches.get(at);
         return there != null && there.remove(watch) && there.isEmpty() && watches.remove(at) != null;
@@ -82,7 +82,7 @@ final class WatchIndex {
         return byRange.stream().anyMatch(watch -> watch.keys().isInRange(key));
     }
 
-    /** Those who have to hear of these changes of one revision. */
+    /** Returns the watches that must receive these changes of one revision. */
     Set<Watch> find(List<KeyChange> changes) {
         Set<Watch> found = new HashSet<>(byEnd.getOrDefault(changes.get(0).revision(), Set.of()));
         changes.forEach(change -> find(change.key(), found));

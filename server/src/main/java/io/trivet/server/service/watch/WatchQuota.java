@@ -7,7 +7,7 @@ import io.trivet.server.flow.Quota;
 
 /** Limits the open watches of a node: their number, the connections that they keep, and their memory. Thread-safe. */
 public final class WatchQuota {
-    /** A watch has its keys as the client has sent them, and as it looks for them. */
+    /** A watch holds its keys twice: as the client sent them, and in the form used for matching. */
     private static final int COPIES_OF_KEYS = 2;
 
     private final int maxWatches;
@@ -18,8 +18,8 @@ public final class WatchQuota {
     private int owned;
 
     /**
-     * @param maxConnections of all clients. Watches leave a tenth of them to writes, and to probes of whether the node is ready
-     * @param memory what watches share with connections, streams and waiters
+     * @param maxConnections the limit for all clients. Watches leave a tenth of it to writes and readiness probes
+     * @param memory the quota that watches share with connections, streams and waiters
      */
     public WatchQuota(int maxWatches, int maxConnections, Quota memory) {
         this.maxWatches = maxWatches;

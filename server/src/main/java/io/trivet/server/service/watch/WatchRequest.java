@@ -4,14 +4,14 @@ import io.trivet.statemachine.command.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client wants to hear of.
+ * The changes that a client wants to watch.
  *
  * @param start where to begin
- * @param revision the first revision, or the last one that the client knows; 0 where the start says it all
- * @param withState whether to tell first what exists: where nothing else is said, or the changes behind the last revision that the
- *     client knows are compacted
+ * @param revision the first revision, or the last one that the client knows; 0 if {@code start} needs none
+ * @param withState whether to send the existing records first: if the watch starts now, or the changes after the
+ *     client's last known revision are compacted
  * @param until the last revision; {@link #NOW} for the newest when the watch begins
- * @param resumption null if every compaction of its next revision ends the watch
+ * @param resumption null if any compaction of its next revision fails the watch
  */
 public record WatchRequest(
         WatchedKeys keys,
@@ -31,7 +31,7 @@ public record WatchRequest(
     /**
      * Returns the request of a client that receives only changes, as etcd's do, and so may know only a very old revision.
      *
-     * @param first 0 to begin with what comes next
+     * @param first 0 to begin with the next change
      */
     public static WatchRequest resumable(KeyRange range, long first, boolean needsPrevious) {
         Start start = first == 0 ? Start.NOW : Start.AT_ANY;
@@ -40,7 +40,7 @@ public record WatchRequest(
     }
 
     /**
-     * Lets a watch pass the revisions that retention has compacted, if it provably misses nothing.
+     * Lets a watch skip the revisions that retention has compacted, if it provably misses nothing.
      *
      * @param range its keys
      * @param needsPrevious whether its client wants the record that each change has replaced
@@ -49,15 +49,15 @@ public record WatchRequest(
 
     /** Where a watch begins. */
     public enum Start {
-        /** With what comes next. */
+        /** At the next change. */
         NOW,
-        /** With the oldest changes that there are. */
+        /** At the oldest retained change. */
         OLDEST,
-        /** With a revision. */
+        /** At a given revision. */
         AT,
-        /** With a revision, which may be long in coming. */
+        /** At a given revision, which may be far in the future. */
         AT_ANY,
-        /** With the one behind the last that the client knows. */
+        /** After the last revision that the client knows. */
         BEHIND
     }
 }

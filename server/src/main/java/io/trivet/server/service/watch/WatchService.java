@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Begins watches, and ends them all when this node cannot serve them any more. Thread-safe; no method blocks. */
+/** Opens watches, and fails them all when this node can no longer serve them. Thread-safe; no method blocks. */
 public final class WatchService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchService.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
-    /** More would make no watch faster. */
+    /** The maximum memory for changes. More would make no watch faster. */
     private static final long MAX_CHANGE_BYTES = 32 << 20;
 
     private final Scheduler scheduler;
@@ -47,19 +47,19 @@ public final class WatchService implements AutoCloseable {
     /** When {@link #checkLeader} ran last. Used by its thread alone. */
     private long checkedAt;
 
-    /** Since when this process runs without a pause, such as SIGSTOP, in which it could hear of no leader. */
+    /** Since when this process has run without a pause, such as SIGSTOP, during which it could not reach a leader. */
     private volatile long awakeSince;
 
     /**
-     * What ends a watch.
+     * The conditions under which a watch fails.
      *
-     * @param patience how long this node may have heard of no leader; null for any time
+     * @param patience how long this node may be without a leader; null for no limit
      */
     private record Terms(Watcher watcher, @Nullable Duration patience) {}
 
     /**
-     * @param retained how many revisions are remembered at least
-     * @param patience how long this node may have heard of no leader before the watches of {@link #open} end
+     * @param retained the minimum number of revisions that are retained
+     * @param patience how long this node may be without a leader before the watches of {@link #open} fail
      */
     public WatchService(
             Scheduler scheduler,
@@ -89,28 +89,31 @@ public final class WatchService implements AutoCloseable {
     }
 
     /**
-     * Begins a watch, as of a moment at which this node has all that was acknowledged before the call.
+     * Opens a watch at a revision that includes every write acknowledged before the call.
      *
-     * @return what the caller must close; or fails with {@link FailureException}
+     * @return the watch, which the caller must close; or fails with {@link FailureException}
      */
     public CompletableFuture<Watch> open(WatchRequest request, Watcher watcher, Duration timeout, Executor thread) {
-        // The revision is read on the thread that confirms it: a write that the client sends meanwhile comes behind it.
+        // The revision is read on the thread that confirms it: a write that the client sends meanwhile comes after it.
         return keys.whenFresh(ReadOptions.linearizable(timeout), thread, Runnable::run, store::revision)
                 .thenApplyAsync(newest -> begin(request, newest, new Terms(watcher, patience)), thread);
     }
 
-    /** Where a watch of {@link #openHere} begins that is asked for now: see {@link KeyValueService#position}. */
+    /**
+     * The revision at which {@link #openHere} starts a watch that is requested now: see
+     * {@link KeyValueService#position}.
+     */
     public CompletableFuture<Long> here(Executor thread) {
         return keys.position(thread);
     }
 
     /**
-     * Begins a watch where this node was when the request came. So the watch tells of each write that its client sends behind
-     * the request, even if it does not wait. Needs no leader.
+     * Opens a watch at this node's revision when the request arrived. So the watch delivers each write that its client
+     * sends after the request, even if the client does not wait for the response. Needs no leader.
      *
-     * @param patience how long this node may have heard of no leader before the watch ends; null for any time
-     * @param here what {@link #here} has returned then; the future completes as that one does
-     * @return what the caller must close; or fails with {@link FailureException}
+     * @param patience how long this node may be without a leader before the watch fails; null for no limit
+     * @param here what {@link #here} returned at that time; the result completes as that future does
+     * @return the watch, which the caller must close; or fails with {@link FailureException}
      */
     public CompletableFuture<Watch> openHere(
             WatchRequest request, Watcher watcher, @Nullable Duration patience, CompletableFuture<Long> here) {
@@ -130,21 +133,21 @@ public final class WatchService implements AutoCloseable {
         return store.revision();
     }
 
-    /** The revision up to which watches that keep up have heard of everything. */
+    /** The revision up to which live watches have received everything. */
     public long position() {
         return live.position();
     }
 
-    /** Runs a task once {@link #position} has reached the changes that watches have heard of by now. */
+    /** Runs a task once {@link #position} has reached the changes that watches have received so far. */
     public void whenInStep(Runnable task) {
         live.afterwards(task);
     }
 
     /**
-     * Whether a quiet watch must send its progress unasked. That is so only until the cluster's level lets it resume at a compacted
-     * revision; see {@link Resumptions}.
+     * Whether an idle watch must send its progress unrequested. That is so only until the cluster's level lets it
+     * resume at a compacted revision; see {@link Resumptions}.
      *
-     * @param told the last revision of which the client has heard
+     * @param told the last revision sent to the client
      */
     public boolean mustTell(long told) {
         return store.level() < Level.NINTH_RELEASE && position() - told > maxUntold;
@@ -191,7 +194,10 @@ public final class WatchService implements AutoCloseable {
         open.keySet().forEach(watch -> watch.rewritten(revision));
     }
 
-    /** Without a leader this node does not know what it misses; another may have one. */
+    /**
+     * Fails the watches that require a leader. Without one, this node does not know what it misses; another node may
+     * have one.
+     */
     private void checkLeader() {
         long now = scheduler.nanoTime();
         if (now - checkedAt > 2 * CHECK_INTERVAL.toNanos()) {
@@ -228,7 +234,7 @@ public final class WatchService implements AutoCloseable {
         });
     }
 
-    /** Ends all watches, so that their clients go on through another node, and refuses further ones. */
+    /** Fails all watches, so that their clients resume on another node, and refuses new ones. */
     @Override
     public void close() {
         stopping = true;

@@ -8,16 +8,16 @@ import io.trivet.server.service.watch.WatchRequest.Start;
  * Where a watch begins, in terms of the store's revisions.
  *
  * @param newest the newest revision at that moment
- * @param first the first revision to tell of
- * @param withState whether to tell before what exists at the newest revision
- * @param isReset whether that is because the client cannot go on where it was
- * @param until the last revision to tell of
+ * @param first the first revision to deliver
+ * @param withState whether to first deliver the records that exist at the newest revision
+ * @param isReset whether that is because the client cannot resume at its position
+ * @param until the last revision to deliver
  */
 record WatchStart(long newest, long first, boolean withState, boolean isReset, long until) {
 
     /**
      * @param firstChange the first revision at which the watch may begin
-     * @throws FailureException when there are no changes to begin with, any more or yet
+     * @throws FailureException when the first revision is compacted or in the future
      */
     static WatchStart of(WatchRequest request, long newest, long compacted, long firstChange) {
         long until = request.until() == WatchRequest.NOW ? newest : request.until();

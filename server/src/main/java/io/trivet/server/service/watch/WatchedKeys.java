@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that a watch is about.
+ * The keys that a watch covers.
  *
  * @param keys single keys
  * @param prefixes all keys that begin with one of them
@@ -44,7 +44,7 @@ public record WatchedKeys(
         return false;
     }
 
-    /** How long the keys are that stand for them. */
+    /** The total length of the bounds of these keys' ranges. */
     long bytes() {
         return ranges().stream()
                 .mapToLong(one -> one.start().length + (one.end() == null ? 0 : one.end().length))
@@ -55,7 +55,7 @@ public record WatchedKeys(
         return range != null && range.contains(key);
     }
 
-    /** The same keys as ranges, in order, none of which overlap. */
+    /** Returns these keys as sorted, disjoint ranges. */
     List<KeyRange> ranges() {
         List<KeyRange> all = new ArrayList<>();
         keys.forEach(key -> all.add(new KeyRange(bytes(key), Arrays.copyOf(bytes(key), key.remaining() + 1))));

@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 /**
  * The client of a watch.
  *
- * @param allowed whether it may still watch; asked again and again, on any thread
- * @param ownsConnection whether the watch keeps a connection from all other use, as over HTTP/1
+ * @param allowed whether it may still watch; checked repeatedly, on any thread
+ * @param ownsConnection whether the watch has a connection to itself, as over HTTP/1
  */
 public record Watcher(BooleanSupplier allowed, boolean ownsConnection) {}

@@ -11,8 +11,9 @@
  *       WatchIndex}, and adds the same {@code ChangeSet} to each live one.
  *   <li>A watch falls back to step 3 when its client is too slow, a revision is too large, or changes were dropped from memory.
  *   <li>If the store has compacted the position of a watch of etcd's API, {@code Resumptions} tries to prove that the watch misses nothing.
- *   <li>It ends at its last revision, or when its client closes it. It fails when it may miss compacted changes, its token no longer
- *       allows it, or the node shuts down. If it requires a leader, it also fails when the node has had none for too long.
+ *   <li>A watch completes at its last revision, or when its client closes it. It fails when it may miss compacted
+ *       changes, its token no longer allows it, or the node shuts down. If it requires a leader, it also fails when the
+ *       node has had none for too long.
  * </ol>
  *
  * <p>This must hold: a watch delivers each change of its keys once and in order, or it fails; it never skips one. So code that drops a
