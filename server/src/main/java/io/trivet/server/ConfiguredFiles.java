@@ -15,11 +15,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a node can read the files that its configuration names. TLS checks the content of its files itself. */
+/** Checks that a node can read the files that its configuration names. TLS checks the content of its files itself. */
 public final class ConfiguredFiles {
     private ConfiguredFiles() {}
 
-    /** For this process. */
+    /** Checks that this process can read the root token's file. */
     static void check(NodeConfig config) {
         Path token = config.auth().rootTokenFile();
         if (token != null) {
@@ -51,7 +51,10 @@ public final class ConfiguredFiles {
         }
     }
 
-    /** For this process, and for the user that runs the node: the administrator may read what the node cannot. */
+    /**
+     * Checks the files for this process, and for the user that runs the node: the administrator may be able to read
+     * what the node cannot.
+     */
     public static void checkForNode(NodeConfig config) {
         check(config);
         Optional<NodeUser> user = NodeUser.other(config.dataDir());
@@ -75,7 +78,7 @@ public final class ConfiguredFiles {
         return Stream.concat(Stream.ofNullable(config.auth().rootTokenFile()), tls.filter(Objects::nonNull));
     }
 
-    /** The file may belong to another user, or a folder above it may be closed. */
+    /** Advice for an unreadable file: it may belong to another user, or a parent directory may be inaccessible. */
     private static String remedy(String user, Path file) {
         return ": run chown " + user + " " + file + ", and let this user open its folders";
     }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * What a {@link Node} gets from the program that runs it. That program also configures SLF4J, and must silence {@code com.alipay}'s
  * {@code rpc} package, which logs values.
  *
- * @param exit must end the process or close the node; null has the node stop by itself
- * @param memoryShares the node sizes itself for one of so many shares of the JVM's memory
+ * @param exit must end the process or close the node; if null, the node stops by itself
+ * @param memoryShares the number of equal shares of the JVM's memory; the node sizes itself for one of them
  */
 public record Host(@Nullable FatalErrorHandler exit, Supervisor supervisor, LogLevels logLevels, int memoryShares) {
     public static final Host DEFAULT = sharing(1);

@@ -23,7 +23,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What listens to clients from the first phase of a start on. Until the node serves, it responds with what the node is waiting for. */
+/**
+ * The client listeners, which are open from the first phase of a start. Until the node serves, they respond with what
+ * it is waiting for.
+ */
 final class Listeners {
     private static final int MAX_SCRAPES = 4;
 
@@ -41,7 +44,7 @@ final class Listeners {
     private final @Nullable AuditLog audit;
     private final Counter rejoins;
 
-    /** @throws Refusal when a certificate cannot be used, or an address is not available, that for members included */
+    /** @throws Refusal when a certificate cannot be used, or an address is not available, including the Raft address */
     Listeners(Scheduler scheduler, NodeConfig config, MemoryBudget budget, Parts parts, BooleanSupplier isIsolated) {
         this.scheduler = scheduler;
         this.config = config;
@@ -101,7 +104,7 @@ final class Listeners {
         }
     }
 
-    /** A taken port is reported before a repair or a replay has changed anything. */
+    /** Probes the Raft port, so that a taken port is reported before a repair or a replay has changed anything. */
     private void checkRaftAddress() {
         NodeConfig.Address address = config.raft().listen();
         try (ServerSocket probe = new ServerSocket()) {
@@ -131,11 +134,14 @@ final class Listeners {
                             || socket.getAddress().isLoopbackAddress()
                             || NetworkInterface.getByInetAddress(socket.getAddress()) != null);
         } catch (SocketException e) {
-            return true; // no reason to doubt it
+            return true; // assume that it is local
         }
     }
 
-    /** Audits and counts a rejoin. Returns false if it must not happen, as the audit log is required and fails. */
+    /**
+     * Audits and counts a rejoin. Returns false if it must not happen, because the audit log is required and cannot be
+     * written.
+     */
     boolean recordRejoin(String member) {
         boolean isRecorded = audit == null || audit.recordRejoin(member);
         if (isRecorded) {

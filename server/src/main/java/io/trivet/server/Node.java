@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A node in this JVM, and the only way to start one. Thread-safe.
  *
- * <p>A thread of its own {@linkplain Start starts} it, and closes its parts in the opposite order. After a takeover it does both again,
- * because the Raft group is another one then.
+ * <p>A dedicated thread {@linkplain Start starts} it, and closes its parts in reverse order. After a takeover it does
+ * both again, because the Raft group has changed.
  */
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -58,7 +58,7 @@ public final class Node implements AutoCloseable {
     /**
      * Starts a node that a test can partition.
      *
-     * @param isIsolated while it holds, the node exchanges no message with other members
+     * @param isIsolated while it returns true, the node exchanges no message with other members
      */
     public static Node start(NodeConfig config, Host host, BooleanSupplier isIsolated) {
         Node node = new Node(config, host, isIsolated);
@@ -68,12 +68,12 @@ public final class Node implements AutoCloseable {
         return node;
     }
 
-    /** Has the node's addresses, in {@link NodeConfig#self}. */
+    /** The node's configuration. {@link NodeConfig#self} has its addresses. */
     public NodeConfig config() {
         return config;
     }
 
-    /** Where clients of both APIs reach it. */
+    /** The URL at which clients of both APIs reach the node. */
     public URI endpoint() {
         return URI.create((config.http().tls() == null ? "http://" : "https://")
                 + config.self().http());
@@ -100,7 +100,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** What {@code /readyz} says. */
+    /** The readiness that {@code /readyz} reports. */
     public Health readiness() {
         Start start = latest;
         return start == null || control.mustStop()
@@ -119,37 +119,43 @@ public final class Node implements AutoCloseable {
         return serving != null && serving.trySettle();
     }
 
-    /** Why the node has not started, or stops by itself. */
+    /** Why the node failed to start, or is stopping by itself. */
     public Optional<Throwable> failure() {
         return Optional.ofNullable(failure.get());
     }
 
-    /** Completes when all is closed, whatever the reason. */
+    /** Completes when everything is closed, whatever the reason. */
     public CompletableFuture<Void> stopped() {
         return stopped.copy();
     }
 
     /**
-     * Begins to stop, in any phase: hands over the leadership, refuses new requests and finishes those in progress, then closes the log,
-     * the listener, the store and the directory.
+     * Begins to stop, in any phase: transfers leadership, refuses new requests and finishes those in progress, then
+     * closes the log, the listener, the store and the directory.
      */
     public void stop() {
         control.stop();
     }
 
-    /** Begins to stop as a crash appears from outside: it closes the connections first. The files are still closed in order. */
+    /**
+     * Begins to stop in a way that looks like a crash from outside: the connections are closed first. The files are
+     * still closed in order.
+     */
     public void kill() {
         control.isKilled = true;
         stop();
     }
 
-    /** Begins to stop without a transfer of the leadership, for when all members stop. */
+    /** Begins to stop without transferring leadership, for when all members stop. */
     public void stopWithCluster() {
         control.transfersLeadership = false;
         stop();
     }
 
-    /** Stops and waits, for ten seconds at most once the node has started and unless its disk hangs. May be repeated. */
+    /**
+     * Stops the node and waits. Once the node has started, that takes ten seconds at most, unless its disk hangs.
+     * Idempotent.
+     */
     @Override
     public void close() {
         stop();
@@ -164,7 +170,7 @@ public final class Node implements AutoCloseable {
             failed(e);
         } finally {
             try {
-                if (host.exit() == null || !(failure.get() instanceof Error)) { // or the process exits as it is
+                if (host.exit() == null || !(failure.get() instanceof Error)) { // else the process just exits
                     closeParts();
                 }
             } finally {
@@ -209,7 +215,7 @@ public final class Node implements AutoCloseable {
         parts.close();
     }
 
-    /** Damage that only a later phase finds is repaired by a second start. */
+    /** Starts the node. If a later phase finds corruption, a second start repairs it. */
     private void startOrRepair(NodeConfig limited) throws InterruptedException {
         Start first = begin(limited);
         try {
@@ -231,7 +237,7 @@ public final class Node implements AutoCloseable {
         return start;
     }
 
-    /** Allows clients no more connections than leave the node the files that it needs itself. */
+    /** Lowers the limit of client connections, so that the node keeps the file descriptors that it needs itself. */
     private static NodeConfig withinOpenFiles(NodeConfig config) {
         OpenFiles files = OpenFiles.ofProcess();
         int connections = files.forClients(config);
@@ -253,7 +259,7 @@ public final class Node implements AutoCloseable {
     private final class SelfStop implements FatalErrorHandler {
         @Override
         public void halt(String message, @Nullable Throwable cause) {
-            control.transfersLeadership = false; // it would serve meanwhile
+            control.transfersLeadership = false; // the node would keep serving during a transfer
             stopFor(Reason.STORAGE.because(message, cause));
         }
 

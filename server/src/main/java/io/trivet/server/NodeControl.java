@@ -14,7 +14,7 @@ final class NodeControl {
     private boolean mustRestart;
     private @Nullable Thread waiter;
 
-    /** A step of a start that may wait for other members for ever. */
+    /** A step of a start that may wait for other members indefinitely. */
     interface Wait<T> {
         T run() throws IOException, InterruptedException;
     }
@@ -28,7 +28,7 @@ final class NodeControl {
         return isDisconnected || isPartitioned.getAsBoolean();
     }
 
-    /** Isolates the node for good. */
+    /** Isolates the node permanently. */
     void disconnect() {
         isDisconnected = true;
     }
@@ -59,7 +59,10 @@ final class NodeControl {
         return !mustStop;
     }
 
-    /** A stop interrupts only these steps. JRaft would leave threads behind, and parts would not close. */
+    /**
+     * Runs a step that a stop may interrupt. No other code is interrupted: JRaft would leak threads, and parts would
+     * not close.
+     */
     <T> T interruptibly(Wait<T> step) throws IOException, InterruptedException {
         setWaiter(Thread.currentThread());
         try {

@@ -8,7 +8,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The system's scheduler, for one start. Some pools stay open for late tasks, and once this is closed they keep no idle thread. */
+/**
+ * The system's scheduler, for one start. Some pools stay open for late tasks; once this is closed, their idle threads
+ * exit.
+ */
 final class NodeScheduler implements Scheduler, AutoCloseable {
     private final List<ThreadPoolExecutor> pools = new CopyOnWriteArrayList<>();
 

@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The user that runs a node: the owner of its data folder. Root often makes and checks a node's files for it.
+ * The user that runs a node: the owner of its data directory. Root often creates and checks a node's files for it.
  *
  * @param name as {@code runuser} takes it
  */
 public record NodeUser(String name) {
     private static final String ROOT = "root";
 
-    /** An exit code that {@code runuser} does not have itself: it ends with 1 if it does not know the user. */
+    /** An exit code that {@code runuser} does not use itself: it exits with 1 if it does not know the user. */
     private static final int REFUSED = 99;
 
     private static final String TEST = "test -r \"$1\" || exit " + REFUSED;
 
-    /** That user, if this process belongs to root and the data folder does not. */
+    /** Returns the owner of the data directory, if this process runs as root and the owner is another user. */
     public static Optional<NodeUser> other(Path dataFolder) {
         if (!System.getProperty("user.name").equals(ROOT)) {
             return Optional.empty();
@@ -28,12 +28,15 @@ public record NodeUser(String name) {
             String owner =
                     Files.getOwner(dataFolder.toAbsolutePath().normalize()).getName();
             return owner.equals(ROOT) ? Optional.empty() : Optional.of(new NodeUser(owner));
-        } catch (IOException | UnsupportedOperationException e) { // there is no folder yet
+        } catch (IOException | UnsupportedOperationException e) { // there is no directory yet
             return Optional.empty();
         }
     }
 
-    /** Asks the system, which also knows the user's groups. True if it cannot tell, as for a user without a name. */
+    /**
+     * Asks the operating system, which also knows the user's groups. Returns true if that cannot be determined, as for
+     * a user without a name.
+     */
     boolean canRead(Path file) {
         try {
             Process test = new ProcessBuilder("runuser", "-u", name, "--", "sh", "-c", TEST, "sh", file.toString())
@@ -49,7 +52,7 @@ public record NodeUser(String name) {
         }
     }
 
-    /** Gives a folder and all in it to this user. */
+    /** Makes this user the owner of a directory and everything in it. */
     public void ownAll(Path folder) throws IOException {
         try (Stream<Path> tree = Files.walk(folder)) {
             for (Path path : tree.toList()) {
@@ -58,7 +61,7 @@ public record NodeUser(String name) {
         }
     }
 
-    /** Gives a file to this user. */
+    /** Makes this user the owner of a file. */
     public void own(Path file) throws IOException {
         Files.setOwner(
                 file, file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(name));

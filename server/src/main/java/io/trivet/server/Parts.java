@@ -5,7 +5,7 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The open parts of a node, which are closed in the opposite order. Used by one thread at a time. */
+/** The open parts of a node, which are closed in reverse order. Used by one thread at a time. */
 final class Parts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 

@@ -36,7 +36,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Builds the services of a node that takes part in Raft, and has its listener serve clients with them. */
+/** Builds the services of a node that takes part in Raft, and connects them to its listener. */
 final class Serving {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final Duration DRAIN = Duration.ofSeconds(4);
@@ -60,7 +60,10 @@ final class Serving {
         this.raft = raft;
     }
 
-    /** The order is also that of a stop, backwards. */
+    /**
+     * Starts the services. Their order must stay: a stop closes them in reverse, so the node first transfers
+     * leadership, then fails what waits, then drains, and only then closes what the drained requests use.
+     */
     ClusterService start(LogLevels logLevels, NodeControl control) {
         HttpServer http = listeners.http;
         ExecutorService workers = listeners.workers;
@@ -70,7 +73,7 @@ final class Serving {
                 scheduler, config, raft.log(), raft.cluster(), raft.takeovers(), workers, store, raft::hang);
         AtomicBoolean closing = new AtomicBoolean();
         FatalErrorHandler whileServing = (message, cause) -> {
-            // A read that is late during a stop finds the store closed.
+            // A read that is still running during a stop finds the store closed.
             if (!closing.get()) {
                 local.fatal().halt(message, cause);
             }
@@ -163,7 +166,7 @@ final class Serving {
                 scheduler, keys, store, quota, config.retention().revisions(), patience, metrics);
     }
 
-    /** Also where others of the cluster ask for tokens. */
+    /** Warns if this node requires no token, even if other members do. */
     private void warnIfOpen() {
         NodeConfig.Address listen = config.http().listen();
         InetSocketAddress socket = new InetSocketAddress(listen.host(), listen.port());

@@ -11,9 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether this node can serve: from its first confirmed read on, when it has a leader and all that was acknowledged before, until it is cut
- * off from the other members. While no member can have a leader, a node that has served does so, as clients find no better one. Has a thread of its own, as
- * connecting to the others may block it.
+ * Decides whether this node can serve: from its first confirmed read, when it has a leader and all earlier acknowledged
+ * writes, until it is partitioned from the other members. While no member can have a leader, a node that has served
+ * keeps serving, as clients would find no better one. Runs on a dedicated thread, as connecting to the others may
+ * block.
  */
 final class ServingMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServingMonitor.class);
@@ -42,7 +43,7 @@ final class ServingMonitor implements AutoCloseable {
         thread.repeat(INTERVAL, this::check);
     }
 
-    /** Called by one thread. Returns how long until it has to be called again. */
+    /** Called by one thread. Returns the delay until the next check. */
     Duration check() {
         Duration age = cluster.staleness();
         boolean isFresh = age != null && age.compareTo(patience) <= 0;

@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * cluster knows its directory, and no member that it has reached knows of lost writes or a takeover. Only a cluster's single voter elects
  * itself earlier, as JRaft starts: it needs no other vote, and serves no client until the end.
  *
- * <p>Phases 2 and 4 wait for as long as they need other members. If a later phase finds damage, {@link Node} starts once more.
+ * <p>Phases 2 and 4 wait for as long as they need other members. If a later phase finds corruption, {@link Node} starts
+ * once more.
  */
 final class Start {
     private final Scheduler scheduler;
@@ -61,7 +62,7 @@ final class Start {
 
     private record Recovered(Store store, StorageSpace space, StoreMetrics metrics, Position position) {}
 
-    /** @param parts receives all that is opened; the caller closes it, also after a refusal */
+    /** @param parts receives all that is opened; the caller closes it, even after a refusal */
     Start(Scheduler scheduler, NodeConfig config, Parts parts, FatalErrorHandler exit, Host host, NodeControl control) {
         this.scheduler = scheduler;
         this.config = config;
@@ -84,7 +85,7 @@ final class Start {
         }
     }
 
-    /** What {@code /readyz} says. */
+    /** The readiness that {@code /readyz} reports. */
     Health readiness() {
         HttpServer listening = http;
         return listening == null ? new Health(false, "not ready: it does not listen yet") : listening.readiness();
@@ -143,7 +144,10 @@ final class Start {
         return new Recovered(store, limited.space(), metrics, position);
     }
 
-    /** 4. Joins or forms a cluster, and asks its members whether this node has lost writes. {@code JoinRules} and {@code Mark} decide. */
+    /**
+     * 4. Joins or forms a cluster, and asks its members whether this node has lost writes. {@code JoinRules} and
+     * {@code AcknowledgedPosition} decide.
+     */
     private static Admission admit(LocalNode node, Recovered recovered) throws IOException, InterruptedException {
         return Admission.await(node, recovered.store(), recovered.space(), recovered.position());
     }
@@ -190,7 +194,10 @@ final class Start {
                 failure);
     }
 
-    /** Returns whether damage has caused a failure, and the next start will know of it. */
+    /**
+     * Records the corruption that caused a failure, for the next start. Returns whether there was any and it was
+     * recorded.
+     */
     boolean noteDamage(@Nullable Throwable failure) {
         Damage damage = Damage.causing(failure);
         DataFolder folder = locked;

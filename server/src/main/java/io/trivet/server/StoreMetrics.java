@@ -59,7 +59,7 @@ final class StoreMetrics {
                 figures -> figures.writesStopped() ? 1 : 0);
     }
 
-    /** Adds what has an age, once there is the cluster's time. */
+    /** Registers the gauges of ages, once the cluster's time is available. */
     void registerAges(LongSupplier clusterMillis) {
         metrics.gauge(
                 "trivet.idempotency.oldest.seconds",

@@ -5,14 +5,17 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Follows a node for a service manager. Its methods must not block, and are called again when a node restarts within its process. */
+/**
+ * Receives a node's lifecycle events for a service manager. Its methods must not block, and are called again when a
+ * node restarts within its process.
+ */
 public interface Supervisor {
     Supervisor NONE = new Supervisor() {};
 
     /**
      * The node has begun to listen.
      *
-     * @param readiness what {@code /readyz} says
+     * @param readiness what {@code /readyz} reports
      * @param ioThreads respond to {@code /livez}. They reject tasks once the node has stopped
      */
     default void listens(Supplier<Health> readiness, List<Executor> ioThreads) {}

@@ -22,7 +22,7 @@ public final class Version {
         return commit.isEmpty() ? release : release + "+" + commit;
     }
 
-    /** The build writes it, see pom.xml. */
+    /** Reads the commit id, which the build writes; see pom.xml. */
     private static String commit() {
         try (InputStream file = Version.class.getResourceAsStream("commit")) {
             return file == null ? "" : new String(file.readAllBytes(), StandardCharsets.US_ASCII).strip();

@@ -24,8 +24,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out by the token in {@code Authorization} which client sends a request. Tokens are on if the node's configuration has a root
- * token, or if they were turned on in the cluster. Thread-safe; no method blocks. Futures fail with {@link FailureException}.
+ * Identifies the client of a request by the token in {@code Authorization}. Tokens are on if the node's configuration
+ * has a root token, or if they were turned on in the cluster. Thread-safe; no method blocks. Futures fail with
+ * {@link FailureException}.
  */
 public final class Authenticator implements AutoCloseable {
     private static final Pattern BEARER = Pattern.compile("Bearer +(\\S+) *", Pattern.CASE_INSENSITIVE);
@@ -50,7 +51,7 @@ public final class Authenticator implements AutoCloseable {
         wrong = new WrongTokens(scheduler);
     }
 
-    /** Has it know the cluster's tokens too, and not only those of the configuration. */
+    /** Starts accepting the cluster's tokens, in addition to those of the configuration. */
     public void use(TokenService service) {
         open = new OpenAccess(service, isConfigured);
         tokens = service;
@@ -61,7 +62,7 @@ public final class Authenticator implements AutoCloseable {
         return isConfigured;
     }
 
-    /** Whether a client without a token can be known by its certificate. */
+    /** Whether a client without a token can be identified by its certificate. */
     public boolean usesCertificates() {
         return usesCertificates;
     }
@@ -73,8 +74,8 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /**
-     * Whether clients need tokens, as the cluster confirms. Without a confirmation only a yes is safe to go by: the future fails rather than
-     * complete with false.
+     * Whether clients need tokens, as confirmed by the cluster. Without a confirmation only true is safe, so the future
+     * fails rather than complete with false.
      */
     public CompletableFuture<Boolean> isOnNow(Executor thread) {
         TokenService service = tokens;
@@ -110,7 +111,7 @@ public final class Authenticator implements AutoCloseable {
         return passwords;
     }
 
-    /** For a call that is open to all. */
+    /** The authorization of a call that is open to all. */
     public static Authorization openCall(InetAddress address) {
         return Authorization.of(Caller.unknown(address), Permissions.NONE, null, () -> true);
     }
@@ -120,7 +121,7 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /**
-     * Finds out which client sends a request.
+     * Identifies the client of a request.
      *
      * @param latest whether the cluster must confirm that the token is as this node knows it, or that none is needed
      * @param thread runs what has to wait for the cluster
@@ -148,7 +149,10 @@ public final class Authenticator implements AutoCloseable {
                 : byToken(credentials.authorization(), address, latest, thread);
     }
 
-    /** The node has checked the certificate when the connection began, so its name counts as a token does. */
+    /**
+     * Authenticates by a certificate's name. The node verified the certificate in the handshake, so the name is as good
+     * as a token.
+     */
     private CompletableFuture<Authorization> byCertificate(
             String name, InetAddress address, boolean latest, Executor thread) {
         TokenService service = tokens;
@@ -201,7 +205,7 @@ public final class Authenticator implements AutoCloseable {
         return service.latest(TIMEOUT, thread).thenCompose(all -> decided(service, all, id, hash, address));
     }
 
-    /** Refuses the request, unless tokens were turned off and this node has not heard of it yet. */
+    /** Refuses the request, unless tokens were turned off and this node has not applied that yet. */
     private CompletableFuture<Authorization> withoutToken(InetAddress address, Executor thread) {
         return isOnNow(thread).thenApply(isOn -> {
             if (isOn) {
@@ -230,7 +234,7 @@ public final class Authenticator implements AutoCloseable {
      *
      * @param name of a user or a token
      * @param password the password of the user, or the secret of the token
-     * @return the secret that requests of the client need from now on
+     * @return the secret that the client must send with its requests
      */
     public CompletableFuture<String> login(String name, String password, InetAddress address, Executor thread) {
         if (Secrets.id(password) != null || roots.contain(Secrets.hash(password))) {
@@ -261,7 +265,7 @@ public final class Authenticator implements AutoCloseable {
         return all.isOn() ? all.user(name) : null;
     }
 
-    /** This node may not have known the user, or its new password. */
+    /** Retries a login with the latest accounts, as this node may not have known the user, or its new password. */
     private CompletableFuture<String> loginLate(
             @Nullable Token known, @Nullable Token now, String password, InetAddress address, Executor thread) {
         if (now == null || (known != null && MessageDigest.isEqual(known.hash(), now.hash()))) {
@@ -272,7 +276,10 @@ public final class Authenticator implements AutoCloseable {
                 .thenComposeAsync(secret -> secret == null ? refused(address) : loggedIn(now, secret, thread), thread);
     }
 
-    /** The first login of a user from etcd stores the hash of its secret. Logins at the same time have the same secret. */
+    /**
+     * Completes a login. The first login of a user imported from etcd stores the hash of its secret. Concurrent logins
+     * derive the same secret.
+     */
     private CompletableFuture<String> loggedIn(Token user, String secret, Executor thread) {
         if (!awaitsFirstUse(user)) {
             return CompletableFuture.completedFuture(secret);

@@ -13,11 +13,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the sender of a request may do: the permissions of the token that came with it. All that is refused is refused here. Each request has
- * one of its own.
+ * What the sender of a request may do: the permissions of the token that came with it. Every denial is decided here.
+ * Each request has its own instance.
  */
 public final class Authorization {
-    /** Why a client has its permissions, which may change while its request lasts. Thread-safe; no method blocks. */
+    /** The source of a client's permissions, which may change during its request. Thread-safe; no method blocks. */
     interface Grant {
         /** See {@link Authorization#token}. */
         @Nullable TokenVersion version();
@@ -25,7 +25,7 @@ public final class Authorization {
         /** See {@link Authorization#isCurrent}. */
         boolean isCurrent();
 
-        /** See {@link Authorization#now}; null when the client may do nothing any more. */
+        /** See {@link Authorization#now}; null when the client has lost all access. */
         default @Nullable Authorization now(Authorization before) {
             return isCurrent() ? before : null;
         }
@@ -36,7 +36,7 @@ public final class Authorization {
         }
     }
 
-    /** A grant that the store does not have. */
+    /** A grant that is not backed by a token in the store. */
     private record Unstored(@Nullable TokenVersion version, BooleanSupplier current) implements Grant {
         @Override
         public boolean isCurrent() {
@@ -56,7 +56,7 @@ public final class Authorization {
     }
 
     /**
-     * Of a client that needs no token of the store.
+     * Creates the authorization of a client that needs no token from the store.
      *
      * @param token see {@link TokenVersion#ofRoot}
      * @param current whether the client still has these permissions
@@ -79,15 +79,16 @@ public final class Authorization {
         return checked;
     }
 
-    /** Whether the token is as it was, as far as this node knows. */
+    /** Whether the token is unchanged, as far as this node knows. */
     public boolean isCurrent() {
         return grant.isCurrent();
     }
 
     /**
-     * What the same client may do now, as far as this node knows: more or less than before. For the next message of a stream.
+     * Returns the client's current permissions, as far as this node knows, for the next message of a stream. They may
+     * have grown or shrunk.
      *
-     * @throws FailureException when its token has ended
+     * @throws FailureException when its token has expired or was revoked
      */
     public Authorization now() {
         Authorization now = grant.now(this);
@@ -97,23 +98,28 @@ public final class Authorization {
         return now;
     }
 
-    /** Whether the same client may do nothing any more, so that {@link #now} throws. */
+    /** Whether the client has lost all access, so that {@link #now} throws. */
     public boolean hasEnded() {
         return grant.now(this) == null;
     }
 
-    /** Whether the same client may still read a range, whatever else it has lost. Any thread. */
+    /** Whether the client may still read a range, whatever other permissions it has lost. Thread-safe. */
     public boolean mayStillRead(KeyRange range) {
         Authorization now = grant.now(this);
         return now != null && now.permissions.allow(Access.READ, range);
     }
 
-    /** The same permissions for a watch or for renewals of etcd's API that begin now: see {@link OpenAccess}. */
+    /**
+     * Returns these permissions for a watch or renewal stream of etcd's API that begins now: see {@link OpenAccess}.
+     */
     public Authorization lasting() {
         return new Authorization(caller, permissions, grant.lasting());
     }
 
-    /** @throws FailureException when the token has ended or was changed, and what it allows has to be found out anew */
+    /**
+     * @throws FailureException when the token has expired, or was revoked or changed, so that the client must be
+     *     authorized again
+     */
     public void requireCurrent() {
         if (!isCurrent()) {
             throw FailureException.tokenEnded();
@@ -121,9 +127,9 @@ public final class Authorization {
     }
 
     /**
-     * Requires a permission for something.
+     * Requires a permission.
      *
-     * @param range to which keys, all of them; null for what is not about keys
+     * @param range the keys, all of which it must cover; null if the operation is not about keys
      * @throws FailureException that says what is missing
      */
     public void require(Access access, @Nullable KeyRange range) {
@@ -131,9 +137,9 @@ public final class Authorization {
     }
 
     /**
-     * The same where the caller has not named the range, and is not to learn it.
+     * Requires a permission for a range that the caller has not named, and must not learn.
      *
-     * @param what says instead what the permission is missing for
+     * @param what stands for the range in the message
      */
     public void require(Access access, @Nullable KeyRange range, String what) {
         checked = true;
@@ -142,7 +148,7 @@ public final class Authorization {
         }
     }
 
-    /** Requires a permission for some keys, whichever they are. */
+    /** Requires a permission for at least one key. */
     public void requireSome(Access access) {
         checked = true;
         if (!allowsAll() && keys(access).isEmpty()) {
@@ -151,7 +157,7 @@ public final class Authorization {
     }
 
     /**
-     * Requires a permission for everything, unless the request is about what belongs to the caller.
+     * Requires the admin permission, unless the request is about what belongs to the caller.
      *
      * @throws FailureException that says what is missing
      */
@@ -169,42 +175,42 @@ public final class Authorization {
                 + (access == Access.WRITE_ONLY ? Access.WRITE : access).word() + where));
     }
 
-    /** The failure of a client that lacks a permission for keys that a lease has. Which these are is not said. */
+    /** The failure of a client that may not read all keys of a lease. It does not name the keys. */
     public FailureException mayNotReadLease() {
         return missing(Access.READ, " on all keys of the lease");
     }
 
-    /** The failure of a client that may not use a lease: write to it, renew it or end it. */
+    /** The failure of a client that may not use a lease: write to it, renew it or revoke it. */
     public FailureException mayNotUseLease() {
         return missing(Access.WRITE, " on all keys of the lease; one without keys is for the token that made it");
     }
 
-    /** Requires all permissions that a write needs; those for the keys of {@link CommandAccess#leases} are left. */
+    /** Requires all permissions that a write needs, except those for the keys of {@link CommandAccess#leases}. */
     public void require(Write write) {
         CommandAccess.require(write, this);
     }
 
-    /** Whether there is nothing that it does not allow. */
+    /** Whether the client may do everything. */
     public boolean allowsAll() {
         return permissions.allow(Access.ADMIN, null);
     }
 
-    /** The keys to which it allows something, as ranges. */
+    /** The ranges of keys to which the client has this access. */
     public List<KeyRange> keys(Access access) {
         return permissions.keys(access);
     }
 
-    /** Whether it allows something with each of these keys. */
+    /** Whether the client has this access to each of these keys. */
     public boolean allows(Access access, List<byte[]> keys) {
         return keys.stream().map(KeyRange::ofKey).allMatch(key -> permissions.allow(access, key));
     }
 
-    /** Says that there is nothing to check. */
+    /** Records that the request needs no check. */
     void markChecked() {
         checked = true;
     }
 
-    /** What binds a write to the token as it is now; null where tokens are off. */
+    /** The version that binds a write to the token's current state; null if tokens are off. */
     public @Nullable TokenVersion token() {
         return grant.version();
     }

@@ -6,15 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/** Passwords as etcd keeps them. Stateless. */
+/** Password hashes in etcd's format. Stateless. */
 public final class Bcrypt {
     /** etcd's default. */
     private static final int COST = 10;
 
-    /** What follows does not count. */
+    /** bcrypt ignores the bytes of a password beyond this length. */
     private static final int MAX_BYTES = 72;
 
-    /** Up to a cost that takes some seconds. */
+    /** Matches hashes up to a cost that takes a few seconds. */
     private static final Pattern HASH = Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-6])\\$[./A-Za-z0-9]{53}");
 
     private Bcrypt() {}
@@ -23,7 +23,7 @@ public final class Bcrypt {
         return HASH.matcher(new String(bytes, StandardCharsets.ISO_8859_1)).matches();
     }
 
-    /** With a new salt. */
+    /** Hashes a password with a new salt. */
     static byte[] hash(String password) {
         return BCrypt.with(LongPasswordStrategies.none()).hash(COST, bytes(password));
     }

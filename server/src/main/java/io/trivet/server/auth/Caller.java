@@ -3,7 +3,7 @@ package io.trivet.server.auth;
 import java.net.InetAddress;
 
 /**
- * Who sends a request.
+ * The sender of a request.
  *
  * @param token the id of the token that came with it; empty without one, and where tokens are off
  * @param name of that token
@@ -11,7 +11,7 @@ import java.net.InetAddress;
  */
 public record Caller(String token, String name, InetAddress address) {
 
-    /** One who has shown no token. */
+    /** A caller that has presented no token. */
     public static Caller unknown(InetAddress address) {
         return new Caller("", "", address);
     }

@@ -10,7 +10,7 @@ import io.trivet.statemachine.command.Write;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** What one must be allowed to do for a write: this follows from the write alone, whichever call it is of. Stateless. */
+/** The permissions that a write needs. They depend only on the write, not on the API call that made it. Stateless. */
 public final class CommandAccess {
     private CommandAccess() {}
 
@@ -40,7 +40,7 @@ public final class CommandAccess {
                 || command instanceof Command.EndLease) {
             authorization.requireSome(Access.WRITE_ONLY);
         } else if (command instanceof Command.Compact) {
-            authorization.require(Access.WRITE, KeyRange.ALL); // who may delete everything may forget the past
+            authorization.require(Access.WRITE, KeyRange.ALL); // a client that may delete all keys may compact
             authorization.requireCurrent(); // below level 9, replicas do not check the token
         } else {
             authorization.require(Access.ADMIN, null);
@@ -51,7 +51,7 @@ public final class CommandAccess {
         authorization.require(access(operation), operation.range());
     }
 
-    /** A write that tells nothing of the record before it needs no permission to read. */
+    /** A write that reveals nothing about the previous record needs no read permission. */
     private static Access access(Operation operation) {
         if (!operation.isWrite()) {
             return Access.READ;
@@ -62,7 +62,10 @@ public final class CommandAccess {
         return isSilent && !operation.returnsRecords() ? Access.WRITE_ONLY : Access.WRITE;
     }
 
-    /** The leases that a command renews, ends or gives records to. One must be allowed to write all keys that they have. */
+    /**
+     * The leases that a command renews, revokes or attaches records to. The client must be allowed to write all their
+     * keys.
+     */
     public static Set<Long> leases(Command command) {
         Set<Long> leases = new LinkedHashSet<>();
         if (command instanceof Command.RenewLease renew) {

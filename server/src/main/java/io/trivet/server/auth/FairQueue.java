@@ -9,13 +9,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue in which networks take turns, and the users of each network too. So a client that adds much delays its own tasks, and
- * those of others by one task each. Thread-safe.
+ * A queue in which networks take turns, and the users of each network too. So a client that adds many tasks delays its
+ * own tasks, and those of others by one task each. Thread-safe.
  */
 final class FairQueue<T> {
     private final int capacity;
 
-    /** By network and user, each in the order of their next turns. None is empty. */
+    /** The tasks by network and user, each in the order of their next turns. No inner map or queue is empty. */
     private final Map<Object, Map<String, Deque<T>>> networks = new LinkedHashMap<>();
 
     private int size;
@@ -27,8 +27,8 @@ final class FairQueue<T> {
     /**
      * Adds a task.
      *
-     * @return the task that had to go because the queue is full: the newest of the user that has most, in the network that has
-     *     most; null if there was room
+     * @return the task that was dropped because the queue is full: the newest of the user with the most tasks, in the
+     *     network with the most tasks; null if there was room
      */
     synchronized @Nullable T add(Object network, String user, T task) {
         networks.computeIfAbsent(network, absent -> new LinkedHashMap<>())

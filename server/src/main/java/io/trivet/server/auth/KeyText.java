@@ -3,7 +3,7 @@ package io.trivet.server.auth;
 import io.trivet.statemachine.command.KeyRange;
 import java.nio.charset.StandardCharsets;
 
-/** Names what a token lacks, for people. Stateless. */
+/** Formats keys and ranges for messages about missing permissions. Stateless. */
 public final class KeyText {
     private static final int MAX_LENGTH = 200;
 

@@ -4,7 +4,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 
-/** Tells clients apart by their addresses. Stateless. */
+/** Groups addresses by client. Stateless. */
 final class Networks {
     private Networks() {}
 

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets every client do everything while tokens are off. Thread-safe; no method blocks.
  *
- * <p>When {@code etcdctl auth enable} turns them on, this ends, but for the watches and renewals of etcd's API that have begun
- * before. Their clients could not log in until then, and would lose their leases and locks. A node may hear late that tokens
- * are on, so "before" is what the cluster confirms: a linearizable read that begins behind the stream finds them off. One
- * such read serves all streams that have begun by then.
+ * <p>When {@code etcdctl auth enable} turns them on, this access is revoked, except for the watch and renewal streams
+ * of etcd's API that began before. Their clients could not log in until then, and would lose their leases and locks. A
+ * node may learn late that tokens are on, so the cluster confirms what "before" means: a linearizable read that starts
+ * after the stream finds tokens off. One such read serves all streams that have begun by then.
  */
 final class OpenAccess implements Grant {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -53,7 +53,7 @@ final class OpenAccess implements Grant {
         return isOpenBy(tokens.known());
     }
 
-    /** Whether tokens are off by these accounts. */
+    /** Whether tokens are off according to these accounts. */
     boolean isOpenBy(Accounts all) {
         return !isClosed && !all.isOn();
     }
@@ -65,7 +65,9 @@ final class OpenAccess implements Grant {
         return stream;
     }
 
-    /** After a failure the next look at a stream asks again. */
+    /**
+     * Confirms that tokens are off for the streams begun so far. After a failure, the next check of a stream retries.
+     */
     private void confirm() {
         if (begun.get() == confirmed || !isCurrent() || !isConfirming.compareAndSet(false, true)) {
             return;

@@ -25,9 +25,9 @@ import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the secrets of users from their passwords. A password can be guessed, so this takes some 200 ms of a thread (PBKDF2). The
- * secret is then as good as that of any other token, and only its hash is stored. Clients take turns at these threads, and a
- * password that a client sends again and again is checked once.
+ * Derives the secrets of users from their passwords. A password can be guessed, so this takes about 200 ms of CPU time
+ * (PBKDF2). The secret is then as good as that of any other token, and only its hash is stored. Clients take turns at
+ * these threads, and a password that a client sends repeatedly is checked once.
  *
  * <p>The salt is the password's {@link Bcrypt} hash, so users move from etcd and back with their passwords. No secret follows from that hash
  * alone: a user from etcd gets its secret at its first login. Thread-safe; no method blocks.
@@ -42,18 +42,21 @@ public final class Passwords implements AutoCloseable {
     private static final int MAX_QUEUED = 200;
     private static final int MAX_REMEMBERED = 10_000;
 
-    /** For names that no user has, so that an answer takes as long as for one that exists. */
+    /** Stands in for unknown names, so that the response takes as long as for an existing user. */
     private static final Login NOBODY = new Login(new byte[SALT_BYTES], ROUNDS, List.of());
 
-    /** The other processors are for the clients that have logged in. */
+    /** Leaves half of the processors to the clients that have logged in. */
     private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
-    /** All new passwords of a network take their turns as one user. So do all names that no user has: there may be any number. */
+    /**
+     * All new passwords from a network are queued as one user. So are all unknown names, as there may be any number of
+     * them.
+     */
     private static final String NEW_PASSWORDS = "new";
 
     private static final String UNKNOWN_NAMES = "unknown";
 
-    /** Makes a secret. */
+    /** A queued derivation of a secret. */
     private record Task<T>(Supplier<T> work, CompletableFuture<T> result) {
         void run() {
             result.completeAsync(work, Runnable::run);
@@ -63,12 +66,12 @@ public final class Passwords implements AutoCloseable {
     private final ExecutorService threads;
     private final FairQueue<Task<?>> waiting = new FairQueue<>(MAX_QUEUED);
 
-    /** Makes the keys of {@link #remembered} worthless outside of this process. */
+    /** Makes the keys of {@link #remembered} useless outside this process. */
     private final byte[] pepper = Secrets.random(Secrets.RANDOM_BYTES);
 
     /**
-     * The latest checks, also those that still wait. Programs log in often, and all at once after a node has failed. Those with
-     * an old password try it again and again.
+     * Caches the latest checks, including pending ones. Programs log in often, and all at once after a node has failed.
+     * A program with an old password retries it again and again.
      */
     private final Map<ByteBuffer, CompletableFuture<@Nullable String>> remembered =
             new LinkedHashMap<>(16, 0.75f, true) {
@@ -83,17 +86,17 @@ public final class Passwords implements AutoCloseable {
     }
 
     /**
-     * Makes a user without roles, or a new password for one.
+     * Creates a user without roles, or a new password for one.
      *
      * @param id of its token
      * @param password empty for a user that cannot log in
-     * @param address of the client that asks
+     * @param address of the requesting client
      */
     public CompletableFuture<PutUser> user(String id, String name, String password, InetAddress address) {
         if (password.isEmpty()) {
             Login login = new Login(new byte[0], 0, List.of());
             return CompletableFuture.completedFuture(
-                    new PutUser(id, name, Secrets.hash(Secrets.create(id)), login)); // which is not kept
+                    new PutUser(id, name, Secrets.hash(Secrets.create(id)), login)); // the secret is discarded
         }
         return inTurn(address, NEW_PASSWORDS, () -> {
             Login login = new Login(Bcrypt.hash(password), ROUNDS, List.of());
@@ -101,7 +104,7 @@ public final class Passwords implements AutoCloseable {
         });
     }
 
-    /** A user from etcd with the secret of its first login. */
+    /** Returns the change that gives a user imported from etcd the secret of its first login. */
     static PutUser withSecret(Token user, Login login, String secret) {
         return new PutUser(
                 user.id(), user.name(), Secrets.hash(secret), new Login(login.salt(), ROUNDS, login.roles()));

@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits how many requests a second each client sends, by a token bucket that holds those of one second. A bucket is in memory
- * while it is not full; {@link #MAX_BUCKETS} of them at most, and clients beyond those are not limited. Thread-safe; never blocks for long.
+ * Limits each client's requests per second, with a token bucket that holds one second's worth. A bucket is in memory
+ * only while it is not full. There are at most {@link #MAX_BUCKETS}, and further clients are not limited. Thread-safe;
+ * never blocks for long.
  */
 public final class RateLimit {
     static final int MAX_BUCKETS = 100_000;
@@ -16,7 +17,7 @@ public final class RateLimit {
     private final Scheduler scheduler;
     private final int rate;
 
-    /** For each client when its bucket will be full again, on the clock. */
+    /** For each client, when its bucket will be full again, by {@link Scheduler#nanoTime}. */
     private final Map<Object, AtomicLong> buckets = new ConcurrentHashMap<>();
 
     private final AtomicLong sweptAt;
@@ -24,7 +25,7 @@ public final class RateLimit {
     /**
      * A client that has sent nothing yet is not limited.
      *
-     * @param rate requests a second; 0 for no limit
+     * @param rate requests per second; 0 for no limit
      */
     public RateLimit(Scheduler scheduler, int rate) {
         this.scheduler = scheduler;
@@ -32,12 +33,12 @@ public final class RateLimit {
         this.sweptAt = new AtomicLong(scheduler.nanoTime());
     }
 
-    /** Counts a request. Returns false if it is one too many; another is admitted within a second. */
+    /** Counts a request. Returns false if it exceeds the limit; another is admitted within a second. */
     public boolean admits(Caller caller) {
         return rate == 0 || take(client(caller));
     }
 
-    /** What shares a bucket: a token, or without one a network. */
+    /** The key of a caller's bucket: its token, or without one its network. */
     private static Object client(Caller caller) {
         return caller.token().isEmpty() ? Networks.of(caller.address()) : caller.token();
     }
@@ -55,13 +56,13 @@ public final class RateLimit {
         return fullAfter(fullAt, now) != fullAt;
     }
 
-    /** When a bucket will be full, once a request was taken from it; the same as before when it is empty. */
+    /** When a bucket will be full after a request is taken from it; unchanged if the bucket is empty. */
     private long fullAfter(long fullAt, long now) {
         long later = (fullAt - now > 0 ? fullAt : now) + SECOND / rate;
         return later - now <= SECOND ? later : fullAt;
     }
 
-    /** Forgets full buckets, at most once a second. Returns whether there is space for another one. */
+    /** Evicts full buckets, at most once a second. Returns whether there is space for another one. */
     private boolean sweep(long now) {
         long before = sweptAt.get();
         if (now - before >= SECOND && sweptAt.compareAndSet(before, now)) {

@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tokens of the configuration, which allow everything: of both only the hash is kept. The file is read again and again. While it
- * cannot be used, the token that it had stays. Thread-safe.
+ * The configured root tokens, which allow everything: one inline, and one in a file. Only their hashes are kept. The
+ * file is reread periodically; while it cannot be used, its previous token stays valid. Thread-safe.
  */
 final class RootTokens implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RootTokens.class);
     private static final Duration INTERVAL = Duration.ofMillis(400);
 
-    /** A shorter one can be guessed. */
+    /** A shorter token can be guessed. */
     private static final int SAFE_LENGTH = 20;
 
     private final byte @Nullable [] configured;
@@ -62,7 +62,10 @@ final class RootTokens implements AutoCloseable {
         }
     }
 
-    /** A new token counts once it was read twice: at first the file may not be written to its end. */
+    /**
+     * Rereads the file. A new token takes effect once it was read twice, as the first read may see a partly written
+     * file.
+     */
     private void refresh(Path from) {
         try {
             String token = TokenFile.read(from);
@@ -79,7 +82,7 @@ final class RootTokens implements AutoCloseable {
         }
     }
 
-    /** Once for each reason. */
+    /** Logs a warning, unless it repeats the last one. */
     private void complain(String now) {
         if (!now.equals(complaint)) {
             complaint = now;
@@ -87,7 +90,7 @@ final class RootTokens implements AutoCloseable {
         }
     }
 
-    /** Whether this is the hash of one. Takes the same time whatever the answer is. */
+    /** Whether this is the hash of a root token. Runs in constant time. */
     boolean contain(byte[] hash) {
         boolean isConfigured = MessageDigest.isEqual(configured, hash);
         boolean isInFile = MessageDigest.isEqual(read, hash);

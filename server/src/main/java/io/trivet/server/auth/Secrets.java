@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The secrets that tokens have: {@code trivet_ID_RANDOM}. By the id a node finds the token. The rest has 256 random bits, so that a plain
- * hash is enough to keep. Stateless.
+ * The secrets of tokens: {@code trivet_ID_RANDOM}. A node looks the token up by the id. The rest has 256 random bits,
+ * so it is safe to store a plain hash. Stateless.
  */
 public final class Secrets {
     private static final String BEGINNING = "trivet_";
@@ -26,7 +26,7 @@ public final class Secrets {
         return HexFormat.of().formatHex(random(ID_BYTES));
     }
 
-    /** Makes the secret of a token. */
+    /** Generates the secret of a token. */
     public static String create(String id) {
         return of(id, random(RANDOM_BYTES));
     }
@@ -42,7 +42,7 @@ public final class Secrets {
         return bytes;
     }
 
-    /** The id of the token whose secret this may be; null when it is none. */
+    /** The token id in a secret; null if the text does not have the form of a secret. */
     static @Nullable String id(String secret) {
         Matcher matcher = FORM.matcher(secret);
         return matcher.matches() ? matcher.group(1) : null;

@@ -7,13 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A file with one token, as people save it: perhaps with a byte order mark, and with the end of a line. Stateless. */
+/** Reads a file with one token, which may have a byte order mark and a trailing newline. Stateless. */
 public final class TokenFile {
     private static final int MAX_BYTES = 4096;
 
     private TokenFile() {}
 
-    /** @throws IOException when it cannot be read, or has anything else */
+    /** @throws IOException when it cannot be read, or contains anything but one token */
     public static String read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);

@@ -10,7 +10,7 @@ import java.net.InetAddress;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A token of the store as it was when a client showed it, and what has become of it since. Thread-safe. */
+/** A stored token as it was when a client presented it, and its state since. Thread-safe. */
 final class TokenGrant implements Grant {
     private final TokenService tokens;
     private final OpenAccess open;
@@ -18,7 +18,7 @@ final class TokenGrant implements Grant {
     private final TokenVersion version;
     private final Permissions permissions;
 
-    /** @param all have the token */
+    /** @param all the accounts, which contain the token */
     TokenGrant(TokenService tokens, OpenAccess open, Accounts all, Token token) {
         this.tokens = tokens;
         this.open = open;
@@ -27,7 +27,10 @@ final class TokenGrant implements Grant {
         this.permissions = all.permissions(token);
     }
 
-    /** Users can be made while every client may do so. They count once an administrator has turned them on. */
+    /**
+     * Whether a token is valid. Any client can create users while authentication is off, so a user is valid only once
+     * an administrator has turned it on.
+     */
     static boolean counts(TokenService tokens, Accounts all, Token token) {
         return tokens.left(token) > 0 && (token.login() == null || all.isOn());
     }
@@ -36,7 +39,7 @@ final class TokenGrant implements Grant {
         return new Authorization(new Caller(token.id(), token.name(), address), permissions, this);
     }
 
-    /** The newest version that allows the same. */
+    /** The newest version of the token that has the same permissions. */
     @Override
     public TokenVersion version() {
         TokenVersion now = tokens.known().successor(token, version, permissions);

@@ -6,8 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Slows down those who show wrong tokens: the first hundred answers to an address come at once, and each further one later. A pause makes up
- * for it. A request with a valid token never comes here, also from the same address. Thread-safe.
+ * Throttles clients that present wrong tokens: the first hundred responses to an address are sent at once, and each
+ * further one is delayed. A pause restores the allowance. A request with a valid token is never delayed, even from the
+ * same address. Thread-safe.
  */
 final class WrongTokens {
     static final int AT_ONCE = 100;
@@ -18,7 +19,7 @@ final class WrongTokens {
 
     private final Scheduler scheduler;
 
-    /** When each has its next answer, if it goes on like this; who was seen last is last. */
+    /** For each network, when its next response is due at the current rate; the most recently seen is last. */
     private final Map<Object, Long> next = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Object, Long> eldest) {
@@ -30,7 +31,7 @@ final class WrongTokens {
         this.scheduler = scheduler;
     }
 
-    /** For how long the answer to another wrong token is held back. */
+    /** Counts a wrong token, and returns how long to delay its response. */
     synchronized long delayNanos(InetAddress address) {
         Object who = Networks.of(address);
         long now = scheduler.nanoTime();

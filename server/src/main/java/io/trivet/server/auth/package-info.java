@@ -1,4 +1,7 @@
-/** Who sends a request, and what that caller may do. This package knows nothing of HTTP. */
+/**
+ * Authentication and authorization: who sends a request, and what that caller may do. This package knows nothing of
+ * HTTP.
+ */
 @NullMarked
 package io.trivet.server.auth;
 

@@ -29,7 +29,10 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
-/** Nodes on the loopback interface, by their IDs. Each keeps its addresses and data directory over restarts. Thread-safe. */
+/**
+ * Nodes on the loopback interface, by their IDs. Each keeps its addresses and data directory across restarts.
+ * Thread-safe.
+ */
 public final class EmbeddedCluster implements AutoCloseable {
     static final String HOST = "127.0.0.1";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -51,7 +54,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         this.host = host;
     }
 
-    /** A new ID gets new ports. */
+    /** Returns the member with an ID. A new ID gets new ports. */
     public Member member(String id) {
         return members.computeIfAbsent(
                 id, same -> new Member(id, new Address(HOST, ports.getAsInt()), new Address(HOST, ports.getAsInt())));
@@ -93,7 +96,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         return "'" + text.toString().replace("'", "''") + "'";
     }
 
-    /** Starts a node without waiting for it. One that runs with this ID is stopped first. */
+    /** Starts a node without waiting for it. A running node with the same ID is stopped first. */
     public Node start(NodeConfig config) {
         stop(config.nodeId());
         Node node = Node.start(config, host, () -> isIsolated(config.nodeId()));
@@ -101,12 +104,12 @@ public final class EmbeddedCluster implements AutoCloseable {
         return node;
     }
 
-    /** Those that were started and not stopped. They may have failed. */
+    /** The nodes that were started and not stopped. They may have failed. */
     public Map<String, Node> nodes() {
         return new TreeMap<>(nodes);
     }
 
-    /** Disconnects a node from the other members until {@link #heal}, also over restarts. */
+    /** Disconnects a node from the other members until {@link #heal}, even across restarts. */
     public void isolate(String id) {
         isolated.add(id);
     }
@@ -119,7 +122,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         return isolated.contains(id);
     }
 
-    /** Waits until all of {@link #nodes} are ready that are not isolated. */
+    /** Waits until all {@link #nodes} that are not isolated are ready. */
     public void awaitReady() {
         await(
                 "all nodes to be ready",
@@ -128,7 +131,10 @@ public final class EmbeddedCluster implements AutoCloseable {
                                 || node.readiness().ok()));
     }
 
-    /** Also waits for the entries that a new cluster writes by itself, so that each run has the same revisions. */
+    /**
+     * Waits for readiness, and for the entries that a new cluster writes by itself, so that each run has the same
+     * revisions.
+     */
     public void awaitSettled() {
         awaitReady();
         if (nodes.values().stream().noneMatch(node -> node.config().raft().holdLevel())) {
@@ -152,7 +158,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         }
     }
 
-    /** Throws a node's failure once. A removal from the cluster is none. */
+    /** Drops a failed node, and throws its failure once. Removal from the cluster does not count as a failure. */
     private void dropIfFailed(String id) {
         Optional.ofNullable(nodes.get(id)).flatMap(Node::failure).ifPresent(failure -> {
             stop(id);
@@ -162,7 +168,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         });
     }
 
-    /** Does nothing for a node that does not run. */
+    /** Stops a node, and waits. Does nothing if it is not running. */
     public void stop(String id) {
         Node node = nodes.get(id);
         if (node != null) {

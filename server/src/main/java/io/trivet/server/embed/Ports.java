@@ -15,11 +15,11 @@ import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Reserves free TCP ports of the loopback address until it is closed, also while their node is down. They are below those that systems
- * give to clients. A UDP socket with the same number keeps the clusters of other JVMs away. Thread-safe.
+ * Reserves free TCP ports of the loopback address until it is closed, even while their node is down. They are below the
+ * ephemeral range. A UDP socket with the same number keeps the clusters of other JVMs away. Thread-safe.
  */
 public final class Ports implements IntSupplier, AutoCloseable {
-    /** Used in turn, so that a client of a closed cluster does not reach the next one. */
+    /** The ports, used round-robin, so that a client of a closed cluster does not reach the next one. */
     private static final List<Integer> RANGE =
             new ArrayList<>(IntStream.range(10_000, 12_000).boxed().toList());
 

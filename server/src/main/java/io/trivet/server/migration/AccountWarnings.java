@@ -7,11 +7,11 @@ import io.trivet.etcd.StoredRole;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code migrate} and {@code restore} say about etcd's users and roles. Stateless. */
+/** The warnings of {@code migrate} and {@code restore} about etcd's users and roles. Stateless. */
 public final class AccountWarnings {
     private AccountWarnings() {}
 
-    /** What is omitted, and what the operator has to do next. */
+    /** Lists what is omitted, and what the operator has to do next. */
     public static List<String> of(StoredAccounts accounts) {
         List<String> warnings = new ArrayList<>();
         for (StoredRole role : accounts.getRolesList()) {

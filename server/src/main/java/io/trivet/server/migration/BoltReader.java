@@ -11,20 +11,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reads the buckets of a {@link Bolt} file. Whatever the file says, it holds one value and at most 1 MiB of each page on one path, and visits
- * no more pages than the file has. One thread. Methods throw {@link EtcdFileException} when the file is cut or corrupt.
+ * Reads the buckets of a {@link Bolt} file. Whatever the file contains, it holds one value and at most 1 MiB of each
+ * page on one path, and visits no more pages than the file has. Not thread-safe. Methods throw
+ * {@link EtcdFileException} when the file is truncated or corrupt.
  */
 final class BoltReader {
-    /** A longer value is cut to this length, which holds the longest record that a store takes. */
+    /** A longer value is truncated to this length, which holds the longest record that a store accepts. */
     static final int MAX_VALUE_BYTES = 17 << 20;
 
-    /** bbolt takes that of the machine's memory. */
+    /** The possible page sizes. bbolt uses the page size of the machine's memory. */
     private static final int[] PAGE_SIZES = {4 << 10, 8 << 10, 16 << 10, 32 << 10, 64 << 10};
 
     private static final int META_BYTES = Bolt.CHECKSUM_AT + Long.BYTES;
     private static final int MAX_DEPTH = 16;
 
-    /** That of bbolt. */
+    /** bbolt's limit for keys. */
     private static final int MAX_KEY_BYTES = 32 << 10;
 
     /** How much is read at once. It holds the elements of any page. */
@@ -60,7 +61,7 @@ final class BoltReader {
                 .page(meta.getLong(32), 0);
     }
 
-    /** Whether the beginning of a file has the mark of bbolt in one of its two first pages. */
+    /** Whether the start of a file has bbolt's magic number in one of its first two pages. */
     static boolean isOne(byte[] head) {
         ByteBuffer pages =
                 ByteBuffer.wrap(Arrays.copyOf(head, 2 * PAGE_SIZES[0])).order(ByteOrder.LITTLE_ENDIAN);
@@ -68,7 +69,7 @@ final class BoltReader {
                 || pages.getInt(PAGE_SIZES[0] + Bolt.HEADER_BYTES) == Bolt.MAGIC;
     }
 
-    /** A crash may tear one of the two, and then the other counts. */
+    /** Returns the newer valid meta page. A crash may tear one of the two, and then the other is used. */
     private ByteBuffer newestMeta() throws IOException {
         ByteBuffer newest = null;
         for (int size : PAGE_SIZES) {
@@ -91,12 +92,12 @@ final class BoltReader {
                 : EtcdFileException.corrupt("both of its first pages are wrong");
     }
 
-    /** What is behind the end of the file is zero. */
+    /** Reads bytes at an offset. Those past the end of the file are zero. */
     private static ByteBuffer read(FileChannel file, long at, int bytes) throws IOException {
         ByteBuffer buffer = Bolt.buffer(bytes);
         int count = 0;
         while (buffer.position() < bytes && count >= 0) {
-            buffer.limit(Math.min(bytes, buffer.position() + CHUNK_BYTES)); // the JDK allocates as much again
+            buffer.limit(Math.min(bytes, buffer.position() + CHUNK_BYTES)); // the JDK allocates a copy
             count = file.read(buffer, at + buffer.position());
         }
         return buffer.clear();
@@ -106,7 +107,7 @@ final class BoltReader {
         return buckets.containsKey(bucket);
     }
 
-    /** One that is missing is empty. */
+    /** Visits the rows of a bucket. A missing bucket counts as empty. */
     void read(String bucket, Visitor visitor) throws IOException {
         ByteBuffer header = buckets.get(bucket);
         if (header == null) {
@@ -135,21 +136,21 @@ final class BoltReader {
     }
 
     /**
-     * A page with its further ones.
+     * A page with its overflow pages.
      *
      * @param head its first bytes, with all elements
      * @param at where it is in the file, unless the head is all of it
      */
     private record Page(ByteBuffer head, long at, long bytes) {}
 
-    /** Keys must ascend and only a root may be empty, so no page is visited twice. */
+    /** One traversal of a tree. Keys must ascend and only a root may be empty, so no page is visited twice. */
     private final class Walk {
         private final int flags;
         private final Visitor visitor;
         private byte[] last = {};
         private long pagesLeft = pages;
 
-        /** @param flags those that each row must have */
+        /** @param flags the flags that each row must have */
         Walk(int flags, Visitor visitor) {
             this.flags = flags;
             this.visitor = visitor;
@@ -202,7 +203,10 @@ final class BoltReader {
             }
         }
 
-        /** bbolt writes rows without gaps, and takes no page more than they need. So one wrong length contradicts the others. */
+        /**
+         * bbolt writes rows without gaps, and uses no more pages than they need. So one wrong length contradicts the
+         * others.
+         */
         private void requireLengths(Page page, int count) throws EtcdFileException {
             long end = (1L + count) * Bolt.HEADER_BYTES;
             for (int i = 1; i <= count; i++) {

@@ -10,14 +10,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a {@link Bolt} file from its first byte to its last, with a page of each level in memory. The first pages say how many follow, so the
- * content is made twice: at first only to count, without its values. One thread.
+ * Writes a {@link Bolt} file from its first byte to its last, with a page of each level in memory. The first pages say
+ * how many follow, so the content is generated twice: first only to count the pages, without the values. Not
+ * thread-safe.
  */
 final class BoltWriter {
     private static final int PAGE_BYTES = 4 << 10;
     private static final int FREE_LIST = 2;
 
-    /** Long values share a few pages, so that the ends of these are not wasted. */
+    /** The minimum rows of a page. Long values then share their pages, so that less space at the ends is wasted. */
     private static final int MIN_ROWS = 2;
 
     /** Null while the pages are only counted. */
@@ -26,7 +27,7 @@ final class BoltWriter {
     private final Tree buckets = new Tree();
     private long nextPage = FREE_LIST + 1;
 
-    /** Makes the same each time. */
+    /** The content of a file. It must be the same each time it is written. */
     interface Content {
         /** Calls {@link BoltWriter#bucket} in the order of the names. */
         void writeTo(BoltWriter file) throws IOException;
@@ -105,14 +106,14 @@ final class BoltWriter {
 
     /** A B+tree, which is written from its leaves up. */
     final class Tree {
-        /** The rows that are in no page yet; those of the leaves first. */
+        /** The rows that are not in a page yet, by level, starting with the leaves. */
         private final List<List<Row>> levels = new ArrayList<>(List.of(new ArrayList<>()));
 
         void put(byte[] key, byte[] value) throws IOException {
             put(key, value.length, () -> value);
         }
 
-        /** @param value is asked for later, and not while pages are counted */
+        /** @param value is called later, and not while pages are counted */
         void put(byte[] key, int valueBytes, Supplier<byte[]> value) throws IOException {
             add(0, new Row(key, 0, valueBytes, value));
         }
@@ -136,7 +137,7 @@ final class BoltWriter {
             add(level + 1, parent);
         }
 
-        /** Returns the root page. */
+        /** Writes the remaining rows, and returns the root page. */
         private long end() throws IOException {
             int level = 0;
             for (; level < levels.size() - 1; level++) {

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Users, roles and permissions as etcd has them, and as we do. Stateless. */
+/** Converts users, roles and permissions between etcd's form and Trivet's. Stateless. */
 public final class EtcdAccounts {
     static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
     private static final int ID_BYTES = 8;
@@ -32,9 +32,10 @@ public final class EtcdAccounts {
     private EtcdAccounts() {}
 
     /**
-     * What makes them here. Equal accounts give equal changes, as each member restores a file by itself.
+     * Returns the changes that create these accounts. Equal accounts give equal changes, as each member restores a file
+     * by itself.
      *
-     * @throws IllegalArgumentException when they would lock all out
+     * @throws IllegalArgumentException when they would lock all users out
      */
     public static List<AccountChange> changes(StoredAccounts accounts) {
         List<AccountChange> changes = new ArrayList<>();
@@ -57,7 +58,7 @@ public final class EtcdAccounts {
         return changes;
     }
 
-    /** The same without the permissions that allow nothing. */
+    /** Returns the accounts without the permissions that allow nothing. */
     public static StoredAccounts effective(StoredAccounts accounts) {
         StoredAccounts.Builder effective = accounts.toBuilder().clearRoles();
         for (StoredRole role : accounts.getRolesList()) {
@@ -71,15 +72,15 @@ public final class EtcdAccounts {
     }
 
     /**
-     * Whether its range has no key in etcd, for which an empty key comes after all others: {@code server/auth/range_perm_cache.go}. Older
-     * versions grant such a permission, and newer ones keep it.
+     * Whether a permission's range has no key in etcd, for which an empty key comes after all others:
+     * {@code server/auth/range_perm_cache.go}. Older versions grant such a permission, and newer ones keep it.
      */
     public static boolean allowsNothing(io.trivet.etcd.Permission message) {
         return message.getKey().isEmpty()
                 || range(message.getKey(), message.getRangeEnd()).isEmpty();
     }
 
-    /** Its hash is that of no secret. */
+    /** Returns the change that creates a user. No secret matches its hash. */
     private static AccountChange change(StoredUser user) {
         String name = user.getName().toStringUtf8();
         byte[] salt = hasUsablePassword(user) ? user.getPassword().toByteArray() : new byte[0];
@@ -97,7 +98,7 @@ public final class EtcdAccounts {
                 && Bcrypt.isHash(user.getPassword().toByteArray());
     }
 
-    /** The names of the users whose password does not come along. */
+    /** The names of the users whose password cannot be migrated. */
     static List<String> losingPassword(StoredAccounts accounts) {
         return accounts.getUsersList().stream()
                 .filter(user -> !user.getOptions().getNoPassword() && !hasUsablePassword(user))
@@ -105,7 +106,7 @@ public final class EtcdAccounts {
                 .toList();
     }
 
-    /** Ours for etcd, in the order of their names. Authentication is off if root would lose its password. */
+    /** Converts Trivet's accounts for etcd, sorted by name. Authentication is off if root would lose its password. */
     static StoredAccounts stored(Accounts all) {
         StoredAccounts.Builder stored = StoredAccounts.newBuilder();
         all.users()
@@ -159,7 +160,10 @@ public final class EtcdAccounts {
         return new Permission(access, range(message.getKey(), message.getRangeEnd()));
     }
 
-    /** That of a permission. A zero byte stands for the first key of all, and as the end for none. */
+    /**
+     * Converts a permission's range. A zero byte as the key stands for the first key of all, and as the end for no
+     * upper bound.
+     */
     public static KeyRange range(ByteString key, ByteString end) {
         if (end.isEmpty()) {
             return KeyRange.ofKey(key.toByteArray());

@@ -27,11 +27,12 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
- * A snapshot of etcd 3, or the file {@code member/snap/db} of a member: a {@link Bolt} file, and in a snapshot its SHA-256. The buckets are
- * those of {@code server/storage/schema} in etcd. One thread. Methods throw {@link EtcdFileException} when the file is cut or corrupt.
+ * A snapshot of etcd 3, or the file {@code member/snap/db} of a member: a {@link Bolt} file, and in a snapshot its
+ * SHA-256. The buckets are those of {@code server/storage/schema} in etcd. Not thread-safe. Methods throw
+ * {@link EtcdFileException} when the file is truncated or corrupt.
  */
 public final class EtcdFile {
-    /** By revision: each version of each record since the last compaction. */
+    /** The bucket with each version of each record since the last compaction, by revision. */
     static final String RECORDS = "key";
 
     static final String LEASES = "lease";
@@ -49,15 +50,18 @@ public final class EtcdFile {
 
     static final int DIGEST_BYTES = 32;
 
-    /** The revision, an underscore, and the place within the revision. A deletion has a {@code t} behind them. */
+    /**
+     * The length of a row's key: the revision, an underscore, and the index within the revision. A deletion has a
+     * {@code t} after them.
+     */
     private static final int REVISION_BYTES = 17;
 
-    /** A file without a digest is a multiple of this. */
+    /** The size of a file without a digest is a multiple of this. */
     private static final int SECTOR_BYTES = 512;
 
     private static final int MAX_ACCOUNT_BYTES = 32 << 20;
 
-    /** What a permission, or a user's role, takes in memory beside its bytes. A store counts more. */
+    /** The memory overhead of a permission, or of a user's role. A store counts more. */
     private static final int FIELD_BYTES = 64;
 
     private static final int MAX_ALARMS = 100;
@@ -65,7 +69,7 @@ public final class EtcdFile {
     private final FileChannel file;
     private final BoltReader bolt;
 
-    /** Receives what a file has. */
+    /** Receives the rows of a file. */
     public interface Visitor<T> {
         void visit(T row) throws IOException;
     }
@@ -88,7 +92,7 @@ public final class EtcdFile {
         }
     }
 
-    /** Whether a file with these first 8 KiB is meant to be one; it may be corrupt. */
+    /** Whether these first 8 KiB look like those of an etcd file; it may still be corrupt. */
     public static boolean isOne(byte[] head) {
         return BoltReader.isOne(head);
     }
@@ -101,7 +105,7 @@ public final class EtcdFile {
                 .array();
     }
 
-    /** Whether it is a snapshot. Without a digest, corruption within a value cannot be noticed. */
+    /** Whether the file has a digest, as a snapshot does. Without one, corruption within a value cannot be detected. */
     public boolean hasDigest() throws IOException {
         return hasDigest(file);
     }
@@ -137,13 +141,16 @@ public final class EtcdFile {
     }
 
     /**
-     * What a file has.
+     * A summary of a file's content.
      *
-     * @param keys empty if etcd was in the middle of a compaction: only a store of all keys tells then
+     * @param keys empty if etcd was in the middle of a compaction, when counting them would require storing all keys
      */
     public record Summary(long revision, OptionalLong keys, long leases, int users, int roles, boolean authEnabled) {}
 
-    /** Reads all rows. A compaction leaves one version of each key, and each later one tells whether it makes or deletes a key. */
+    /**
+     * Reads all rows. A compaction leaves one version of each key, and each later version shows whether it creates or
+     * deletes a key.
+     */
     public Summary summary() throws IOException {
         long compacted = compaction(COMPACTION_ENDED);
         long[] keysAndLeases = {0, 0};
@@ -168,7 +175,7 @@ public final class EtcdFile {
                 accounts.getEnabled());
     }
 
-    /** 0 before the first. */
+    /** Reads a compaction revision from the meta bucket; 0 before the first compaction. */
     private long compaction(String name) throws IOException {
         long[] revision = {0};
         bolt.read(META, (key, value) -> {

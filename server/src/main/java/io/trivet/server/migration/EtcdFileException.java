@@ -2,7 +2,10 @@ package io.trivet.server.migration;
 
 import java.io.IOException;
 
-/** A file of etcd is cut or corrupt, or has what no store takes. The message continues a sentence that begins with its name. */
+/**
+ * An etcd file is truncated or corrupt, or contains what no store accepts. The message continues a sentence that begins
+ * with the file's name.
+ */
 public final class EtcdFileException extends IOException {
     private final boolean isCorrupt;
 
@@ -19,7 +22,7 @@ public final class EtcdFileException extends IOException {
         return new EtcdFileException("is corrupt: " + how, true);
     }
 
-    /** For an intact file. */
+    /** The failure of a file that is intact, but cannot be used. */
     static EtcdFileException unusable(String why) {
         return new EtcdFileException("cannot be used: " + why);
     }

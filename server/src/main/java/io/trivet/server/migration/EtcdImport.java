@@ -27,15 +27,19 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Fills an empty store from an {@link EtcdFile}, with the steps of a migration. Equal files give equal stores, as each member restores by
- * itself: no clock and no setting has a part in the steps. One thread.
+ * Fills an empty store from an {@link EtcdFile}, with the steps of a migration. Equal files give equal stores, as each
+ * member restores by itself: the steps depend on no clock and no setting. Not thread-safe.
  *
- * <p>Limits apply to the current records alone, but the file is in the order of revisions, and its keys may not fit into memory. So it is
- * read twice. The first pass replays the history, with an empty placeholder for each record that is large or has a lease. The store then
- * tells which versions are current, and the second pass checks those and replaces their placeholders.
+ * <p>Limits apply to the current records alone, but the file is in the order of revisions, and its keys may not fit
+ * into memory. So it is read twice. The first pass replays the history, with an empty placeholder for each record that
+ * is large or has a lease. The store then shows which versions are current, and the second pass checks those and
+ * replaces their placeholders.
  */
 public final class EtcdImport {
-    /** Rises whenever a file gives another store than before. Members that were restored with different versions must form no cluster. */
+    /**
+     * Must rise whenever the same file yields a different store than before. Members that were restored with different
+     * versions must not form a cluster.
+     */
     public static final int VERSION = 2;
 
     private static final long SOURCE = 1;
@@ -62,7 +66,7 @@ public final class EtcdImport {
     }
 
     /**
-     * @param revision that of the file
+     * @param revision the file's revision
      * @param progress receives how many bytes are in the store so far
      * @return warnings of what the store lacks, or may have wrong; {@link AccountWarnings} has those of users and roles
      * @throws EtcdFileException also when a current record is above the limits
@@ -108,7 +112,7 @@ public final class EtcdImport {
         return warnings;
     }
 
-    /** Their TTL restarts, as in etcd. */
+    /** Copies the leases. Their TTLs restart, as in etcd. */
     private void copyLeases(EtcdFile file) throws IOException {
         List<CopiedLease> step = new ArrayList<>();
         file.leases(lease -> {
@@ -214,7 +218,10 @@ public final class EtcdImport {
         };
     }
 
-    /** The refusal of a step names no lease, so its records are tried again for each. */
+    /**
+     * Finds a record of the lease that is full. A step's refusal names no lease, so its records are retried lease by
+     * lease.
+     */
     private CopiedRecord ofFullLease() {
         for (List<CopiedRecord> ofLease : records.stream()
                 .collect(Collectors.groupingBy(CopiedRecord::lease))

@@ -11,7 +11,10 @@ import io.trivet.etcd.KeyValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Decodes the values of an {@link EtcdFile}. A field of two bytes can become an object, so none is kept unasked. Stateless. */
+/**
+ * Decodes the values of an {@link EtcdFile}. A field of two bytes can become an object, so unknown fields are
+ * discarded. Stateless.
+ */
 final class EtcdRows {
     private EtcdRows() {}
 
@@ -46,7 +49,10 @@ final class EtcdRows {
         return row.limit() == BoltReader.MAX_VALUE_BYTES;
     }
 
-    /** Of a row that is cut, the record lacks its value and its lease, and is above {@link RecordLimits#HIGHEST}. */
+    /**
+     * Decodes a version. If the row is truncated, the record lacks its value and its lease, and is above
+     * {@link RecordLimits#HIGHEST}.
+     */
     static EtcdFile.Version version(ByteBuffer row) throws EtcdFileException {
         if (!isCut(row)) {
             KeyValue record = parse(KeyValue.parser(), row);

@@ -22,7 +22,7 @@ import java.security.MessageDigest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A store as a snapshot that etcd restores: an {@link EtcdFile} that is compacted to its revision. One thread. */
+/** A store as a snapshot that etcd restores: an {@link EtcdFile} that is compacted to its revision. Not thread-safe. */
 public final class EtcdSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdSnapshot.class);
 
@@ -54,7 +54,7 @@ public final class EtcdSnapshot {
         out.write(digest.digest());
     }
 
-    /** A restore of etcd makes the members. */
+    /** Writes the buckets. Those for members stay empty, as etcd's restore fills them. */
     private void buckets(BoltWriter file) throws IOException {
         file.bucket(EtcdFile.ALARMS, none -> {});
         file.bucket(EtcdFile.AUTH, bucket -> {
@@ -89,7 +89,7 @@ public final class EtcdSnapshot {
         file.bucket("members_removed", none -> {});
         file.bucket(EtcdFile.META, bucket -> {
             byte[] revision = EtcdFile.revisionKey(Math.max(1, store.state().revision()), 0);
-            bucket.put(name("confState"), name("{\"auto_leave\":false}")); // etcd 3.6.0 to 3.6.4 tell the version by it
+            bucket.put(name("confState"), name("{\"auto_leave\":false}")); // etcd 3.6.0 to 3.6.4 detect versions by it
             bucket.put(name("consistent_index"), number(store.state().appliedIndex()));
             bucket.put(name(EtcdFile.COMPACTION_ENDED), revision);
             bucket.put(name(EtcdFile.COMPACTION_BEGUN), revision);
@@ -117,7 +117,7 @@ public final class EtcdSnapshot {
                             .build()
                             .toByteArray());
         });
-        // etcd's tools take the last row's revision for that of the file; they write such a row too.
+        // etcd's tools take the file's revision from its last row; they write such a row too.
         if (revisionAndPlace[0] < store.state().revision()) {
             bucket.put(EtcdFile.revisionKey(store.state().revision(), 0), new byte[0]);
         }

@@ -7,16 +7,16 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.statemachine.command.CopiedRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Which records of etcd a cluster takes. */
+/** The limits within which a cluster accepts etcd's records. */
 public record RecordLimits(int maxKeyBytes, int maxValueBytes) {
-    /** Those that no configuration exceeds. */
+    /** The limits that no configuration exceeds. */
     public static final RecordLimits HIGHEST = new RecordLimits(NodeConfig.Limits.HIGHEST_KEY_BYTES, 16 << 20);
 
     public static RecordLimits of(NodeConfig.Limits limits) {
         return new RecordLimits(limits.maxKeyBytes(), limits.maxValueBytes());
     }
 
-    /** Why a record cannot come, as a sentence with its key; null if it can. */
+    /** Why a record cannot be imported, as a sentence with its key; null if it can. */
     public @Nullable String refusal(KeyValue record) {
         return refusal(record, record.getValue().size());
     }
@@ -45,7 +45,7 @@ public record RecordLimits(int maxKeyBytes, int maxValueBytes) {
         return "the key " + quoted(record.getKey());
     }
 
-    /** The beginning of a key or a name, without the characters that would act on a terminal. */
+    /** Quotes the beginning of a key or a name, without control characters, which would act on a terminal. */
     static String quoted(ByteString text) {
         ByteString beginning = text.substring(0, Math.min(text.size(), HIGHEST.maxKeyBytes));
         return printable(KeyText.quoted(beginning.toByteArray()));
@@ -56,9 +56,9 @@ public record RecordLimits(int maxKeyBytes, int maxValueBytes) {
     }
 
     /**
-     * A record, or with version 0 its deletion, as the log has it.
+     * Converts a record, or with version 0 its deletion, to its form in the log.
      *
-     * @throws IllegalArgumentException when it cannot come
+     * @throws IllegalArgumentException when it cannot be imported
      */
     public CopiedRecord copied(KeyValue record) {
         String refusal = refusal(record);

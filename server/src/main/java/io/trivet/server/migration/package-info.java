@@ -1,4 +1,4 @@
-/** What etcd has, in our terms and back: its file, its records and its accounts. Knows neither HTTP nor Raft. */
+/** Converts etcd's file, records and accounts to and from Trivet's. Knows neither HTTP nor Raft. */
 @NullMarked
 package io.trivet.server.migration;
 

@@ -4,10 +4,10 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that is wrong now.
+ * An active alert.
  *
  * @param name of its rule in {@code conf/alerts.yaml}
- * @param isFiring whether it has lasted as long as its rule demands; Prometheus calls it pending before
+ * @param isFiring whether it has lasted as long as its rule demands; until then, Prometheus calls it pending
  * @param since when this node first saw it
  * @param member the id of the node that it is about; null if it is about the whole cluster
  * @param title the heading of the section in {@code docs/troubleshooting.md} that says what to do
@@ -23,7 +23,7 @@ public record Alert(
         String section,
         String summary) {
 
-    /** The worse one comes first. */
+    /** The most severe comes first. */
     public enum Severity {
         CRITICAL,
         WARNING

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param condition gives a sample for each alert
  * @param patience how long the condition must hold before the alert fires
  * @param title the heading of the section in {@code docs/troubleshooting.md} that says what to do
- * @param summary a template of Prometheus, in which only what {@link #describe} knows may stand
+ * @param summary a Prometheus template, limited to the placeholders that {@link #describe} supports
  * @param runbook the page of the manual that has the same heading, and all the steps
  */
 record AlertRule(

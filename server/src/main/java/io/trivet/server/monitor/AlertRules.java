@@ -20,7 +20,10 @@ final class AlertRules {
     private static final String SLOW = "Everything is slow";
     private static final String AUDIT = "The audit log fails";
 
-    /** A node that starts refuses all requests before it looks for their route, those of the web page too. */
+    /**
+     * Requests that reached a route. A starting node refuses all requests before routing them, including those of the
+     * web page.
+     */
     private static final Selector ROUTED = Selectors.OF_CLIENTS.whereNot("route", "none");
 
     static final List<AlertRule> ALL = List.of(
@@ -124,7 +127,7 @@ final class AlertRules {
                     ZERO,
                     "Replicas differ",
                     "The data of {{ $labels.instance }} differs from that of another member, and nothing proves which is right"),
-            // Lasts over a weekend.
+            // Stays active over a weekend.
             new AlertRule(
                     "TrivetNodeRepaired",
                     WARNING,
@@ -132,7 +135,7 @@ final class AlertRules {
                     ZERO,
                     "A node has repaired itself",
                     "{{ $labels.instance }} found damage ({{ $labels.damage }}), and repaired it {{ $value | humanizeDuration }} ago"),
-            // A new cluster has the rule's patience to make its first backup.
+            // A new cluster has the rule's duration to make its first backup.
             new AlertRule(
                     "TrivetBackupMissing",
                     WARNING,
@@ -143,7 +146,7 @@ final class AlertRules {
                     ofMinutes(75),
                     "There is no new backup",
                     "No node knows of a backup from the last hour, although one is due every hour"),
-            // The member with the newest report may restart, and gets another within the rule's patience.
+            // The member with the newest report may restart, and gets another before the alert fires.
             new AlertRule(
                     "TrivetArchiveBehind",
                     WARNING,
@@ -216,7 +219,7 @@ final class AlertRules {
         return Quantity.of(new Measure(kind, selector, window));
     }
 
-    /** Answers a second with these statuses. */
+    /** Responses per second with these statuses. */
     private static Quantity answers(Selector requests, String statuses) {
         return over(ofMinutes(1), Kind.FREQUENCY, requests.where("status", statuses));
     }

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Evaluates the {@link AlertRules}, and remembers since when each condition holds. Not thread-safe. */
+/** Evaluates the {@link AlertRules}, and remembers since when each condition has held. Not thread-safe. */
 final class Alerts {
     private Map<Subject, Start> active = Map.of();
 
@@ -16,7 +16,7 @@ final class Alerts {
 
     private record Start(Instant time, long nanoTime) {}
 
-    /** The alerts at this moment, the worst first. */
+    /** The current alerts, the most severe first. */
     List<Alert> evaluate(Observation now, History history) {
         Map<Subject, Start> stillActive = new HashMap<>();
         List<Alert> alerts = new ArrayList<>();

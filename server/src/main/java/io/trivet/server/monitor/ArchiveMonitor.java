@@ -42,7 +42,7 @@ public final class ArchiveMonitor implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * @param incarnation the id of this node's formation
+     * @param incarnation the id of this node's cluster incarnation
      * @param raft the directory of the note
      */
     public ArchiveMonitor(Scheduler scheduler, InstantSource clock, String incarnation, Path raft, Metrics metrics) {
@@ -83,11 +83,12 @@ public final class ArchiveMonitor implements AutoCloseable {
     }
 
     /**
-     * Takes a report, unless it is about another incarnation of the cluster. The future never fails. It waits for the disk only if the
-     * archive is new, or has become complete.
+     * Accepts a report, unless it is about another incarnation of the cluster. The future never fails. It waits for the
+     * disk only if the archive is new, or has become complete.
      *
      * @param timeline null if the archiver names none
-     * @param age every write that was acknowledged until so long ago can be restored; null if the archiver cannot vouch for that
+     * @param age every write that was acknowledged at least this long ago can be restored; null if the archiver cannot
+     *     vouch for that
      */
     public CompletableFuture<Void> report(String archived, @Nullable String timeline, @Nullable Duration age) {
         if (archived.equals(incarnation)) {
@@ -105,7 +106,7 @@ public final class ArchiveMonitor implements AutoCloseable {
         return progress.timeline();
     }
 
-    /** Forgets the archive. That is on disk when the future completes. */
+    /** Clears what this node knows of the archive. That is on disk when the future completes. */
     public CompletableFuture<Void> forget() {
         return CompletableFuture.runAsync(this::delete, thread);
     }
@@ -124,7 +125,7 @@ public final class ArchiveMonitor implements AutoCloseable {
         progress.forget();
     }
 
-    /** After a failure, as on a full disk, the next call tries again. */
+    /** Writes the note if it has changed. After a failure, as on a full disk, the next call retries. */
     private synchronized void save() {
         State state = progress.state();
         String timeline = progress.timeline();
@@ -157,7 +158,7 @@ public final class ArchiveMonitor implements AutoCloseable {
         return clock.instant().minusNanos(scheduler.nanoTime() - state.nanoTime());
     }
 
-    /** Nothing is written afterwards, as a repair may replace the directory. */
+    /** Stops all writes of the note, as a repair may replace the directory afterwards. */
     @Override
     public synchronized void close() {
         isClosed = true;

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The best recent report counts, so a healthy archiver outweighs a failing one.
- *   <li>Without recent reports, the last one stays and ages, or the cluster's status replaces it. So a new member knows of the archive
- *       although no archiver knows of that member.
+ *   <li>Without recent reports, the last one stays and ages, or the cluster's status replaces it. So a new member knows
+ *       of the archive although no archiver reports to it.
  *   <li>A report without an age counts from when the archive was last complete. So restarts of the archiver neither fire nor reset the alert.
  * </ol>
  */
@@ -39,7 +39,7 @@ final class ArchiveProgress {
 
     private @Nullable State last;
 
-    /** The latest moment of any state since the archive is known. */
+    /** The latest time of any state since the archive became known. */
     private long latest;
 
     private @Nullable Long reportedAt;
@@ -51,7 +51,7 @@ final class ArchiveProgress {
         this.scheduler = scheduler;
     }
 
-    /** Null without an archive. */
+    /** Returns null without an archive. */
     synchronized @Nullable State state() {
         recent.headMap((scheduler.nanoTime() - RECENT.toNanos()) / SECOND, true).clear();
         return recent.isEmpty() ? last : new State(true, Collections.max(recent.values()));
@@ -85,14 +85,17 @@ final class ArchiveProgress {
         }
     }
 
-    /** Takes what the disk or the members say, unless an archiver or an operator has said something newer here. */
+    /**
+     * Adopts the state from the disk or from other members, unless this node has newer word from an archiver or an
+     * operator.
+     */
     synchronized void adopt(boolean isComplete, Duration age) {
         long now = scheduler.nanoTime();
         State state = new State(isComplete, now - age.toNanos());
         boolean hasArchiver = reportedAt != null && now - reportedAt < RECENT.toNanos();
         boolean isForgotten =
                 forgottenAt != null && state.nanoTime() - forgottenAt <= ArchiveStatus.MAX_AHEAD.toNanos();
-        // The cluster's status may be this node's own, whose rounding must not add up.
+        // The cluster's status may be this node's own, and its rounding errors must not accumulate.
         if (!hasArchiver && (last != null || !isForgotten) && state.differs(last, ArchiveStatus.PRECISION)) {
             set(state);
         }

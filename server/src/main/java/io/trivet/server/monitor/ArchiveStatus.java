@@ -19,7 +19,7 @@ public record ArchiveStatus(@Nullable Instant complete, Duration age) {
     /** A member whose time is further in the future is ignored, as its clock would silence the alert. */
     static final Duration MAX_AHEAD = Duration.ofMinutes(1);
 
-    /** Times that are closer may stem from the same report. Then "not complete" is the later word. */
+    /** Times that are closer than this may stem from the same report. "Not complete" then wins. */
     static final Duration PRECISION = Duration.ofSeconds(1);
 
     /** The {@link #age} in seconds. */
@@ -33,7 +33,7 @@ public record ArchiveStatus(@Nullable Instant complete, Duration age) {
         }
     }
 
-    /** Null if no member knows of an archive. */
+    /** Combines the members' gauges; null if no member knows of an archive. */
     static @Nullable ArchiveStatus of(Instant now, List<Gauges> members) {
         long limit = now.plus(MAX_AHEAD).toEpochMilli();
         long latest = 0;
@@ -53,7 +53,7 @@ public record ArchiveStatus(@Nullable Instant complete, Duration age) {
         return new ArchiveStatus(latest - incomplete > PRECISION.toMillis() ? time : null, age(time, now));
     }
 
-    /** Zero if the time is from a clock that is ahead. */
+    /** The age of a time; zero if it is from a clock that is ahead. */
     static Duration age(Instant time, Instant now) {
         return time.isAfter(now) ? Duration.ZERO : Duration.between(time, now);
     }

@@ -6,23 +6,25 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import java.time.Duration;
 import java.util.List;
 
-/** What the {@link History} has of each member at each point. The API has the same names in lower case. */
+/**
+ * The values that the {@link History} records for each member at each point. The API has the same names in lower case.
+ */
 public enum Figure {
     REQUESTS_PER_SECOND(recent(Kind.FREQUENCY, Selectors.OF_CLIENTS)),
     READ_SECONDS(recent(Kind.PERCENTILE, Selectors.READS)),
     WRITE_SECONDS(recent(Kind.PERCENTILE, Selectors.WRITES)),
     SYNC_SECONDS(recent(Kind.PERCENTILE, Selectors.SYNCS)),
     SYNCS_PER_SECOND(recent(Kind.FREQUENCY, Selectors.SYNCS)),
-    /** Only Linux tells the resident memory. */
+    /** Only Linux reports the resident memory. */
     MEMORY_BYTES(Measure.gauge("process.resident.memory.bytes"), Measure.gauge("jvm.memory.committed")),
     FREE_BYTES(Measure.gauge("trivet.disk.free.bytes")),
-    /** The status has it, also for a member that does not answer. */
+    /** Taken from the cluster's status, so it is also known for an unreachable member. */
     BEHIND_SECONDS;
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of
     private final List<Measure> measures;
 
-    /** @param measures the first one that a member has counts */
+    /** @param measures alternatives; the first one that a member reports is used */
     Figure(Measure... measures) {
         this.measures = List.of(measures);
     }
@@ -35,7 +37,7 @@ public enum Figure {
         return measures;
     }
 
-    /** NaN if there is no figure, such as for a member that has not reported at this very moment. */
+    /** Returns NaN if there is no figure, such as for a member that has not reported in this round. */
     double of(Observation now, MemberView member) {
         if (this == BEHIND_SECONDS) {
             return now.behindSeconds(member);

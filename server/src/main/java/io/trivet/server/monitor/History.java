@@ -33,7 +33,7 @@ public final class History {
     /** @param time when this node noticed it */
     public record LeaderChange(Instant time, String leader, long term) {}
 
-    /** One member at one point. */
+    /** The figures of one member at one point. */
     public static final class Figures {
         private final boolean hasAnswered;
         private final float[] values = new float[FIGURES.size()];
@@ -49,7 +49,7 @@ public final class History {
             return hasAnswered;
         }
 
-        /** NaN if there is none. */
+        /** Returns NaN if the figure is missing. */
         public float get(Figure figure) {
             return values[FIGURES.indexOf(figure)];
         }
@@ -75,7 +75,10 @@ public final class History {
         }
     }
 
-    /** Also drops what is later, so that times rise after the clock was set back. */
+    /**
+     * Appends an item and drops expired ones. Also drops later ones, so that times stay ordered after the clock was set
+     * back.
+     */
     private static <T> void append(Deque<T> all, T next, Function<T, Instant> time) {
         Instant now = time.apply(next);
         all.removeIf(old -> time.apply(old).isAfter(now) || time.apply(old).isBefore(now.minus(LENGTH)));

@@ -5,8 +5,8 @@ import io.trivet.server.metrics.Selector;
 import java.time.Duration;
 
 /**
- * A number that is derived from the metrics of one member. Each kind has its PromQL beside its arithmetic, so that a node and
- * Prometheus find the same.
+ * A number that is derived from the metrics of one member. Each kind has its PromQL beside its arithmetic, so that a
+ * node and Prometheus get the same result.
  *
  * @param window how far it looks back; zero for a gauge, and for the time between the last two reports
  */
@@ -17,9 +17,9 @@ record Measure(Kind kind, Selector selector, Duration window) {
         GAUGE,
         /** The growth of a counter. */
         INCREASE,
-        /** The growth of a counter in a second. */
+        /** The growth of a counter per second. */
         RATE,
-        /** The events of a histogram in a second. */
+        /** The events of a histogram per second. */
         FREQUENCY,
         /** The 99th percentile of a histogram. */
         PERCENTILE
@@ -46,13 +46,13 @@ record Measure(Kind kind, Selector selector, Duration window) {
         };
     }
 
-    /** A duration in the largest unit of which it is a multiple. */
+    /** Formats a duration in the largest unit of which it is a multiple. */
     static String promql(Duration time) {
         long seconds = time.toSeconds();
         return seconds % 3600 == 0 ? seconds / 3600 + "h" : seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
     }
 
-    /** NaN if there is no such number. */
+    /** Computes the measure for a member; NaN if it has no value. */
     double of(MemberMetrics member, long now) {
         double[] growth = member.growth(this, now);
         double count = growth.length == 0 ? 0 : growth[growth.length - 1];

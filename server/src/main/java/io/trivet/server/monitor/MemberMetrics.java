@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * {@link io.trivet.server.concurrent.Scheduler#nanoTime} on this node. Not thread-safe.
  */
 final class MemberMetrics {
-    /** A gauge outlasts two reports that do not come, so that its alert does not begin anew. */
+    /** A gauge survives two missed reports, so that its alert does not restart. */
     private static final long STALE_NANOS = History.INTERVAL.multipliedBy(3).toNanos();
 
     private static final double[] NOTHING = {};
@@ -32,7 +32,7 @@ final class MemberMetrics {
     @SuppressWarnings("ArrayRecordComponent") // it is never compared
     private record Growth(long time, double[] amounts) {}
 
-    /** @param measures all that will be asked of this */
+    /** @param measures all measures that will be queried */
     MemberMetrics(List<Measure> measures) {
         this.measures = measures;
     }
@@ -54,7 +54,10 @@ final class MemberMetrics {
         time = now;
     }
 
-    /** After a long silence it is unknown when the counters have grown, so that is no reason for an alert. */
+    /**
+     * Whether a measure's window spans the time between the last two reports. After a longer gap it is unknown when the
+     * counters grew, so their growth must not raise an alert.
+     */
     private boolean coversLastReport(Measure measure) {
         return seconds <= seconds(measure);
     }
@@ -74,7 +77,9 @@ final class MemberMetrics {
         }
     }
 
-    /** By how much a counter, or each bucket of a histogram, has grown in a measure's window; empty if by nothing. */
+    /**
+     * By how much a counter, or each bucket of a histogram, has grown in a measure's window; empty if it has not grown.
+     */
     double[] growth(Measure measure, long now) {
         double[] sum = NOTHING;
         for (Growth growth : growths.getOrDefault(measure, new ArrayDeque<>())) {
@@ -93,14 +98,14 @@ final class MemberMetrics {
         return measure.window().isZero() ? seconds : (double) measure.window().toSeconds();
     }
 
-    /** NaN if the member lacks the gauge, or has not reported for a while. */
+    /** The gauge's last value; NaN if the member lacks it, or has not reported for a while. */
     double gauge(Selector selector, long now) {
         return last == null || now - time > STALE_NANOS
                 ? Double.NaN
                 : first(last.metrics().getOrDefault(selector.toString(), NOTHING));
     }
 
-    /** The most that a gauge has been in any report; NaN before the first. */
+    /** The highest value of a gauge in any report; NaN before the first. */
     double highest(Selector selector) {
         return highest.getOrDefault(selector.toString(), Double.NaN);
     }
@@ -113,7 +118,7 @@ final class MemberMetrics {
         return last;
     }
 
-    /** When the last report came. */
+    /** When the last report arrived. */
     long time() {
         return time;
     }

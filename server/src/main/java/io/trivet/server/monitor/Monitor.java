@@ -34,9 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks all members for their metrics every {@link History#INTERVAL}, as Prometheus would. So each node has the last hour and the alerts
- * of the whole cluster, also of a member that is down now, and a request for them costs the other members nothing. All of it is
- * in memory only. Thread-safe; meters are read on a thread of its own, and no method blocks for long.
+ * Scrapes the metrics of all members every {@link History#INTERVAL}, as Prometheus would. So each node has the last
+ * hour and the alerts of the whole cluster, including a member that is down now, and a request for them costs the other
+ * members nothing. All of it is in memory only. Thread-safe; meters are read on a dedicated thread, and no method
+ * blocks for long.
  */
 public final class Monitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
@@ -59,16 +60,16 @@ public final class Monitor implements AutoCloseable {
     private final History history = new History();
     private Map<String, MemberMetrics> members = Map.of();
 
-    /** @param members the ids of those that the cluster has now */
+    /** @param members the ids of the current members */
     public record Past(Instant now, List<String> members, List<Point> points, List<LeaderChange> leaders) {}
 
-    /** @param load a member's answer to {@code GET /v1/load}, which must not be changed */
+    /** @param load a member's response to {@code GET /v1/load}, which must not be changed */
     public record Load(Instant time, ObjectNode load) {}
 
     /**
      * @param self the id of this node
      * @param started when the meters began to count, by {@link Scheduler#nanoTime}
-     * @param load gives this node's answer to {@code GET /v1/load}
+     * @param load supplies this node's response to {@code GET /v1/load}
      */
     public Monitor(
             Scheduler scheduler,
@@ -97,7 +98,7 @@ public final class Monitor implements AutoCloseable {
                         .exceptionally(Monitor::log));
     }
 
-    /** The thread rejects its tasks once the monitor is closed. */
+    /** Logs a failure, except the rejection of a task after the monitor was closed. */
     private static @Nullable Void log(Throwable failure) {
         if (!(Threads.unwrap(failure) instanceof RejectedExecutionException)) {
             LOG.error("the metrics of the members were not recorded", failure);
@@ -112,7 +113,7 @@ public final class Monitor implements AutoCloseable {
         return new Report(Duration.ofNanos(scheduler.nanoTime() - started).toMillis(), values, load.get());
     }
 
-    /** A member that gives no report has a gap in its figures. */
+    /** Collects and records the reports. A member that sends none has a gap in its figures. */
     private CompletableFuture<Void> collect(ClusterStatus status) {
         Map<String, byte[]> reports = new HashMap<>(Map.of(self, report().encode()));
         List<NodeConfig.Member> others = status.members().stream()
@@ -152,7 +153,7 @@ public final class Monitor implements AutoCloseable {
         alerts.evaluate(now, history);
     }
 
-    /** What is wrong, by a status that was asked for just now and by the last reports. The worst comes first. */
+    /** Evaluates the alerts against a fresh status and the last reports. The most severe comes first. */
     public synchronized List<Alert> alerts(ClusterStatus status) {
         return alerts.evaluate(observe(status), history);
     }
@@ -169,7 +170,9 @@ public final class Monitor implements AutoCloseable {
         return now;
     }
 
-    /** By this node's gauges now, and by the last reports of the other members. Null if no archiver is known. */
+    /**
+     * The archive's status, from this node's gauges and the other members' last reports. Null if no archiver is known.
+     */
     public synchronized @Nullable ArchiveStatus archive() {
         List<Gauges> all = new ArrayList<>();
         all.add(Gauges.of(
@@ -186,7 +189,7 @@ public final class Monitor implements AutoCloseable {
         return clock.instant().truncatedTo(ChronoUnit.MILLIS);
     }
 
-    /** The last hour, as far as it is after a time. */
+    /** The part of the last hour that is after a time. */
     public synchronized Past past(Instant after) {
         Instant now = now();
         Instant oldest = now.minus(History.LENGTH);
@@ -194,7 +197,7 @@ public final class Monitor implements AutoCloseable {
         return new Past(now, List.copyOf(members.keySet()), history.pointsAfter(from), history.leadersAfter(from));
     }
 
-    /** The load of this node now, and then what each other member has reported last. */
+    /** This node's current load, followed by the last one that each other member has reported. */
     public synchronized List<Load> loads() {
         Instant now = now();
         List<Load> loads = new ArrayList<>(List.of(new Load(now, load.get())));

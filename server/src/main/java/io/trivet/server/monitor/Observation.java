@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What this node knows of the cluster at one moment. Alerts and the history are made from it.
+ * What this node knows of the cluster at one moment. Alerts and the history are derived from it.
  *
  * @param nanoTime the moment by {@link io.trivet.server.concurrent.Scheduler#nanoTime}
  * @param metrics has each member of the status
@@ -25,12 +25,12 @@ record Observation(Instant time, long nanoTime, ClusterStatus status, Map<String
         return member.status().role() != Role.UNREACHABLE;
     }
 
-    /** Whether a member answers, and knows the request for a {@link Report}. */
+    /** Whether a member is reachable, and supports the request for a {@link Report}. */
     static boolean reports(MemberView member) {
         return member.status().level() >= Level.FIFTH_RELEASE;
     }
 
-    /** NaN if it is unknown. */
+    /** How many seconds a member is behind; NaN if unknown. */
     double behindSeconds(MemberView member) {
         Duration behind = status.behind(member);
         return behind == null ? Double.NaN : behind.toMillis() / 1000.0;

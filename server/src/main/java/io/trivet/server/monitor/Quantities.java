@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The quantities that are no plain {@link Measure}. Most come from the members' status, which is newer than their reports, and
- * which members of all releases give.
+ * The quantities that are not a plain {@link Measure}. Most come from the members' status, which is newer than their
+ * reports, and which members of all releases provide.
  */
 final class Quantities {
     static final Quantity LEADERS = Quantity.ofCluster("sum(trivet_raft_leading)", (now, history) -> leaders(now));
@@ -32,7 +32,9 @@ final class Quantities {
     static final Quantity LAG = Quantity.ofMembers(
             "max by (member) (trivet_raft_lag)", Observation::answers, (now, member) -> (double) member.lag());
 
-    /** A member of an earlier release tells no figure, which is no reason for an alert. */
+    /**
+     * How far each member is behind. A member of an earlier release reports no figure, which must not raise an alert.
+     */
     static final Quantity BEHIND = Quantity.ofMembers(
             "trivet_raft_behind_seconds",
             member -> true,
@@ -61,17 +63,17 @@ final class Quantities {
 
     private static final Measure LAST_BACKUP = Measure.gauge("trivet.backup.last.timestamp.seconds");
 
-    /** A node tells 0 until it has given its first backup. */
+    /** The age of the newest backup. A node reports 0 as its time until it has served its first backup. */
     static final Quantity BACKUP_AGE = Quantity.ofCluster(
                     "time() - max(max_over_time(" + LAST_BACKUP.promql() + "[1d]))", (now, history) -> backupAge(now))
             .needing(LAST_BACKUP);
 
-    /** NaN without a report of an archiver. */
+    /** The archive's age; NaN until an archiver has reported. */
     static final Quantity ARCHIVE_AGE = Quantity.ofCluster(
                     ArchiveStatus.AGE_PROMQL, (now, history) -> archiveAge(now, true))
             .needing(ArchiveStatus.COMPLETE, ArchiveStatus.FIRST_REPORT);
 
-    /** An archive that is not complete has no such age. */
+    /** The archive's age if it is complete; otherwise NaN. */
     static final Quantity COMPLETE_ARCHIVE_AGE = Quantity.ofCluster(
                     "time() - max(" + ArchiveStatus.COMPLETE.promql() + " > 0)",
                     (now, history) -> archiveAge(now, false))
@@ -79,7 +81,7 @@ final class Quantities {
 
     private static final String CERTIFICATE = "trivet.tls.certificate.expiry.timestamp.seconds";
 
-    /** By the name of the listener. */
+    /** The certificates' expiry times, by listener. */
     private static final SortedMap<String, Measure> EXPIRIES =
             new TreeMap<>(Map.of("http", certificateExpiry("http"), "raft", certificateExpiry("raft")));
 
@@ -90,7 +92,7 @@ final class Quantities {
 
     private Quantities() {}
 
-    /** A term has one leader at most. */
+    /** Counts leader changes as changes of the term, which has one leader at most. */
     static Quantity leaderChanges(Duration window) {
         return Quantity.ofCluster(
                 "changes(max(trivet_raft_term)[" + Measure.promql(window) + ":" + Measure.promql(History.INTERVAL)
@@ -98,7 +100,7 @@ final class Quantities {
                 (now, history) -> history.leadersAfter(now.time().minus(window)).size());
     }
 
-    /** A leader that only this node does not reach counts, as the other members name it. */
+    /** Counts the leaders, including one that only this node cannot reach, as the other members name it. */
     private static double leaders(Observation now) {
         long answering = now.status().members().stream()
                 .filter(member -> member.status().role() == Role.LEADER)
@@ -110,7 +112,7 @@ final class Quantities {
         return Observation.answers(member) && !Observation.reports(member);
     }
 
-    /** NaN while a member of an earlier release may give the backups. */
+    /** Returns NaN while a member of an earlier release may be serving the backups. */
     private static double backupAge(Observation now) {
         if (now.status().members().stream().anyMatch(Quantities::isOfEarlierRelease)) {
             return Double.NaN;

@@ -10,8 +10,8 @@ import java.util.function.ToDoubleBiFunction;
 import java.util.stream.Stream;
 
 /**
- * An expression of PromQL, and how a node finds its result itself. A comparison keeps the samples for which it holds, as in
- * PromQL.
+ * A PromQL expression, and the function with which a node evaluates it itself. A comparison keeps the samples for which
+ * it holds, as in PromQL.
  *
  * @param measures what it needs of the members' metrics
  */
@@ -28,7 +28,7 @@ record Quantity(String promql, List<Measure> measures, BiFunction<Observation, H
         return each.needing(measure);
     }
 
-    /** One sample for each of some members. */
+    /** One sample for each member that matches. */
     static Quantity ofMembers(
             String promql, Predicate<MemberView> which, ToDoubleBiFunction<Observation, MemberView> value) {
         return new Quantity(
@@ -79,7 +79,7 @@ record Quantity(String promql, List<Measure> measures, BiFunction<Observation, H
                 value -> value > limit || Double.isNaN(value));
     }
 
-    /** Drops all samples while another quantity has one. Both are of the whole cluster. */
+    /** Drops all samples while another quantity has one. Both are cluster-wide. */
     Quantity unless(Quantity other) {
         return new Quantity(
                 promql + " unless " + other.promql,

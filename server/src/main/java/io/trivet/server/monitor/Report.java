@@ -8,11 +8,11 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 
 /**
- * What a member tells the monitors of all members. It travels as JSON, so a later release may add to it.
+ * What a member sends to the monitors of all members. It travels as JSON, so a later release may add to it.
  *
- * @param uptimeMillis for how long its counters have counted
- * @param metrics what {@link io.trivet.server.metrics.Metrics#read} gives, by the text of the selector
- * @param load its answer to {@code GET /v1/load}
+ * @param uptimeMillis how long its counters have been running
+ * @param metrics what {@link io.trivet.server.metrics.Metrics#read} returns, by the text of the selector
+ * @param load its response to {@code GET /v1/load}
  */
 record Report(long uptimeMillis, Map<String, double[]> metrics, ObjectNode load) {
     private static final ObjectMapper JSON = new ObjectMapper()

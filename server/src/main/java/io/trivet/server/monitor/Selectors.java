@@ -7,16 +7,19 @@ final class Selectors {
     private static final Selector REQUESTS = Selector.of("trivet.http.request");
     private static final String KEYS = "/v1/kv|/v1/kv/[{]key}";
 
-    /** Without the requests of probes, Prometheus, {@code trivet status}, {@code trivet usage} and the web page's charts. */
+    /**
+     * Client requests, excluding those of probes, Prometheus, {@code trivet status}, {@code trivet usage} and the web
+     * page's charts.
+     */
     static final Selector OF_CLIENTS =
             REQUESTS.whereNot("route", "/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load|/v1/usage");
 
-    /** Without the reads that wait for a change. */
+    /** Reads, excluding those that wait for a change. */
     static final Selector READS = REQUESTS.where("route", KEYS)
             .where("method", "GET|HEAD")
             .or(REQUESTS.where("route", "/get|/etcdserverpb.KV/Range|/v3/kv/range"));
 
-    /** Without the requests that wait for a lock. */
+    /** Writes, excluding the requests that wait for a lock. */
     static final Selector WRITES = REQUESTS.where("route", KEYS + "|/set|/v1/txn|/v1/leases.*")
             .where("method", "PUT|POST|DELETE")
             .or(REQUESTS.where("route", "/etcdserverpb.KV/(Put|Txn|DeleteRange)|/v3/kv/(put|txn|deleterange)"));

@@ -1,4 +1,4 @@
-/** What a node knows of all members without Prometheus: the last hour of their figures, and the alerts. */
+/** Monitoring without Prometheus: the last hour of all members' figures, and the alerts. */
 @NullMarked
 package io.trivet.server.monitor;
 
