@@ -26,14 +26,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** {@link Json} for what operators ask. */
+/** Converts the JSON of the calls for operators, as {@link Json} does for the rest. */
 final class AdminJson {
     private AdminJson() {}
 
     static boolean hasLeader(Answer status) {
         try {
             return Json.body(status).path("leader").isTextual();
-        } catch (TrivetException e) { // what answers is no node
+        } catch (TrivetException e) { // the server is not a Trivet node
             return false;
         }
     }

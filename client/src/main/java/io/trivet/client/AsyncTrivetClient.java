@@ -66,10 +66,10 @@ public final class AsyncTrivetClient {
     private static final String TEXT = "text/plain; charset=utf-8";
     private static final String BYTES = "application/octet-stream";
 
-    /** A node ends a scan of its store after 60 s at the latest. */
+    /** A node aborts a scan of its store after 60 s at the latest. */
     private static final Duration SCAN = Duration.ofSeconds(65);
 
-    /** In this time a node computes the digests of a very large store. */
+    /** Enough time for a node to compute the digests of a very large store. */
     private static final Duration DIGESTS = Duration.ofMinutes(10);
 
     private final Transport transport;
@@ -84,9 +84,9 @@ public final class AsyncTrivetClient {
     }
 
     /**
-     * Every call begins here.
+     * Starts a call. All calls go through this method.
      *
-     * @param discard releases a result that its caller has given up
+     * @param discard releases a result that its caller no longer waits for
      */
     private <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> call, Consumer<T> discard) {
         if (callbacks == null) {
@@ -373,7 +373,7 @@ public final class AsyncTrivetClient {
         return exchange(call, answer -> wasThere(answer, "lease_not_found"));
     }
 
-    /** @param otherwise the code that says that there was nothing to end or renew */
+    /** @param otherwise the error code that says that there was nothing to revoke or renew */
     private static boolean wasThere(Answer answer, String otherwise) {
         return !answer.code().equals(otherwise) && done(answer).status() > 0;
     }
@@ -498,7 +498,7 @@ public final class AsyncTrivetClient {
         return takeover(new Call(Kind.REPEATABLE_WRITE, "POST", TAKEOVER, timeout).body(Json.bytes(body)));
     }
 
-    /** The node waits for the members that are silent, so one attempt gets the whole timeout. */
+    /** Sends a takeover call. The node waits for unresponsive members, so one attempt gets the whole timeout. */
     private CompletableFuture<Takeover> takeover(Call call) {
         return send(call.preparedIn(timeout).withoutTimeoutParameter(), AdminJson::takeover);
     }
@@ -545,7 +545,9 @@ public final class AsyncTrivetClient {
         return send(call, AdminJson::logLevels);
     }
 
-    /** These have no idempotency keys, so they are repeated only if they have certainly not been done. */
+    /**
+     * Sends a change of the cluster. It has no idempotency key, so it is retried only if it was certainly not applied.
+     */
     private CompletableFuture<Void> change(String method, String path, @Nullable ObjectNode body) {
         Call call = new Call(Kind.WRITE, method, path, timeout);
         return sendChange(body == null ? call : call.body(Json.bytes(body)));
@@ -672,7 +674,7 @@ public final class AsyncTrivetClient {
         return download("the backup", asked, answer -> out, patience, result);
     }
 
-    /** A body may take any time, unless the node is silent for too long. */
+    /** Streams a response's body. That may take any time, unless the node is silent for too long. */
     private <T> CompletableFuture<T> download(
             String what,
             Call call,

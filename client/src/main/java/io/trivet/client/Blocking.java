@@ -48,7 +48,10 @@ final class Blocking {
         return new IllegalStateException(cause);
     }
 
-    /** Waits for the work of a {@code close()}, also on an interrupted thread. The work goes on by itself after a failure or the timeout. */
+    /**
+     * Waits for the work of a {@code close()}, even on an interrupted thread. The work continues in the background
+     * after a failure or the timeout.
+     */
     static void close(Future<?> work, Duration timeout) {
         long end = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
         boolean wasInterrupted = false;

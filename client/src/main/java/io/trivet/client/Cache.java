@@ -189,7 +189,7 @@ public final class Cache implements AutoCloseable {
                 + records.revision() + ", before it had " + revision);
     }
 
-    /** Completes with false after the timeout, or when the cache is closed. */
+    /** Waits for a revision. Completes with false after the timeout, or when the cache is closed. */
     private CompletableFuture<Boolean> reach(long revision, Duration probeDelay, Duration timeout) {
         CompletableFuture<Void> reached = feed.reach(revision, probeDelay);
         CompletableFuture<Boolean> wait = reached.handle((done, cancelled) -> cancelled == null);
@@ -203,7 +203,10 @@ public final class Cache implements AutoCloseable {
         return wait;
     }
 
-    /** A linearizable read is never below a revision that was known before it, unless another cluster has the addresses now. */
+    /**
+     * Reads the cluster's revision. A linearizable read is never below a revision that was known before it, unless
+     * another cluster has the addresses now.
+     */
     private CompletableFuture<Long> clusterRevision() {
         long known = records.revision();
         return recipes.client.list(range, o -> o.limit(1).keysOnly()).thenApply(page -> {
@@ -220,7 +223,10 @@ public final class Cache implements AutoCloseable {
         transport.after(staleAfter.dividedBy(4), this::check);
     }
 
-    /** A watch's silence proves nothing: its node may be cut off, or behind. So the bound comes from a read that a quorum confirms. */
+    /**
+     * Renews the staleness bound with a read that a quorum confirms. A watch's silence proves nothing: its node may be
+     * partitioned, or lag.
+     */
     private void check() {
         if (closed.isDone()) {
             return;
@@ -251,7 +257,7 @@ public final class Cache implements AutoCloseable {
         refresh();
     }
 
-    /** A cache that never opens has no states. */
+    /** Reports the state, unless the cache has not opened. */
     private void refresh() {
         if (loaded.isDone() && !loaded.isCompletedExceptionally()) {
             reporter.refresh();

@@ -26,13 +26,13 @@ final class CacheFeed {
     private final @Nullable Consumer<WatchEvent> onChange;
     private final Observer observer;
 
-    /** A replaced watch may still be in its last event. */
+    /** Serializes events, as a replaced watch may still be handling its last one. */
     private final Object applying = new Object();
 
-    /** Null once this is closed. */
+    /** The current subscription; null once the feed is closed. */
     private final AtomicReference<@Nullable Subscription> current = new AtomicReference<>();
 
-    /** Receives what happens to the feed. No method may block. */
+    /** Receives the feed's events. No method may block. */
     interface Observer {
         /** @param askedNanos the records have all writes that were acknowledged before this time */
         void loaded(long askedNanos);
@@ -69,7 +69,10 @@ final class CacheFeed {
         }
     }
 
-    /** Leaves a node that is frozen or cut off. It does so once for each revision, as the next change may just be large. */
+    /**
+     * Leaves a node that is frozen or partitioned. It does so once for each revision, as the next change may just be
+     * large.
+     */
     private void resumeIfStillAt(long revision) {
         Subscription old = current.get();
         if (old != null && !old.isLoading && records.revision() == revision && old.resumesAfter != revision) {
@@ -149,7 +152,7 @@ final class CacheFeed {
             if (onChange != null && !changes.isEmpty()) {
                 onChange.accept(new WatchEvent(WatchEvent.Kind.CHANGE, revision, changes));
             }
-        } catch (Throwable e) { // it may be of any kind, whatever is declared
+        } catch (Throwable e) { // a listener may throw anything, declared or not
             observer.listenerFailed(e);
         }
     }
@@ -169,8 +172,9 @@ final class CacheFeed {
     }
 
     /**
-     * A watch learns of revisions that change only other keys every ten seconds. A second watch that ends at the revision tells at once
-     * which change in the range is the last one before it. If that watch fails, the first one still gets there.
+     * Speeds up the wait for a revision. A watch learns of revisions that change only other keys every ten seconds. A
+     * second watch that stops at the revision shows at once which change in the range is the last one before it. If
+     * that watch fails, the first one still gets there.
      */
     private void probe(long revision, CompletableFuture<Void> reached) {
         long from = records.revision();
@@ -196,7 +200,9 @@ final class CacheFeed {
         watch(o -> o.from(from + 1).until(revision).keysOnly().progress(), listener, reached);
     }
 
-    /** A load in progress may be of an earlier revision, which would take the cache back. */
+    /**
+     * Advances the revision, except during a load: that may be of an earlier revision, which would take the cache back.
+     */
     private void advance(long revision) {
         Subscription now = current.get();
         if (now != null && !now.isLoading) {

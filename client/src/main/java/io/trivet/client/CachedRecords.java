@@ -121,7 +121,7 @@ final class CachedRecords {
         return waiter.reached;
     }
 
-    /** Cancels all waits for a later revision, also future ones. */
+    /** Cancels all waits for a later revision, including future ones. */
     void close() {
         isClosed = true;
         waiters.forEach(Waiter::check);

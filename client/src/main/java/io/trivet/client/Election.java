@@ -81,7 +81,7 @@ public final class Election implements AutoCloseable {
             while (isOpen()) {
                 try {
                     campaign();
-                } catch (Throwable e) { // no failure ends the candidacy, of the task or of a call
+                } catch (Throwable e) { // the candidacy survives any failure, of the task or of a call
                     failed(e);
                 }
                 pause();
@@ -91,7 +91,10 @@ public final class Election implements AutoCloseable {
         }
     }
 
-    /** Clears an interrupt that the task has left. That of {@link #stop} follows its flag, so it is never missed. */
+    /**
+     * Clears an interrupt that the task has left. {@link #stop} sets its flag before it interrupts, so a stop is never
+     * missed.
+     */
     private boolean isOpen() {
         Thread.interrupted();
         return !isClosed;

@@ -20,16 +20,16 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Between the API's text and this client's types. */
+/** Converts between the API's JSON and this client's types. */
 final class Json {
     /** A value has up to 16 MiB, and a third more in base64. */
     private static final int MAX_TEXT = 24 << 20;
 
-    /** Its errors must not quote a body, which may have a secret. */
+    /** The mapper's errors must not quote a body, which may contain a secret. */
     private static final ObjectMapper MAPPER =
             new ObjectMapper(factory().disable(JsonParser.Feature.INCLUDE_SOURCE_IN_LOCATION));
 
-    /** Proxies change paths with parts that are empty, or dots. */
+    /** Matches paths with empty or dot segments, which proxies normalize. */
     private static final Pattern CHANGED_BY_PROXIES = Pattern.compile("^/|//|(^|/)\\.\\.?(/|$)");
 
     private Json() {}
@@ -42,7 +42,7 @@ final class Json {
         }
     }
 
-    /** A class of its own, which older versions of Jackson cannot load. */
+    /** A separate class, because it cannot be loaded with older versions of Jackson. */
     private static final class Constraints {
         static JsonFactory factory() {
             return JsonFactory.builder()
@@ -81,14 +81,14 @@ final class Json {
         }
     }
 
-    /** A key in a path. */
+    /** Encodes a key for a path. */
     static String path(String key) {
         String latin1 = new String(Keys.bytes(key), StandardCharsets.ISO_8859_1);
         String encoded = URLEncoder.encode(latin1, StandardCharsets.ISO_8859_1).replace("+", "%20");
         return CHANGED_BY_PROXIES.matcher(key).find() ? encoded.replace(".", "%2E") : encoded.replace("%2F", "/");
     }
 
-    /** The key in a path. */
+    /** Decodes a key from a path. */
     static String key(String path) {
         String latin1 = URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
         return Keys.of(latin1.getBytes(StandardCharsets.ISO_8859_1));
@@ -162,7 +162,7 @@ final class Json {
         return text == null ? null : Instant.parse(text);
     }
 
-    /** What is left of a time, always in milliseconds. */
+    /** Parses a remaining time, which the API always gives in milliseconds. */
     static @Nullable Duration millis(@Nullable String text) {
         return text == null ? null : Duration.ofMillis(Long.parseLong(text.substring(0, text.length() - 2)));
     }

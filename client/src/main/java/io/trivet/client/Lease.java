@@ -87,7 +87,10 @@ public final class Lease implements AutoCloseable {
     }
 
     private final class LockRequests implements LeasedLocks.Requests {
-        /** A transaction without writes is a linearizable read. Only its lists can leave out the values. */
+        /**
+         * Reads the locks with a transaction without writes, which is linearizable. It uses lists, as only they can
+         * leave out the values.
+         */
         @Override
         public Call read(List<String> keys) {
             Operation<?>[] lists = keys.stream()

@@ -29,7 +29,10 @@ final class LeasedRecords {
     private static final int KEYS_PER_READ = 100;
     private static final String LEASE_NOT_FOUND = "lease_not_found";
 
-    /** The request itself is wrong or forbidden. Other failures concern all records, and pass. */
+    /**
+     * The statuses of a request that is itself invalid or forbidden. Other failures affect all records, and are
+     * temporary.
+     */
     private static final Set<Integer> REFUSALS = Set.of(400, 403, 409, 413, 414, 431);
 
     private final Recipes recipes;
@@ -40,7 +43,10 @@ final class LeasedRecords {
     private final Set<Entry> unwritten = new LinkedHashSet<>();
     private final List<Removal> removals = new ArrayList<>();
 
-    /** The last one is current. The others are lost, and are revoked once their records have moved, so that watchers see no gap. */
+    /**
+     * The last lease is current. The others are lost, and are revoked once their records have moved, so that watchers
+     * see no gap.
+     */
     private final List<Lease> leases = new ArrayList<>();
 
     private boolean mustCheck;
@@ -89,7 +95,7 @@ final class LeasedRecords {
         this.lost = lost;
     }
 
-    /** Takes effect in the next {@link #reconcile}. */
+    /** Sets a registration's value. Takes effect in the next {@link #reconcile}. */
     void put(Registration registration, String value, CompletableFuture<Long> caller) {
         Entry entry = entries.computeIfAbsent(registration, Entry::new);
         if (!value.equals(entry.value)) {
@@ -100,7 +106,7 @@ final class LeasedRecords {
         unwritten.add(entry);
     }
 
-    /** Takes effect in the next {@link #reconcile}. */
+    /** Removes a registration. Takes effect in the next {@link #reconcile}. */
     void remove(Registration registration, CompletableFuture<Void> caller) {
         Entry entry = entries.remove(registration);
         unwritten.remove(entry);
@@ -131,7 +137,7 @@ final class LeasedRecords {
             }
             revoke(leases.subList(0, leases.size() - 1));
             return untilCheck();
-        } catch (RuntimeException | Error e) { // the thread must go on
+        } catch (RuntimeException | Error e) { // the thread must survive
             mustCheck = true;
             List.copyOf(entries.values()).forEach(entry -> failed(entry, e));
             return Recipes.retryPause();
@@ -146,7 +152,7 @@ final class LeasedRecords {
             check(lease);
         }
         writeUnwritten(lease);
-        writeUnwritten(lease); // those whose condition has failed
+        writeUnwritten(lease); // retries the writes whose condition has failed
         if (!unwritten.isEmpty()) {
             throw new TrivetException("another client keeps changing a registered record");
         }
@@ -212,7 +218,7 @@ final class LeasedRecords {
         inBatches(List.copyOf(unwritten), CONCURRENT_WRITES, batch -> write(batch, lease));
     }
 
-    /** Takes the outcome of each write of the batch before it throws. */
+    /** Writes a batch. Handles the outcome of every write before it throws. */
     private void write(List<Entry> batch, Lease lease) {
         List<CompletableFuture<Long>> writes =
                 batch.stream().map(entry -> send(entry, lease)).toList();
@@ -287,7 +293,10 @@ final class LeasedRecords {
         }
     }
 
-    /** Tells the caller if it still waits, or else the listener. A registration whose first write has failed is dropped. */
+    /**
+     * Reports a failure to the caller if it still waits, or else to the listener. A registration whose first write has
+     * failed is dropped.
+     */
     private void report(Entry entry, Throwable failure, Throwable forCaller) {
         CompletableFuture<Long> caller = entry.caller;
         entry.caller = null;
@@ -313,7 +322,10 @@ final class LeasedRecords {
         checkedNanos = recipes.transport.nanoTime();
     }
 
-    /** A read that is refused is split, because of one key that is forbidden, or a node's lower limits. */
+    /**
+     * Compares a batch with the cluster. A refused read is split, as the cause may be one forbidden key, or a node's
+     * lower limits.
+     */
     private void check(List<Entry> batch) {
         List<Operation<List<KeyValue>>> reads = batch.stream()
                 .map(entry -> Operation.list(Range.between(entry.key(), entry.key() + "\0"), ListOptions::keysOnly))

@@ -71,7 +71,7 @@ public final class ListOptions extends ReadOptions<ListOptions> {
         }
     }
 
-    /** In a transaction, which reads as of its own revision. */
+    /** Adds the options to a list operation of a transaction, which reads at its own revision. */
     void addTo(ObjectNode operation) {
         if (limit > 0) {
             operation.put("limit", limit);

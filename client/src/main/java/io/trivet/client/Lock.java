@@ -51,7 +51,7 @@ public final class Lock implements AutoCloseable {
         void run(Lock lock) throws E;
     }
 
-    /** @param sentNanos when it was asked for, or renewed since */
+    /** @param sentNanos when the request for the lock, or its latest renewal, was sent */
     Lock(Transport transport, String key, long token, LockOptions options, long sentNanos) {
         this.transport = transport;
         this.key = key;
@@ -161,7 +161,7 @@ public final class Lock implements AutoCloseable {
         return new LockLostException("the lock " + key + " is no longer held", cause);
     }
 
-    /** Interrupts a thread at most once, and not after what it was to interrupt. */
+    /** Interrupts a thread at most once, and never after its task has finished. */
     private static final class Interruption {
         private final Thread thread;
         private boolean hasEnded;
@@ -178,7 +178,7 @@ public final class Lock implements AutoCloseable {
             }
         }
 
-        /** Whether there was an interrupt, which the thread has not to care for any more. */
+        /** Prevents further interrupts, and clears one that was sent. Returns whether there was one. */
         synchronized boolean end() {
             hasEnded = true;
             if (wasInterrupted) {

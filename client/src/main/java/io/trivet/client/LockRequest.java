@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Gets a lock, however often it has to ask. */
+/** Acquires a lock, with as many requests as that takes. */
 final class LockRequest {
-    /** How long to try to give back a lock, unless its ttl is shorter. */
+    /** How long to try to release a lock, unless its TTL is shorter. */
     private static final Duration MAX_RETURN = Duration.ofMinutes(1);
 
     private final Transport transport;
@@ -25,7 +25,7 @@ final class LockRequest {
     private final CompletableFuture<Optional<Lock>> result = new CompletableFuture<>();
     private volatile @Nullable CompletableFuture<Answer> asking;
 
-    /** The Idempotency-Key of the request that may have got the lock; empty when there is none. */
+    /** The Idempotency-Key of the request that may have acquired the lock; empty when there is none. */
     private volatile String unanswered = "";
 
     LockRequest(Transport transport, String key, LockOptions options, Duration wait, Duration timeout) {
@@ -37,7 +37,10 @@ final class LockRequest {
         this.timeout = timeout;
     }
 
-    /** The lock; empty if another client still has it. Cancelling the future gives up the place in the queue. */
+    /**
+     * Completes with the lock, or empty if another client still has it. Cancelling the future gives up the place in the
+     * queue.
+     */
     CompletableFuture<Optional<Lock>> send() {
         result.whenComplete((lock, failure) -> end());
         ask();
@@ -87,7 +90,9 @@ final class LockRequest {
         });
     }
 
-    /** With the same Idempotency-Key a request keeps its place, and gets the same lock, through any node. */
+    /**
+     * Builds the request. With the same Idempotency-Key it keeps its place, and gets the same lock, through any node.
+     */
     private Call call(String once, Duration left, Duration time) {
         return new Call(Call.Kind.REPEATABLE_WRITE, "POST", "/v1/locks/" + Json.path(key), time)
                 .header("Idempotency-Key", once)
@@ -109,7 +114,10 @@ final class LockRequest {
         return Json.body(answer).path("token").asLong();
     }
 
-    /** The ttl counts from the grant, which was some time between the request and the answer. If that was long, it is renewed at once. */
+    /**
+     * Handles a grant. The TTL counts from some time between the request and the response. If those were far apart, the
+     * lock is renewed at once.
+     */
     private void granted(long token, long sent) {
         Duration age = Duration.ofNanos(transport.nanoTime() - sent);
         if (age.multipliedBy(3).compareTo(options.ttl()) < 0) {
@@ -135,7 +143,7 @@ final class LockRequest {
 
     private void failed(Answer answer) {
         if (answer.code().equals("lock_lost") && !result.isDone()) {
-            ask(); // it had been granted, but the answer came too late
+            ask(); // it had been granted, but the response came too late
         } else {
             result.completeExceptionally(TrivetException.of(answer));
         }
@@ -144,7 +152,7 @@ final class LockRequest {
     private void send(Call call, Consumer<Answer> then) {
         CompletableFuture<Answer> answer = transport.send(call);
         asking = answer;
-        if (result.isDone()) { // before the answer can complete it, or a quick failure would give the lock back twice
+        if (result.isDone()) { // check before the response can complete it, or a quick failure would release twice
             end();
         }
         answer.thenAccept(then).exceptionally(failure -> {

@@ -11,7 +11,7 @@ final class Recipes {
     private static final long MIN_PAUSE_MILLIS = 500;
     private static final long MAX_PAUSE_MILLIS = 1_000;
 
-    /** Its futures complete on the client's workers, so that no callback of the program delays a recovery. */
+    /** This client's futures complete on the workers, so that no callback of the program delays a recovery. */
     final AsyncTrivetClient client;
 
     /** The source of time, of callback threads, and of the client's close. */
@@ -32,12 +32,12 @@ final class Recipes {
         return registrars.computeIfAbsent(ttl, same -> new Registrar(this, ttl));
     }
 
-    /** Returns the pause after a failure. It varies, as all processes see the same outage. */
+    /** Returns the pause after a failure. It has jitter, as all processes see the same outage. */
     static Duration retryPause() {
         return Duration.ofMillis(ThreadLocalRandom.current().nextLong(MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
     }
 
-    /** Returns a key as the cluster does. A malformed one fails here, and not on each retry. */
+    /** Returns a key in the form in which the cluster returns it. A malformed key fails here, and not on each retry. */
     static String canonical(String key) {
         return Keys.of(Keys.bytes(key));
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * alone uses the records. Thread-safe; nothing blocks.
  */
 final class Registrar {
-    /** Lets an attempt that times out tell its caller the cause. */
+    /** Extra time, so that an attempt that times out can report the cause to its caller. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private final Recipes recipes;
@@ -61,7 +61,7 @@ final class Registrar {
         return removed;
     }
 
-    /** The thread may be waiting for a response, so the listeners are told from here. */
+    /** Notifies the listeners from here, as the thread may be waiting for a response. */
     private void leaseLost() {
         registrations().forEach(Registration::refresh);
         wake();
@@ -96,13 +96,13 @@ final class Registrar {
         timer.cancel(false);
     }
 
-    /** Returns none once the thread is to end. */
+    /** Waits for requests. Returns none once the thread must exit. */
     private synchronized List<Runnable> awaitRequests() {
         while (requests.isEmpty() && !open.isEmpty()) {
             try {
                 wait();
             } catch (InterruptedException e) {
-                // only the close of all registrations ends this thread
+                // this thread exits only when all registrations are closed
             }
         }
         List<Runnable> taken = List.copyOf(requests);

@@ -81,7 +81,7 @@ final class Reporter<S> {
         for (Runnable call = next(); call != null; call = next()) {
             try {
                 call.run();
-            } catch (Throwable e) { // it may be of any kind, whatever is declared
+            } catch (Throwable e) { // a listener may throw anything, declared or not
                 warn("a listener of " + name + " has failed", e);
             }
         }

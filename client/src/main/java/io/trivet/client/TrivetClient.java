@@ -50,7 +50,7 @@ public final class TrivetClient implements AutoCloseable {
     private final Transport transport;
     private final AsyncTrivetClient async;
 
-    /** Its futures need no callback thread. */
+    /** The calls behind the blocking methods. Their futures need no callback thread. */
     private final AsyncTrivetClient calls;
 
     private final Recipes recipes;

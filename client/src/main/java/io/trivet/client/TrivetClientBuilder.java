@@ -49,7 +49,7 @@ public final class TrivetClientBuilder {
         }
     }
 
-    /** A user with a password, or a query, may be an attempt to pass the token. */
+    /** Masks a URL's user info and query, which may be an attempt to pass the token. */
     private static String withoutSecrets(String url) {
         return url.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@").replaceFirst("(?s)([?#]).*", "$1***");
     }

@@ -65,7 +65,7 @@ public class TrivetException extends RuntimeException {
                 answer.cause() == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(answer.silent()));
     }
 
-    /** Returns the exception for a response that is no result of its call. */
+    /** Returns the exception for a response that is not a result of its call. */
     static TrivetException of(Answer answer) {
         if (answer.isUnsure()) {
             return new OutcomeUnknownException(answer);

@@ -70,7 +70,7 @@ public final class Watch implements AutoCloseable {
         }
         try {
             listener.accept(event);
-        } catch (Throwable e) { // it may be of any kind, whatever is declared
+        } catch (Throwable e) { // a listener may throw anything, declared or not
             if (ended.completeExceptionally(e) && observed == null) {
                 Thread thread = Thread.currentThread();
                 thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
@@ -78,7 +78,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** Completes once no change can be missed any more. */
+    /** Opens a watch. Completes once no change can be missed. */
     static CompletableFuture<Watch> open(
             Transport transport, Range range, WatchOptions options, Duration timeout, Consumer<WatchEvent> listener) {
         Watch watch = new Watch(transport, range, options, timeout, listener);
@@ -152,7 +152,7 @@ public final class Watch implements AutoCloseable {
         } else if (cause instanceof IOException || cause == null) {
             transport.avoid(answer.node());
             reconnect();
-        } else if (!(cause instanceof CancellationException)) { // such as when the server is no node
+        } else if (!(cause instanceof CancellationException)) { // such as when the server is not a Trivet node
             fail(cause);
         }
     }

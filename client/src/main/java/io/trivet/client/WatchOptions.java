@@ -117,7 +117,7 @@ public final class WatchOptions {
         return until;
     }
 
-    /** @param last the revision up to which everything is known; negative when that is none */
+    /** @param last the revision up to which everything was delivered; negative if there is none */
     void addTo(Call call, long last) {
         query.forEach(call::query);
         keys.forEach(key -> call.query("key", Keys.bytes(key)));

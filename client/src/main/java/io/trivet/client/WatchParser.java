@@ -9,17 +9,17 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the lines of a watch into events, over all its connections. One thread at a time. */
+/** Parses the lines of a watch into events, across all its connections. One thread at a time. */
 final class WatchParser {
     private static final int NONE = -1;
 
     private final Consumer<WatchEvent> listener;
     private final boolean tellsProgress;
 
-    /** Everything up to this revision was told. */
+    /** Everything up to this revision was delivered. */
     private volatile long last = NONE;
 
-    /** Of a revision that comes in several lines, which is told as a whole. */
+    /** The changes of a revision that comes in several lines. It is delivered as a whole. */
     private List<Change> parts = new ArrayList<>();
 
     private boolean resets;
@@ -34,7 +34,7 @@ final class WatchParser {
     }
 
     /**
-     * Another connection is open.
+     * Starts parsing a new connection.
      *
      * @param isReset whether the state follows from its beginning
      */
@@ -43,7 +43,7 @@ final class WatchParser {
         resets = isReset;
     }
 
-    /** Nothing was told yet, and the first change to tell comes behind this revision. */
+    /** Sets the revision after which delivery starts. Nothing may have been delivered yet. */
     void beginBehind(long revision) {
         last = revision;
     }
@@ -55,7 +55,7 @@ final class WatchParser {
         }
         JsonNode json = Json.parse(text);
         long revision = json.path("revision").asLong();
-        if (json.has("problem")) { // the end follows, and a client that asks again is told what it means
+        if (json.has("problem")) { // the stream closes next, and the reconnect gets the error
             return;
         } else if (json.has("reset")) {
             last = NONE;
@@ -70,7 +70,7 @@ final class WatchParser {
             if (!json.has("more")) {
                 List<Change> whole = parts;
                 parts = new ArrayList<>();
-                if (revision > last) { // or a connection that was given up has told it
+                if (revision > last) { // otherwise an abandoned connection has delivered it
                     tell(Kind.CHANGE, revision, whole);
                     last = revision;
                 }

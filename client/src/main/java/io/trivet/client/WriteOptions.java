@@ -107,7 +107,7 @@ public final class WriteOptions {
         return this;
     }
 
-    /** @param isRepeated whether the client repeats writes; it makes no key otherwise */
+    /** @param isRepeated whether the client retries writes; otherwise it generates no key */
     boolean hasKey(boolean isRepeated) {
         return isRepeated || isKeyGiven;
     }
@@ -120,7 +120,7 @@ public final class WriteOptions {
         });
     }
 
-    /** For an operation of a transaction, which has conditions of its own. */
+    /** Adds the options to an operation of a transaction. Conditions are refused, as the transaction has its own. */
     void addTo(ObjectNode operation) {
         headers.forEach((name, value) -> {
             switch (name) {

@@ -44,7 +44,7 @@ final class ServerLoader extends URLClassLoader {
         return instance;
     }
 
-    /** The JDK reads no JAR inside a JAR. */
+    /** Copies the JARs to a temporary directory, as the JDK cannot read a JAR inside a JAR. */
     private static URL[] unpack() throws IOException {
         Path directory = Files.createTempDirectory("trivet-lib");
         directory.toFile().deleteOnExit();
@@ -85,7 +85,7 @@ final class ServerLoader extends URLClassLoader {
         }
     }
 
-    /** Without that class, JRaft leaves SIGUSR2 to the JVM. */
+    /** Hides {@code sun.misc.Signal}. Without that class, JRaft leaves SIGUSR2 to the JVM. */
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         if (name.equals("sun.misc.Signal")) {

@@ -19,15 +19,15 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a call: the answer of a node, or that there was none.
+ * The result of a call: a node's response, or the lack of one.
  *
- * @param node that was asked last
- * @param status 0 when there was no answer
+ * @param node the node that was tried last
+ * @param status 0 when there was no response
  * @param stream the body of a 200 to a {@linkplain Call#streamed streamed} call, which the caller must read or close
- * @param problem what the node says is wrong, missing for other answers
- * @param cause why there was no answer
- * @param isUnsure whether a write may have been done, or may still be, although this answer does not say so
- * @param silent the nodes that did not answer when they were last asked, and why
+ * @param problem the node's problem details; missing for other responses
+ * @param cause why there was no response
+ * @param isUnsure whether a write may have been applied, or may still be, although this result does not say so
+ * @param silent the nodes that did not respond to their last attempt, and why
  */
 public record Answer(
         URI node,
@@ -42,7 +42,7 @@ public record Answer(
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpHeaders NO_HEADERS = HttpHeaders.of(Map.of(), (name, value) -> true);
 
-    /** Beside 2xx and 412: what a repeat with the same key gets too. */
+    /** The error codes that a retry with the same key would get too, like 2xx and 412. */
     private static final Set<String> DECIDED = Set.of("lease_not_found", "lock_lost", "lock_held");
 
     static Answer of(URI node, Response response) {
@@ -58,7 +58,7 @@ public record Answer(
                 Map.of());
     }
 
-    /** @param mayHaveArrived whether the node may have got the request */
+    /** @param mayHaveArrived whether the node may have received the request */
     static Answer none(URI node, Throwable cause, boolean mayHaveArrived) {
         return new Answer(
                 node,
@@ -81,25 +81,25 @@ public record Answer(
         if (type.startsWith("application/problem+json")) {
             try {
                 return JSON.readTree(response.body());
-            } catch (IOException e) { // a proxy in between has cut it off
+            } catch (IOException e) { // a proxy has truncated it
                 return MissingNode.getInstance();
             }
         }
         return MissingNode.getInstance();
     }
 
-    /** The problem's code; empty when what answers is no node. */
+    /** The problem's code; empty if there is none, as when the server is not a Trivet node. */
     public String code() {
         return problem.path("code").asText("");
     }
 
-    /** A header with a number; 0 when it is missing, or something else. */
+    /** Parses a numeric header; 0 if it is missing or not a number. */
     public long number(String header) {
         String digits = headers.firstValue(header).orElse("").replace("\"", "");
         return digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : 0;
     }
 
-    /** What is wrong, for people. */
+    /** A human-readable description of the error. */
     public String detail() {
         if (cause != null) {
             return noAnswer(silent, Answer::reason);
@@ -107,7 +107,7 @@ public record Answer(
         return problem.path("detail").asText("status " + status);
     }
 
-    /** Names the nodes that did not answer, each with the reason, in brackets or empty. */
+    /** Lists the nodes that did not respond, each with its reason, which is in parentheses or empty. */
     public static String noAnswer(Map<URI, Throwable> nodes, Function<Throwable, String> reason) {
         return "no node answers at "
                 + nodes.entrySet().stream()
@@ -115,7 +115,7 @@ public record Answer(
                         .collect(Collectors.joining(", "));
     }
 
-    /** {@link #detail}, and who says so. */
+    /** The {@link #detail}, with the node that reported it. */
     public String sentence() {
         if (cause != null) {
             return detail();
@@ -125,7 +125,7 @@ public record Answer(
         return node + (status == 503 ? " cannot answer: " : " answers " + status + ": ") + detail();
     }
 
-    /** Why a node does not answer, in brackets. The obvious reason is that it does not run, and is left out. */
+    /** Why a node did not respond, in parentheses. Empty for the obvious reason, that it is not running. */
     public static String reason(Throwable cause) {
         for (Throwable deeper = cause; deeper != null; deeper = deeper.getCause()) {
             if (deeper instanceof UnknownHostException) {
@@ -141,7 +141,7 @@ public record Answer(
         return " (" + (message == null ? cause.getClass().getSimpleName() : message) + ")";
     }
 
-    /** Of several answers that do not help, the one with the highest number says most. */
+    /** Ranks failed attempts: the result with the highest number is the most informative. */
     int worth() {
         if (cause != null) {
             return 0;
@@ -151,7 +151,7 @@ public record Answer(
         return code().isEmpty() ? 1 : 2;
     }
 
-    /** Whether this is what the log has decided about the write, however often it was sent. */
+    /** Whether this is the write's outcome in the log, which no retry can change. */
     boolean isDecided() {
         return (status >= 200 && status < 400) || status == 412 || DECIDED.contains(code());
     }
@@ -162,8 +162,8 @@ public record Answer(
     }
 
     /**
-     * Whether the request has certainly had no effect. Of failures, only a node itself can say so; a proxy that answers 503 may have
-     * passed the request on.
+     * Whether the request has certainly had no effect. For a failure, only a node itself can say so; a proxy that
+     * responds with 503 may have forwarded the request.
      */
     boolean isCertainlyNotDone() {
         if (status == 0) {
@@ -174,7 +174,7 @@ public record Answer(
         return (status >= 400 && status < 500) || (status == 503 && !code().isEmpty());
     }
 
-    /** Whether it may go better at another time, or through another node. */
+    /** Whether a retry may succeed, later or through another node. */
     public boolean isTemporary() {
         return switch (status) {
             case 0, 408, 429, 500, 502, 504 -> true;
@@ -183,12 +183,12 @@ public record Answer(
         };
     }
 
-    /** Whether it is no use to ask every node more than once. */
+    /** Whether the failure is likely to persist, so that each node is tried only once. */
     boolean isStubborn() {
         return status == 500 || cause instanceof SSLException;
     }
 
-    /** Whether this client asks too much, and another node would say the same. */
+    /** Whether this client exceeds a rate limit, which another node would enforce too. */
     boolean isRateLimit() {
         return status == 429 && !code().equals("backup_running");
     }

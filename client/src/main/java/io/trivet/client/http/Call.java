@@ -11,17 +11,17 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A request to the cluster, whichever node gets it. It is filled in by one thread, and then sent. */
+/** A request to the cluster, independent of the node that receives it. One thread builds it, and then it is sent. */
 public final class Call {
     private static final byte[] NOTHING = {};
 
-    /** What may be done when it is not known whether a request was carried out. */
+    /** Whether a request may be retried when its outcome is unknown. */
     public enum Kind {
-        /** It changes nothing, so it can be sent again. */
+        /** The request changes nothing, so it can be retried. */
         READ,
-        /** Sent again, it has no second effect: it has an {@code Idempotency-Key}, or is such that it does no harm. */
+        /** A retry has no second effect: the request has an {@code Idempotency-Key}, or is harmless to repeat. */
         REPEATABLE_WRITE,
-        /** It must not be sent again. */
+        /** The request must not be retried. */
         WRITE
     }
 
@@ -45,8 +45,8 @@ public final class Call {
     boolean isStreamed;
 
     /**
-     * @param path encoded
-     * @param timeout how long the call may take, with all its repeats
+     * @param path percent-encoded
+     * @param timeout how long the call may take, with all its retries
      */
     public Call(Kind kind, String method, String path, Duration timeout) {
         this.kind = kind;
@@ -82,38 +82,38 @@ public final class Call {
         return this;
     }
 
-    /** A node may hold the answer back for so long, beyond the timeout. */
+    /** Lets a node hold the response back for this time, in addition to the timeout. */
     public Call waitingFor(Duration time) {
         this.wait = time;
         return this;
     }
 
-    /** The same, for a request whose body says how long. */
+    /** Lets a node hold the response back for this time, for a request that has the wait in its body. */
     public Call waitingFor(Duration time, Function<Duration, byte[]> newBody) {
         this.wait = time;
         this.body = newBody;
         return this;
     }
 
-    /** A node may work for so long before it answers; the timeout is for nodes that fail. */
+    /** Lets a node work for this time before it responds; the timeout then applies to nodes that fail. */
     public Call preparedIn(Duration time) {
         this.preparation = time;
         return this;
     }
 
-    /** The call knows no parameter {@code timeout}. */
+    /** Omits the query parameter {@code timeout}, which the route does not accept. */
     public Call withoutTimeoutParameter() {
         hasTimeoutParameter = false;
         return this;
     }
 
-    /** The body of a 200 comes as {@link Answer#stream}, such as for a {@link Download}. */
+    /** Delivers the body of a 200 as {@link Answer#stream}, such as for a {@link Download}. */
     public Call streamed() {
         isStreamed = true;
         return this;
     }
 
-    /** It does not wait for others: a lock would be lost over it. */
+    /** Exempts the call from queueing behind others, which could cost a lock. */
     public Call urgent() {
         isUrgent = true;
         return this;
@@ -135,7 +135,10 @@ public final class Call {
         return hedgedTimeout == null ? timeout : hedgedTimeout;
     }
 
-    /** Each node is asked once, until one gives such an answer. Without this, nodes are asked until it makes no sense any more. */
+    /**
+     * Tries each node once, until one returns a result that matches. By default, the call is retried for as long as
+     * that can help.
+     */
     public Call untilOneGives(Predicate<Answer> answer) {
         this.isEnough = answer;
         return this;
@@ -151,26 +154,26 @@ public final class Call {
     }
 
     /**
-     * Whether it gives up when it has asked all nodes. What must not be sent again is rather asked for by people, who want to know at once
-     * that there is none.
+     * Whether the call gives up after trying each node once. A write that cannot be retried usually comes from an
+     * operator, who wants to know at once that no node responds.
      */
     boolean isImpatient(boolean isNobodyThere) {
         return isEnough != null || (kind == Kind.WRITE && isNobodyThere);
     }
 
-    /** Whether it gets the next free connection. A wait for a lock does not, as it would keep that for long. */
+    /** Whether the call gets the next free connection. A wait for a lock does not, as it would keep that for long. */
     boolean takesPrecedence() {
         return isUrgent && wait.isZero();
     }
 
-    /** Whether it counts among those of which there may be so many at a time. */
+    /** Whether the call counts toward the concurrency limit. */
     boolean isOrdinary() {
         return !isUrgent && !isStreamed && wait.isZero();
     }
 
     /**
      * @param serverTimeout how long the node may take
-     * @param held how long it may hold the answer back
+     * @param held how long it may hold the response back
      */
     String target(Duration serverTimeout, Duration held) {
         StringBuilder all = new StringBuilder(target);

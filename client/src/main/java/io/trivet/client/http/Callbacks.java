@@ -20,7 +20,7 @@ public final class Callbacks implements Executor {
     private static final int MAX_THREADS = 256;
     private static final int MAX_QUEUED = 10_000;
 
-    /** Set on callback threads. */
+    /** True on callback threads. */
     private static final ThreadLocal<Boolean> IS_CALLBACK = ThreadLocal.withInitial(() -> false);
 
     private final AtomicInteger queued = new AtomicInteger();
@@ -42,7 +42,7 @@ public final class Callbacks implements Executor {
         });
     }
 
-    /** Whether so many callbacks wait for a thread that no further asynchronous call may begin. */
+    /** Whether the queue of callbacks is full, so that no further asynchronous call may begin. */
     public boolean isFull() {
         return queued.get() >= MAX_QUEUED;
     }
@@ -77,7 +77,10 @@ public final class Callbacks implements Executor {
         threads.shutdown();
     }
 
-    /** A callback that waits for this future completes it itself. Otherwise all callback threads could wait for a free one. */
+    /**
+     * A future for the program. A callback that waits for it completes it on its own thread. Otherwise all callback
+     * threads could wait for a free one.
+     */
     private static final class Delivery<T> extends CompletableFuture<T> {
         private final AtomicBoolean isSettled = new AtomicBoolean();
 

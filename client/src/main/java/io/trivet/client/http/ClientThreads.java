@@ -12,7 +12,7 @@ public final class ClientThreads {
 
     private ClientThreads() {}
 
-    /** @param role ends the threads' name */
+    /** @param role the suffix of the threads' name */
     public static ThreadFactory named(String role) {
         return task -> {
             Thread thread = new Thread(task, "trivet-client-" + role);

@@ -15,7 +15,7 @@ public final class Download {
     private final Sink sink;
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
-    /** Takes the pieces, one after the other. It may block. */
+    /** Receives the pieces in order. It may block. */
     @FunctionalInterface
     public interface Sink {
         void accept(byte[] piece) throws IOException;

@@ -20,23 +20,26 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call with its attempts, which follow each other. A failed one is repeated through the next node, if it has certainly had no
- * effect, or can have no second one.
+ * One call with its sequence of attempts. A failed attempt is retried through the next node, if it has certainly had no
+ * effect, or a retry can have no second one.
  */
 final class Exchange {
-    /** The timeout is for so many attempts, so that a node that is frozen does not use it up. */
+    /** The number of attempts that share the timeout, so that a frozen node does not use it up. */
     private static final int ATTEMPTS = 3;
 
-    /** A node wants no higher values. */
+    /** The longest timeout or wait that a node accepts. */
     private static final Duration MAX_SERVER_TIME = Duration.ofSeconds(60);
 
     /**
-     * It cannot be seen whether a node that holds an answer back is alive. So another one is asked after this time; a call that waits for a lock
-     * keeps its place.
+     * How long to wait on one node before trying another, because a node that holds a response back looks like a dead
+     * one. A call that waits for a lock keeps its place.
      */
     private static final Duration ASK_AGAIN = Duration.ofSeconds(15);
 
-    /** After so long without a connection, the next address of a node is tried too, unless an attempt has less time for three of them. */
+    /**
+     * How long to wait for a connection before a node's next address is tried too. It is at most a third of an
+     * attempt's time.
+     */
     private static final Duration NEXT_ADDRESS = Duration.ofSeconds(1);
 
     private static final long FIRST_PAUSE_MILLIS = 50;
@@ -50,17 +53,17 @@ final class Exchange {
 
     private volatile @Nullable Request sending;
 
-    /** Since when there was nothing but failures. */
+    /** When the current run of failures began. */
     private long failingSince;
 
     private int attempts;
     private volatile boolean isUnsure;
     private @Nullable URI next;
 
-    /** What is said in the end if nothing better comes. */
+    /** The most informative failure so far, which is the result if nothing better comes. */
     private @Nullable Answer last;
 
-    /** The nodes that did not answer when they were last asked, and why. */
+    /** The nodes that did not respond to their last attempt, and why. */
     private final Map<URI, Throwable> silent = new LinkedHashMap<>();
 
     Exchange(Transport transport, Call call) {
@@ -102,7 +105,7 @@ final class Exchange {
                             : Answer.none(node, new HttpTimeoutException("there was no time left to ask"), false));
             return;
         }
-        int shares = call.kind == Call.Kind.WRITE ? 1 : ATTEMPTS; // without an answer it is not repeated
+        int shares = call.kind == Call.Kind.WRITE ? 1 : ATTEMPTS; // it is not retried without a response
         Duration share = Duration.ofNanos(Math.min(left, nanos(call.timeout) / shares));
         Duration time = call.preparation.isZero() ? share : call.preparation;
         Duration held = Duration.ofNanos(Math.max(0, start + waitNanos - now));
@@ -134,7 +137,7 @@ final class Exchange {
             }
             boolean isOver = isPart && failure != null && Failures.unwrap(failure) instanceof CancellationException;
             if (isOver || (!held.isZero() && transport.nanoTime() - now > time.toNanos())) {
-                failingSince = transport.nanoTime(); // it was well until now
+                failingSince = transport.nanoTime(); // the node was healthy until now
             }
             if (isOver) {
                 isUnsure |= call.kind != Call.Kind.READ && request.stop();
@@ -147,7 +150,10 @@ final class Exchange {
         awaited.whenCompleteAsync(ended, transport::run);
     }
 
-    /** Returns the response of a request, in a future that can be cancelled alone. A response that comes after that can still end the call. */
+    /**
+     * Returns the response of a request, in a future that can be cancelled alone. A response that comes after that can
+     * still complete the call.
+     */
     private CompletableFuture<Response> hedge(Request request) {
         CompletableFuture<Response> awaited = request.response().copy();
         answer.whenComplete((given, failure) -> request.cancel());
@@ -166,7 +172,7 @@ final class Exchange {
     }
 
     private Request request(URI node, Duration time, Duration held) {
-        // The node's own answer that it took too long says more than none.
+        // The node should time out first, as its own response says more than none.
         Duration serverTime = shortest(time.multipliedBy(4).dividedBy(5), MAX_SERVER_TIME);
         Map<String, String> headers = new LinkedHashMap<>(call.headers);
         String token = transport.token();
@@ -181,7 +187,7 @@ final class Exchange {
         Throwable cause = failure == null
                 ? new IllegalStateException("there is neither answer nor failure")
                 : Failures.unwrap(failure);
-        // With TLS 1.3 a node may refuse the client's certificate after the request has come, which it then ignores.
+        // With TLS 1.3 a node may refuse the client's certificate after the request has arrived, which it then ignores.
         boolean mayHaveArrived = request.stop() && !(cause instanceof SSLHandshakeException);
         return Answer.none(
                 request.node(),
@@ -248,7 +254,7 @@ final class Exchange {
         answer.complete(given.ended(isUnsure && !given.isDecided(), nodes));
     }
 
-    /** The client is closed. */
+    /** Fails the call, because the client is closed. */
     void abandon() {
         Request current = sending;
         boolean mayBeDone = isUnsure || (current != null && current.stop());

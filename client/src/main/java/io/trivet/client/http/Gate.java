@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 
-/** Lets so many calls run at a time, and others wait. Thread-safe. */
+/** Limits the number of concurrent calls, and queues the rest. Thread-safe. */
 final class Gate {
     private final int width;
     private final int maxWaiting;
@@ -12,7 +12,7 @@ final class Gate {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int inside;
 
-    /** @param executor runs those that have waited */
+    /** @param executor runs the queued calls */
     Gate(int width, int maxWaiting, Executor executor) {
         this.width = width;
         this.maxWaiting = maxWaiting;
@@ -20,9 +20,9 @@ final class Gate {
     }
 
     /**
-     * Runs a call, now or later; each has to {@link #leave}.
+     * Runs a call, now or later. Each call must {@link #leave}.
      *
-     * @return false when too many wait
+     * @return false if the queue is full
      */
     boolean enter(Runnable call) {
         synchronized (this) {

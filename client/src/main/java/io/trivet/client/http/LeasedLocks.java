@@ -31,7 +31,7 @@ public final class LeasedLocks {
 
     /** The encoding of the requests about the locks. */
     public interface Requests {
-        /** A linearizable read. */
+        /** Builds a linearizable read of the keys. */
         Call read(List<String> keys);
 
         /** What a successful read has found at each key. */

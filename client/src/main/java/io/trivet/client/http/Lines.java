@@ -3,7 +3,7 @@ package io.trivet.client.http;
 import io.trivet.client.http.wire.BodyBuffer;
 import java.util.function.Consumer;
 
-/** Cuts bytes into lines. One thread at a time. */
+/** Splits bytes into lines. One thread at a time. */
 public final class Lines implements Download.Sink {
     private final Consumer<byte[]> lines;
     private final BodyBuffer line = new BodyBuffer();

@@ -4,7 +4,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The nodes of a cluster, of which one is asked until it fails. Thread-safe. */
+/** The nodes of a cluster. One is used until it fails. Thread-safe. */
 final class Nodes {
     private final List<URI> all;
     private final AtomicInteger current = new AtomicInteger();
@@ -25,7 +25,7 @@ final class Nodes {
         return all.get((all.indexOf(node) + 1) % all.size());
     }
 
-    /** The next one is asked, unless another call has found that out already. */
+    /** Switches to the next node, unless another call has done so already. */
     void failed(URI node) {
         current.compareAndSet(all.indexOf(node), all.indexOf(after(node)));
     }

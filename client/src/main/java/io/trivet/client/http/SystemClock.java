@@ -26,7 +26,7 @@ final class SystemClock implements Clock {
     public Future<?> after(Duration delay, Runnable task) {
         try {
             return timers.schedule(task, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) { // it is stopped
+        } catch (RejectedExecutionException e) { // the clock is stopped
             return CompletableFuture.completedFuture(null);
         }
     }

@@ -16,7 +16,7 @@ public final class Tenure {
 
     private static final long MIN_TIMEOUT_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** As the default of {@code limits.max_timeout}. */
+    /** The default of {@code limits.max_timeout}. */
     private static final long MAX_HEDGED_NANOS = Duration.ofSeconds(60).toNanos();
 
     private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
@@ -75,7 +75,7 @@ public final class Tenure {
         return call.hedged(Duration.ofNanos(Math.max(MIN_TIMEOUT_NANOS, Math.min(MAX_HEDGED_NANOS, leftNanos()))));
     }
 
-    /** The pause after such a request has failed. */
+    /** The pause before a failed request about the lease or lock is retried. */
     public Duration retryPause() {
         return Duration.ofNanos(Math.min(ttl.toNanos() / 20, MAX_PAUSE_NANOS));
     }
@@ -91,7 +91,10 @@ public final class Tenure {
         }
     }
 
-    /** Whether the holder may rely on it. Reads the clock, because the timer is late after a pause of the process. */
+    /**
+     * Whether the holder may rely on the lease or lock. Reads the clock, because the timer is late after a pause of the
+     * process.
+     */
     public boolean isAlive() {
         if (leftNanos() <= 0) {
             end(End.LOST);
@@ -104,17 +107,19 @@ public final class Tenure {
         return transport.nanoTime() - renewedNanos < ttl.toNanos();
     }
 
-    /** Does nothing if it has ended already. */
+    /** Ends the tenure, unless it has ended already. */
     public void end(End how) {
         ended.complete(how);
     }
 
-    /** For the client's own listeners, which must not block. */
+    /** Completes when the tenure ends. Only the client's own listeners may use it, and they must not block. */
     public CompletableFuture<End> ended() {
         return ended;
     }
 
-    /** For the program's listeners, which may block. Never completes after a release. */
+    /**
+     * Returns a future of the loss for the program's listeners, which may block. It never completes after a release.
+     */
     public CompletableFuture<Void> lost() {
         CompletableFuture<Void> lost = ended.thenCompose(
                 how -> how == End.LOST ? CompletableFuture.completedFuture(null) : new CompletableFuture<>());

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class Transport implements AutoCloseable {
-    /** Each has a connection while it lasts. */
+    /** The limit of concurrent calls, each of which holds a connection. */
     private static final int MAX_CALLS = 256;
 
     private static final int MAX_WAITING_CALLS = 10_000;
@@ -54,18 +54,21 @@ public final class Transport implements AutoCloseable {
     private final Gate gate = new Gate(MAX_CALLS, MAX_WAITING_CALLS, workers);
     private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
 
-    /** The program, until it closes the client, and each thing that is finished all the same. */
+    /**
+     * A reference count: one for the program until it closes the client, and one for each release that must finish even
+     * after that.
+     */
     private final AtomicInteger users = new AtomicInteger(1);
 
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
      * @param nodes such as {@code http://10.0.0.1:8001}, in the order in which they are tried
-     * @param tls null for what the JDK trusts
-     * @param connectTimeout for a connection, with the handshake of TLS
+     * @param tls null for the JDK's trust store
+     * @param connectTimeout for a connection, including the TLS handshake
      * @param token for each request; empty for none
-     * @param repeats whether a failed call may be sent again
-     * @param failsFast whether it ends when every node refuses connections
+     * @param repeats whether a failed call may be retried
+     * @param failsFast whether a call fails as soon as every node refuses connections
      */
     public Transport(
             List<URI> nodes,
@@ -77,7 +80,7 @@ public final class Transport implements AutoCloseable {
         this(nodes, tls, connectTimeout, token, repeats, failsFast, new SystemClock(ClientThreads.named("timer")));
     }
 
-    /** The same with another clock, which is stopped when this is closed. */
+    /** Creates a transport with another clock, which is stopped when the transport is closed. */
     public Transport(
             List<URI> nodes,
             @Nullable SSLContext tls,
@@ -96,7 +99,7 @@ public final class Transport implements AutoCloseable {
         connections = new HttpConnections(ClientThreads.named("io"), connectors, clock::after, context, connectTimeout);
     }
 
-    /** What the JDK trusts takes a while to load, so it is left alone where it is not needed. */
+    /** Returns the JDK's default context, or null if no node has TLS, as the trust store takes a while to load. */
     private static @Nullable SSLContext defaultTls(List<URI> nodes) {
         if (nodes.stream().noneMatch(node -> node.getScheme().equals("https"))) {
             return null;
@@ -108,7 +111,10 @@ public final class Transport implements AutoCloseable {
         }
     }
 
-    /** The answer, whatever it is. Cancelling the future ends the call. It fails only if the request cannot be sent at all. */
+    /**
+     * Sends a call, and completes with its result, whatever the status. Cancelling the future cancels the call. It
+     * fails only if the request cannot be sent at all.
+     */
     public CompletableFuture<Answer> send(Call call) {
         Exchange exchange = new Exchange(this, call);
         CompletableFuture<Answer> answer = exchange.answer;
@@ -129,9 +135,10 @@ public final class Transport implements AutoCloseable {
     }
 
     /**
-     * Gives something back, such as a lock. An attempt is finished even if the client is closed meanwhile, because others wait for it.
+     * Releases a lock or a lease. An attempt is finished even if the client is closed meanwhile, because others wait
+     * for it.
      *
-     * @param call finds out what there is to give back, or gives it back itself
+     * @param call finds out what there is to release, or releases it itself
      * @param next the call that follows from the response; null for none
      * @param mayBeTaken while this holds and the client is open, a failed attempt is retried
      * @return completes after the first attempt, and never fails
@@ -169,7 +176,7 @@ public final class Transport implements AutoCloseable {
     }
 
     /**
-     * Sends a call and makes something of its answer. Cancelling the future ends the call.
+     * Sends a call and maps its result. Cancelling the future cancels the call.
      *
      * @param result may throw
      */
@@ -181,12 +188,12 @@ public final class Transport implements AutoCloseable {
     }
 
     /**
-     * Has something end with the client, at once if that is closed.
+     * Registers a task to run when the client is closed, or runs it at once if it already is.
      *
-     * @return forgets it
+     * @return deregisters the task
      */
     public Runnable atClose(Runnable end) {
-        Runnable own = () -> end.run(); // the same method may be there for several
+        Runnable own = () -> end.run(); // the same task may be registered twice
         atClose.add(own);
         if (closed.get()) {
             own.run();
@@ -194,7 +201,7 @@ public final class Transport implements AutoCloseable {
         return () -> atClose.remove(own);
     }
 
-    /** Runs something later, on a worker. */
+    /** Runs a task on a worker, after a delay. */
     public Future<?> after(Duration delay, Runnable task) {
         return clock.after(delay, () -> workers.execute(task));
     }
@@ -204,7 +211,7 @@ public final class Transport implements AutoCloseable {
         return clock.nanoTime();
     }
 
-    /** Has the next calls go to another node. */
+    /** Sends the next calls to another node. */
     public void avoid(URI node) {
         nodes.failed(node);
     }
@@ -217,7 +224,7 @@ public final class Transport implements AutoCloseable {
         return connections;
     }
 
-    /** Runs something on a worker. */
+    /** Runs a task on a worker. */
     void run(Runnable task) {
         workers.execute(task);
     }
@@ -230,22 +237,24 @@ public final class Transport implements AutoCloseable {
         return BearerToken.clean(token.get());
     }
 
-    /** True from the start of {@link #close}, before anything has ended. */
+    /** True from the start of {@link #close}, before any call has failed. */
     public boolean isClosed() {
         return closed.get();
     }
 
-    /** Whether a failed call may be sent again. */
+    /** Whether a failed call may be retried. */
     public boolean repeats() {
         return repeats;
     }
 
-    /** Whether a call ends when every node refuses connections. */
+    /** Whether a call fails as soon as every node refuses connections. */
     boolean failsFast() {
         return failsFast;
     }
 
-    /** Ends all calls, whose writes may have been done. What is being given back is finished first, in the background. */
+    /**
+     * Fails all calls, whose writes may have been applied. Releases in progress are finished first, in the background.
+     */
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {

@@ -1,4 +1,4 @@
-/** Sends requests to a cluster, through whatever node answers. For the client alone: what is here may change at any time. */
+/** Sends requests to a cluster, through any node that responds. Internal to the client: it may change at any time. */
 @NullMarked
 package io.trivet.client.http;
 

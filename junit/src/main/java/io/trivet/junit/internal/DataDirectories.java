@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The temporary directories of clusters. Those of clusters that are never closed go when the JVM exits. */
+/** The temporary directories of clusters. Those of clusters that are never closed are deleted when the JVM exits. */
 final class DataDirectories {
     private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
 
@@ -47,7 +47,7 @@ final class DataDirectories {
         }
     }
 
-    /** For systems without a shell. It misses the files that are created after this call. */
+    /** The fallback for systems without a shell. It misses the files that are created after this call. */
     private static void deleteOnExit(File file) {
         file.deleteOnExit();
         File[] children = Files.isSymbolicLink(file.toPath()) ? null : file.listFiles();

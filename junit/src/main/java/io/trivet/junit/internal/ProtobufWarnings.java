@@ -9,8 +9,9 @@ import com.google.protobuf.GeneratedMessage;
 import java.util.stream.Stream;
 
 /**
- * Protobuf warns once of each type that an old compiler has generated for JRaft. Its property and its logger would silence the host's
- * warnings too, so this marks the types as reported in the server's own copy. It is a subclass only to reach that set.
+ * Protobuf warns once about each type that an old compiler has generated for JRaft. Its property and its logger would
+ * silence the host's warnings too, so this marks the types as reported in the server's own copy. It is a subclass only
+ * to reach that set.
  */
 abstract class ProtobufWarnings extends GeneratedMessage {
     private ProtobufWarnings() {}

@@ -31,7 +31,7 @@ final class ProxyLink implements TrivetLink {
     private final List<String> endpoints = new ArrayList<>();
     private final Set<Relay> relays = new HashSet<>();
 
-    /** The relays that have lost bytes, and so cannot go on once the fault has ended. */
+    /** The relays that have lost bytes, and so cannot continue once the fault is healed. */
     private final Set<Relay> broken = new HashSet<>();
 
     private Fault fault = Fault.NONE;

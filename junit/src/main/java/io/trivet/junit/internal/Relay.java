@@ -15,7 +15,10 @@ import java.util.Arrays;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Copies one client's connection to a node, and back. The end of a direction is lost like its bytes, as in a real network. */
+/**
+ * Copies one client's connection to a node, and back. A fault loses the close of a direction like its bytes, as in a
+ * real network.
+ */
 final class Relay {
     private static final int BUFFER_BYTES = 16 << 10;
 
@@ -78,7 +81,7 @@ final class Relay {
         }
     }
 
-    /** Returns no bytes at the end. */
+    /** Reads the next bytes, or one frame. Returns none at the end of the input. */
     private static byte[] read(InputStream from, boolean byFrames) throws IOException {
         if (!byFrames) {
             byte[] buffer = new byte[BUFFER_BYTES];

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An {@link EmbeddedCluster} in a temporary directory, with settings for tests. Its lock orders starts and stops. */
 public final class TemporaryCluster implements TrivetCluster {
-    /** The nodes share memory, files and a disk with their host. */
+    /** Small settings, as the nodes share memory, files and a disk with their host. */
     private static final List<String> SMALL = List.of(
             "storage.block_cache=8MiB",
             "storage.row_cache=1MiB",

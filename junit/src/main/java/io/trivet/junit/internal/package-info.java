@@ -1,4 +1,4 @@
-/** Runs in the server's class loader, and cannot be loaded by another one. No API. */
+/** Runs in the server's class loader, and cannot be loaded by another one. Not public API. */
 @NullMarked
 package io.trivet.junit.internal;
 

@@ -5,7 +5,7 @@ import java.net.http.HttpHeaders;
 
 /** Collects a body, in one array without copies if the response names its length. Thread-safe. */
 public final class BodyBuffer extends ByteArrayOutputStream {
-    /** More than a page of the log. A wrong header must not take the heap. */
+    /** The most that is allocated in advance: more than a page of the log. A wrong header must not exhaust the heap. */
     private static final int MAX_EXPECTED_BYTES = 32 << 20;
 
     /** Makes room for the body of a response, and returns this. */

@@ -23,10 +23,13 @@ interface Conduit {
     /** Verifies certificates and computes keys, which takes milliseconds and may block. */
     default void runTasks() {}
 
-    /** Appends what has arrived. Returns false at the end of the input. The buffer may have new bytes also then, and after an exception. */
+    /**
+     * Appends what has arrived. Returns false at the end of the input. The buffer may have new bytes even then, and
+     * after an exception.
+     */
     boolean read(ByteBuffer into) throws IOException;
 
-    /** Takes as much as the socket does. */
+    /** Writes as much as the socket accepts. */
     void write(ByteBuffer... data) throws IOException;
 
     /** Writes the bytes that this conduit has taken and still holds. Returns whether none are left. */
@@ -34,7 +37,7 @@ interface Conduit {
         return true;
     }
 
-    /** Tells the other side that the connection ends, if the socket takes that at once. */
+    /** Notifies the peer that the connection is closing, if the socket accepts that at once. */
     default void shutdown() throws IOException {}
 
     static Conduit plain(SocketChannel socket) {

@@ -13,7 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to a node, with one request at a time. It is read also while idle, to notice that the node closes it. I/O thread only. */
+/**
+ * A connection to a node, with one request at a time. It is read even while idle, to notice that the node closes it.
+ * I/O thread only.
+ */
 final class Connection {
     private final EventLoop loop;
     private final Executor blocking;

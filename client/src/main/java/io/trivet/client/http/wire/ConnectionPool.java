@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * only.
  */
 final class ConnectionPool {
-    /** Nodes and load balancers keep an idle connection for longer. Programs have set the JDK's property for this client. */
+    /**
+     * How long an idle connection is kept. Nodes and load balancers keep it for longer. The JDK's property applies, as
+     * programs have set it for this client.
+     */
     private static final Duration IDLE_TIMEOUT =
             Duration.ofSeconds(Long.getLong("jdk.httpclient.keepalive.timeout", 30));
 

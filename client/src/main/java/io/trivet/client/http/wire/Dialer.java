@@ -24,7 +24,7 @@ final class Dialer {
         Connection create() throws IOException;
     }
 
-    /** The winner. */
+    /** The first connection that became ready. */
     record Dialed(Connection connection, InetAddress address) {}
 
     private final HttpConnections context;
@@ -49,7 +49,7 @@ final class Dialer {
         });
     }
 
-    /** Cancelling it on the I/O thread closes all connections. */
+    /** The result. Cancelling it on the I/O thread closes all connections. */
     CompletableFuture<Dialed> result() {
         return result;
     }

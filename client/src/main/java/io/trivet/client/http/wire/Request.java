@@ -71,7 +71,9 @@ public final class Request {
         return response;
     }
 
-    /** Prevents that the request is sent from now on. Returns whether it has been sent already, wholly or in part. */
+    /**
+     * Prevents the request from being sent from now on. Returns whether it has been sent already, wholly or in part.
+     */
     public boolean stop() {
         return state.compareAndExchange(State.NEW, State.STOPPED) == State.SENT;
     }

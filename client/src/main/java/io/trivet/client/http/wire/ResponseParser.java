@@ -13,7 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parses one response (RFC 9112) from pieces of any size. One thread. Messages quote nothing of it, as it may have secrets. */
+/**
+ * Parses one response (RFC 9112) from pieces of any size. Not thread-safe. Messages quote nothing of it, as it may have
+ * secrets.
+ */
 final class ResponseParser {
     /** A {@code Location} may have a key of 128 KiB, in three characters for each byte. */
     private static final int MAX_HEAD_BYTES = 1 << 20;
@@ -180,7 +183,7 @@ final class ResponseParser {
         return status;
     }
 
-    /** Null until all have arrived. */
+    /** Returns null until all headers have arrived. */
     @Nullable HttpHeaders headers() {
         return headers;
     }

@@ -21,10 +21,10 @@ final class TlsConduit implements Conduit {
     private final SocketChannel socket;
     private final SSLEngine engine;
 
-    /** Ready to be filled. */
+    /** The encrypted input, ready to be filled. */
     private final ByteBuffer in;
 
-    /** Ready to be written. */
+    /** The encrypted output, ready to be written. */
     private final ByteBuffer out;
 
     /** @param host the certificate must be valid for this name or address */
@@ -104,7 +104,10 @@ final class TlsConduit implements Conduit {
         return count >= 0 && !engine.isInboundDone();
     }
 
-    /** Also serves the rare messages after the handshake: key updates, and renegotiations of TLS 1.2. */
+    /**
+     * Decrypts all complete records, and handles the rare messages after the handshake: key updates, and renegotiations
+     * of TLS 1.2.
+     */
     private void decrypt(ByteBuffer into) throws IOException {
         while (unwrap(into)) {
             runTasks();

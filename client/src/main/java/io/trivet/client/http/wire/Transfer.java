@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One request and its response on a connection. Used by the I/O thread, except for the methods of {@link BodyStream}. */
 final class Transfer implements BodyStream {
-    /** The JDK copies all that a write is given to direct memory, and keeps that memory. */
+    /** The limit for one write. The JDK copies all that a write is given to direct memory, and keeps that memory. */
     private static final int WRITE_BYTES = 128 << 10;
 
     private final EventLoop loop;

@@ -1,5 +1,6 @@
 /**
- * HTTP/1.1 on non-blocking sockets, with a fixed number of threads. Decision 0040 says why the JDK's client is not used. No API.
+ * HTTP/1.1 on non-blocking sockets, with a fixed number of threads. Decision 0040 says why the JDK's client is not
+ * used. Not public API.
  *
  * <ol>
  *   <li>{@link HttpConnections} takes a {@link Request} on any thread, and passes it to the {@link EventLoop}, which runs all the rest.
