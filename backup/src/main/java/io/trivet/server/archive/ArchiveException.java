@@ -4,7 +4,7 @@ import io.trivet.server.archive.bucket.BucketException;
 import io.trivet.server.failure.ExitCode;
 import org.jspecify.annotations.Nullable;
 
-/** A command of the archive cannot go on. The message is all that the operator sees. */
+/** An archive command cannot continue. The message is all that the operator sees. */
 public final class ArchiveException extends Exception {
     private final ExitCode exitCode;
 

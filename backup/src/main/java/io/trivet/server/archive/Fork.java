@@ -6,22 +6,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that a cluster has left a timeline, because a copy of it archives there too. Neither can prove that it is the original, so each
- * records only what is its own. The name says it all, so that no key is needed:
+ * Records that a cluster has left a timeline, because a copy of it archives there too. Neither can prove that it is the
+ * original, so each records only which objects are its own. All data is in the name, so reading it needs no private
+ * key:
  *
  * <pre>TIMELINE/log/fork-PROVED-LAST-WRITER-to-NUMBER.txt</pre>
  *
- * <p>The name sorts after all days, so each listing of the log finds it. Releases before 0.9.0 ignore it.
+ * <p>The name sorts after all day directories, so each listing of the log finds it. Releases before 0.9.0 ignore it.
  *
- * @param proved the objects that end up to this index are of that cluster
- * @param last so are the objects of the {@link ObjectName#writer} that end up to this index
+ * @param proved the objects that end up to this index belong to the cluster that left
+ * @param last the objects of this {@link ObjectName#writer} that end up to this index also belong to it
  * @param successor the timeline in which that cluster continues
  */
 public record Fork(TimelineId timeline, long proved, long last, String writer, TimelineId successor) {
     private static final Pattern FORM = Pattern.compile(
             "([^/]+/[^/]+)/log/fork-([0-9]{1,18})-([0-9]{1,18})-([0-9a-f]{4})-to-([1-9][0-9]{0,8})\\.txt");
 
-    /** Null for any other name. */
+    /** Returns null if the text is not the name of a fork. */
     public static @Nullable Fork parse(String text) {
         Matcher form = FORM.matcher(text);
         TimelineId timeline = form.matches() ? TimelineId.parse(form.group(1)) : null;
@@ -36,7 +37,10 @@ public record Fork(TimelineId timeline, long proved, long last, String writer, T
                 new TimelineId(timeline.cluster(), timeline.incarnation(), Integer.parseInt(form.group(5))));
     }
 
-    /** The index up to which a timeline is common to all clusters that have left it; the highest number if none has. */
+    /**
+     * The index up to which a timeline is common to all clusters that have left it, or {@code Long.MAX_VALUE} if none
+     * has left.
+     */
     public static long common(Collection<Fork> forks, TimelineId timeline) {
         return forks.stream()
                 .filter(fork -> fork.timeline.equals(timeline))
@@ -45,7 +49,7 @@ public record Fork(TimelineId timeline, long proved, long last, String writer, T
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Whether an object is proved to be of the cluster that has left. */
+    /** Whether an object is proved to belong to the cluster that left. */
     public boolean claims(ObjectName name) {
         return name.timeline().equals(timeline)
                 && name.end().index() <= (name.writer().equals(writer) ? last : proved);

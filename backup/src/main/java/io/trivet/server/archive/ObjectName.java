@@ -47,12 +47,12 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
         return new ObjectName(timeline, after, end, HexFormat.of().toHexDigits(RANDOM.nextInt()), isEncrypted);
     }
 
-    /** This name with up to eight other hex digits at the start of RANDOM. */
+    /** Returns this name with the start of RANDOM replaced by up to eight hex digits. */
     public ObjectName marked(String digits) {
         return new ObjectName(timeline, after, end, digits + random.substring(digits.length()), isEncrypted);
     }
 
-    /** Null for a name that no archiver has given. */
+    /** Returns null if the text is not a name that an archiver generates. */
     public static @Nullable ObjectName parse(String text) {
         Matcher form = FORM.matcher(text);
         TimelineId timeline = form.matches() ? TimelineId.parse(form.group("timeline")) : null;
@@ -78,12 +78,12 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
         void accept(ObjectName name, Bucket.Item item) throws IOException;
     }
 
-    /** Parses a listing, and passes over foreign objects. */
+    /** Returns a listing callback that parses the names and skips foreign objects. */
     public static Bucket.Listing listing(Receiver receiver) {
         return listing(receiver, fork -> {});
     }
 
-    /** Parses a listing with its forks, and passes over foreign objects. */
+    /** Returns a listing callback that parses the names of objects and forks, and skips foreign objects. */
     public static Bucket.Listing listing(Receiver receiver, Consumer<Fork> forks) {
         return item -> {
             ObjectName name = parse(item.name());
@@ -95,7 +95,7 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
         };
     }
 
-    /** Sorts before the bases from an index on. */
+    /** A start key for listings, which sorts just before the bases at or after an index. */
     public static String basesFrom(TimelineId timeline, long index) {
         return String.format(Locale.ROOT, "%s/base/%012d", timeline, index);
     }
@@ -105,7 +105,7 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
         return timeline + "/log/" + LocalDate.ofInstant(time, ZoneOffset.UTC) + "/";
     }
 
-    /** Sorts before a day's segments after an index, and before those of later days. */
+    /** A start key for listings, which sorts before a day's segments after an index, and before those of later days. */
     public static String segmentsFrom(TimelineId timeline, Instant time, long after) {
         return String.format(Locale.ROOT, "%s%012d", day(timeline, time), after);
     }
@@ -114,12 +114,15 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
         return Long.parseLong(form.group(group));
     }
 
-    /** Of its recipients. */
+    /** The fingerprint of the recipients that the object is encrypted for. */
     public String fingerprint() {
         return random.substring(0, 4);
     }
 
-    /** Identifies the archiver from its start until it exits or leaves the timeline. Releases before 0.9.0 draw one for each object. */
+    /**
+     * Identifies the archiver from its start until it exits or leaves the timeline. Releases before 0.9.0 generate one
+     * for each object.
+     */
     public String writer() {
         return random.substring(4);
     }
@@ -132,7 +135,7 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
         return after == end.index();
     }
 
-    /** The name after decryption. */
+    /** The name without {@code .age}. */
     String plain() {
         String tail = String.format(
                 Locale.ROOT,

@@ -5,7 +5,10 @@ import java.io.OutputStream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
-/** Gzip at its fastest level. Deflate is slowest on what it cannot shrink, so after a sample of that, some input is only stored. */
+/**
+ * Gzip at its fastest level. Deflate is slowest on incompressible data, so after an incompressible sample, the next 2
+ * MiB are stored uncompressed.
+ */
 final class QuickGzip extends GZIPOutputStream {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int SAMPLE_BYTES = 128 << 10;
@@ -26,7 +29,7 @@ final class QuickGzip extends GZIPOutputStream {
         super.write(bytes, offset, length);
         long read = def.getBytesRead() - readBefore;
         if (read >= (isStoring ? STORED_BYTES : SAMPLE_BYTES)) {
-            flush(); // so that the count of the output is complete
+            flush(); // so that the output byte count is exact
             isStoring = !isStoring && def.getBytesWritten() - writtenBefore > USELESS_RATIO * read;
             def.setLevel(isStoring ? Deflater.NO_COMPRESSION : Deflater.BEST_SPEED);
             readBefore = def.getBytesRead();

@@ -21,7 +21,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /**
- * Consecutive entries of the log, without Raft's own. Its bytes are a gzip stream of these, with numbers in big-endian order:
+ * Consecutive log entries, without Raft's internal ones. The format is a gzip stream of the following, with big-endian
+ * numbers:
  *
  * <ol>
  *   <li>{@code trivet-log}, and the version in one byte;
@@ -36,7 +37,10 @@ import java.util.zip.ZipException;
  * @param entries at least one
  */
 public record Segment(Stamp previous, List<Entry> entries) {
-    /** An archiver ends a segment with the page of the log that brings its {@link #size} to this. */
+    /**
+     * An archiver finishes a segment after the log page that brings the total {@link #size} of its entries to this
+     * limit.
+     */
     public static final int FULL_BYTES = 16 << 20;
 
     static final String MAGIC = "trivet-log";
@@ -49,7 +53,7 @@ public record Segment(Stamp previous, List<Entry> entries) {
     private static final int ENTRY_HEAD_BYTES = 8 + 8 + 4;
     private static final int BUFFER_BYTES = 64 << 10;
 
-    /** What an entry takes before compression. */
+    /** An entry's size in bytes, before compression. */
     public static int size(Entry entry) {
         return ENTRY_HEAD_BYTES + entry.data().remaining();
     }

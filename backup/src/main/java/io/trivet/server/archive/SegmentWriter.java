@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 
-/** Writes a {@link Segment} as its entries come. One thread. */
+/** Writes a {@link Segment} incrementally. Not thread-safe. */
 public final class SegmentWriter implements Closeable {
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -30,7 +30,7 @@ public final class SegmentWriter implements Closeable {
         out.writeLong(previous.wallMillis());
     }
 
-    /** @param entry its data must have an array */
+    /** @param entry its data must be backed by an array */
     public void add(Entry entry) throws IOException {
         ByteBuffer data = entry.data();
         out.writeLong(entry.index());
@@ -48,7 +48,7 @@ public final class SegmentWriter implements Closeable {
         out.close();
     }
 
-    /** Closes the target. Without {@link #finish}, it holds no segment. */
+    /** Closes the target. Without a prior {@link #finish}, the target holds no valid segment. */
     @Override
     public void close() throws IOException {
         out.close();

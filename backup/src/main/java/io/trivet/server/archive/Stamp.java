@@ -5,8 +5,9 @@ import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.ProposalCodec;
 
 /**
- * Identifies a log entry with writes, and so the history up to it. Index and term are not enough: a cluster that is rolled back uses them
- * again. A store has the stamp of its last entry, so bases and segments can be linked. Raft's own entries have none, and are not archived.
+ * Identifies a log entry with writes, and so the history up to it. Index and term are not enough: a cluster that is
+ * rolled back reuses them. A store has the stamp of its last entry, so bases and segments can be linked. Raft's
+ * internal entries have no stamp, and are not archived.
  *
  * @param wallMillis the clock of the leader that proposed the entry
  */
@@ -15,7 +16,7 @@ public record Stamp(long index, long term, long wallMillis) {
         return new Stamp(entry.index(), entry.term(), ProposalCodec.wallMillis(entry.data()));
     }
 
-    /** That of a store to which nothing is being applied. */
+    /** The stamp of a store's last applied entry. No entries may be applied concurrently. */
     public static Stamp of(Store store) {
         return new Stamp(store.appliedIndex(), store.appliedTerm(), store.wallMillis());
     }

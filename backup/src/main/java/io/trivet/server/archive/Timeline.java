@@ -10,10 +10,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What the names of a timeline's objects tell. Its memory grows with bases and gaps, not with segments. Not thread-safe. */
+/**
+ * A timeline's bases and restorable ranges, derived from the names of its objects. Memory use grows with bases and
+ * gaps, not with segments. Not thread-safe.
+ */
 public final class Timeline {
     /**
-     * Points that can all be restored.
+     * A stretch of the timeline in which every point can be restored.
      *
      * @param bases at least one, oldest first
      */
@@ -27,7 +30,7 @@ public final class Timeline {
     private final NavigableSet<ObjectName> bases =
             new TreeSet<>(Comparator.comparingLong(ObjectName::after).thenComparing(ObjectName::toString));
 
-    /** The ends of the stretches without a gap, by the index after which each begins. */
+    /** The spans without a gap: maps the index after which each begins to its end. */
     private final NavigableMap<Long, Point> spans = new TreeMap<>();
 
     private long bytes;
@@ -61,12 +64,14 @@ public final class Timeline {
         spans.put(first, last);
     }
 
-    /** Oldest first. */
+    /** The bases, oldest first. */
     public List<ObjectName> bases() {
         return List.copyOf(bases);
     }
 
-    /** Oldest first, with a gap between each two. Segments without a base before them are in none. */
+    /**
+     * The restorable ranges, oldest first, separated by gaps. Segments without a base before them belong to no range.
+     */
     public List<Range> ranges() {
         List<Range> ranges = new ArrayList<>();
         spans.forEach((after, end) -> {
@@ -80,12 +85,12 @@ public final class Timeline {
         return ranges;
     }
 
-    /** The furthest end of an object, also if it is in no range; null without objects. */
+    /** The furthest end of any object, even one outside all ranges. Null if there are no objects. */
     public @Nullable Point end() {
         return spans.isEmpty() ? null : spans.lastEntry().getValue();
     }
 
-    /** The size of all objects. */
+    /** The total size of all objects. */
     public long bytes() {
         return bytes;
     }

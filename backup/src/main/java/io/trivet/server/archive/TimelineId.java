@@ -5,15 +5,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names one history of a cluster: {@code CLUSTER/INCARNATION-N}. A restore, a takeover and an empty cluster each have another incarnation.
+ * Names one history of a cluster: {@code CLUSTER/INCARNATION-N}. A restore, a takeover and an empty cluster each start
+ * a new incarnation.
  *
- * @param number begins at 1, and rises when the incarnation loses entries that are archived
+ * @param number begins at 1, and rises when the incarnation loses entries that were already archived
  */
 public record TimelineId(String cluster, String incarnation, int number) {
     private static final Pattern FORM =
             Pattern.compile("(?:=(\\.[\\w.-]*)|([\\w-][\\w.-]*))/([0-9a-z]+)-([1-9][0-9]{0,8})");
 
-    /** Null for a text of another form. */
+    /** Returns null if the text is not a timeline ID. */
     public static @Nullable TimelineId parse(String text) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
@@ -23,12 +24,15 @@ public record TimelineId(String cluster, String incarnation, int number) {
         return new TimelineId(cluster, form.group(3), Integer.parseInt(form.group(4)));
     }
 
-    /** What the names of all objects of a cluster begin with. The cluster {@code ..} must not name a parent directory. */
+    /**
+     * The name prefix of all objects of a cluster. A leading dot is escaped, so that a cluster called {@code ..} does
+     * not name a parent directory.
+     */
     public static String prefix(String cluster) {
         return (cluster.startsWith(".") ? "=" : "") + cluster + "/";
     }
 
-    /** What the names of its objects begin with. */
+    /** The name prefix of this timeline's objects. */
     public String prefix() {
         return this + "/";
     }

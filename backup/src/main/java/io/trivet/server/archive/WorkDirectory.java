@@ -18,18 +18,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A private temporary directory, which may hold unencrypted data. Its process locks a file in it. So after kill -9, the next process can
- * tell that it is abandoned, and deletes it. Thread-safe.
+ * A private temporary directory, which may hold unencrypted data. The owning process locks a file in it, so that after
+ * kill -9 the next process can detect that the directory is abandoned, and delete it. Thread-safe.
  */
 public final class WorkDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WorkDirectory.class);
     private static final String PREFIX = ".trivet-archive-";
     private static final String LOCK = "lock";
 
-    /** At Ctrl-C, a store still creates and deletes files in it. */
+    /** Deletion is retried because, after Ctrl-C, a store may still be creating and deleting files in the directory. */
     private static final int DELETE_ATTEMPTS = 20;
 
-    /** This process must not open their locks again: closing any descriptor of a file releases its lock. */
+    /**
+     * The directories of this process. It must not open their lock files again: closing any descriptor of a file
+     * releases its lock.
+     */
     private static final Set<Path> OWN = ConcurrentHashMap.newKeySet();
 
     private final Path path;
@@ -43,7 +46,7 @@ public final class WorkDirectory implements AutoCloseable {
         this.lock = lock(path);
     }
 
-    /** The file gets its name only when it is locked. */
+    /** Creates the lock file, which gets its final name only after it is locked. */
     private static FileChannel lock(Path directory) throws IOException {
         Path unlocked = directory.resolve("unlocked");
         FileChannel lock = Disk.createFile(unlocked, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -57,7 +60,9 @@ public final class WorkDirectory implements AutoCloseable {
         }
     }
 
-    /** Where it is without {@code --tmp}. {@code /tmp} is often in memory. */
+    /**
+     * The parent directory when {@code --tmp} is not given. The default is not {@code /tmp}, which is often in memory.
+     */
     public static Path defaultParent() {
         String variable = System.getenv().getOrDefault("TMPDIR", "");
         return Path.of(variable.isBlank() ? "/var/tmp" : variable);
@@ -107,7 +112,7 @@ public final class WorkDirectory implements AutoCloseable {
         }
     }
 
-    /** The lock goes last, so that an interrupted deletion is finished later. */
+    /** Deletes the lock file last, so that a later process can finish an interrupted deletion. */
     private static void delete(Path directory) throws IOException {
         for (Path child : Disk.list(directory)) {
             if (!child.endsWith(LOCK)) {
@@ -121,7 +126,10 @@ public final class WorkDirectory implements AutoCloseable {
         return path;
     }
 
-    /** A name that is not in use. The directory and its lock are created again if a cleaner of old files has removed them. */
+    /**
+     * Returns an unused path. Recreates the directory and its lock file if a cleaner of temporary files has removed
+     * them.
+     */
     public synchronized Path newFile() throws IOException {
         if (lock.isOpen()) {
             Disk.makeFolders(path);

@@ -12,7 +12,7 @@ public final class AgeException extends IOException {
         this.isWrongKey = isWrongKey;
     }
 
-    /** Whether it is encrypted for other recipients; otherwise it is corrupt. */
+    /** Whether the stream is encrypted for other recipients. If not, it is corrupt. */
     public boolean isWrongKey() {
         return isWrongKey;
     }

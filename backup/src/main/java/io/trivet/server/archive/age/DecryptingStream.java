@@ -16,8 +16,8 @@ import javax.crypto.AEADBadTagException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Jagged's channel as a stream that tells a wrong key, corrupt bytes and a failure of the source apart. It stays failed: read again, the
- * channel would repeat the chunk before.
+ * Wraps Jagged's channel in a stream that distinguishes a wrong key, corrupt data and a failure of the source. After a
+ * failure, every read fails: the channel would return the previous chunk again.
  */
 final class DecryptingStream extends InputStream {
     private final Source source;
@@ -92,7 +92,7 @@ final class DecryptingStream extends InputStream {
         plain.close();
     }
 
-    /** Unlike the JDK's adapter, it does not copy, and an interrupt does not close it. */
+    /** Adapts a stream to a channel. Unlike the JDK's adapter, it does not copy, and an interrupt does not close it. */
     private static final class Source implements ReadableByteChannel {
         private final InputStream in;
         private boolean hasFailed;

@@ -9,7 +9,10 @@ import java.nio.channels.WritableByteChannel;
 import java.security.GeneralSecurityException;
 import java.util.List;
 
-/** Jagged's channel as a stream that stays failed. The channel would encrypt a second chunk with the nonce of the failed one. */
+/**
+ * Wraps Jagged's channel in a stream. After a failure, every write fails: the channel would encrypt a second chunk with
+ * the nonce of the failed one.
+ */
 final class EncryptingStream extends OutputStream {
     private final OutputStream out;
     private final WritableByteChannel plain;
@@ -39,7 +42,7 @@ final class EncryptingStream extends OutputStream {
         isUsable = true;
     }
 
-    /** Only whole chunks have reached the other stream. */
+    /** Flushes the underlying stream, which has received only whole chunks. */
     @Override
     public void flush() throws IOException {
         out.flush();
@@ -55,7 +58,7 @@ final class EncryptingStream extends OutputStream {
         }
     }
 
-    /** Unlike the JDK's adapter, it does not copy, and an interrupt does not close it. */
+    /** Adapts a stream to a channel. Unlike the JDK's adapter, it does not copy, and an interrupt does not close it. */
     private record Sink(OutputStream out) implements WritableByteChannel {
         @Override
         @SuppressWarnings("ByteBufferBackingArray") // Jagged allocates its buffers on the heap

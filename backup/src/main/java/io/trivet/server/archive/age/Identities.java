@@ -31,7 +31,8 @@ public final class Identities {
     /**
      * Reads each file once, so it may be a pipe. {@code -} is standard input.
      *
-     * @throws IllegalArgumentException when a file is not one of {@code age-keygen}; the message is for the operator
+     * @throws IllegalArgumentException when a file is not in the format of {@code age-keygen}; the message is for the
+     *     operator
      */
     public static Identities read(List<Path> files, InputStream standardInput) {
         List<RecipientStanzaReader> keys = new ArrayList<>();
@@ -88,7 +89,7 @@ public final class Identities {
         return keys;
     }
 
-    /** No message repeats the line, and no exception has a cause that might. */
+    /** Parses a private key. No message may quote the line, and no exception has a cause that might. */
     private static RecipientStanzaReader key(String line, String subject) {
         String key = line.toUpperCase(Locale.ROOT);
         String unsupported = KeyText.unsupported(line);
@@ -114,9 +115,10 @@ public final class Identities {
     }
 
     /**
-     * Decrypts a stream. Closing the result closes it, and so does a failure of this call.
+     * Decrypts a stream. The source is closed when the result is closed, or when this call fails.
      *
-     * @throws AgeException here or while reading, when no key fits or the stream is corrupt; the stream's own failures pass unchanged
+     * @throws AgeException here or while reading, when no key fits or the stream is corrupt; failures of the source
+     *     propagate unchanged
      */
     public InputStream decrypt(InputStream in) throws IOException {
         try {

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Recognizes the kinds of keys that people have. */
+/** Recognizes the kinds of keys that users may supply. */
 final class KeyText {
     static final String PUBLIC = "age1";
     static final String PRIVATE = "AGE-SECRET-KEY-1";
@@ -16,17 +16,20 @@ final class KeyText {
 
     private KeyText() {}
 
-    /** Without byte order marks, and without the blanks and quotes around it. */
+    /** Removes byte order marks, and surrounding whitespace and quotes. */
     static String clean(String text) {
         return text.replace("\uFEFF", "").replaceAll("^[\\h\\v\"']+|[\\h\\v\"']+$", "");
     }
 
-    /** Whether a text has a private key, so that no message may repeat it. */
+    /** Whether a text contains a private key, in which case no message may quote it. */
     static boolean isSecret(String text) {
         return text.toUpperCase(Locale.ROOT).contains("SECRET-KEY-");
     }
 
-    /** The end of a sentence about a key that {@code age} can use and Trivet cannot. Null for any other text. */
+    /**
+     * For a key that {@code age} supports and Trivet does not, returns the end of a sentence that says so. Returns null
+     * for any other text.
+     */
     static @Nullable String unsupported(String text) {
         String lower = text.toLowerCase(Locale.ROOT);
         boolean mayBeTypo = lower.length() == PUBLIC_LENGTH && lower.startsWith(PUBLIC); // such as 1 for l

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Public keys, each of whose owners can decrypt. Thread-safe. */
+/** The public keys to encrypt for. Any one of the matching private keys can decrypt. Thread-safe. */
 public final class Recipients {
     /** Leaves streams unencrypted. */
     public static final Recipients NONE = of(List.of());
@@ -30,7 +30,7 @@ public final class Recipients {
         this.fingerprint = fingerprint;
     }
 
-    /** @throws IllegalArgumentException when one is no public key; the message is for the operator */
+    /** @throws IllegalArgumentException when a text is not a public key; the message is for the operator */
     public static Recipients of(List<String> texts) {
         if (texts.size() > MAX_KEYS) {
             throw new IllegalArgumentException(
@@ -58,7 +58,7 @@ public final class Recipients {
         return fingerprint;
     }
 
-    /** No message repeats the text, which may be a secret of any kind. */
+    /** Parses a public key. No message may quote the text, which could be a secret of any kind. */
     private static RecipientStanzaWriter parse(String text, String subject) {
         String key = text.toLowerCase(Locale.ROOT);
         String unsupported = KeyText.unsupported(text);
@@ -91,7 +91,10 @@ public final class Recipients {
         return keys.isEmpty();
     }
 
-    /** Encrypts into a stream. Closing the result completes and closes that stream; after a failure it only closes it. */
+    /**
+     * Returns a stream that encrypts into {@code out}. Closing it completes the encryption and closes {@code out};
+     * after a failure, it only closes {@code out}.
+     */
     public OutputStream encrypt(OutputStream out) throws IOException {
         return isEmpty() ? out : new EncryptingStream(out, keys);
     }

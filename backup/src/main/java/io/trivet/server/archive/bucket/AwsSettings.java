@@ -23,11 +23,11 @@ import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 
 /**
- * Takes each setting from its option, the environment or the profile, as AWS's tools do. The SDK's own chains would go on to ask the
- * instance's metadata service. Thread-safe.
+ * Resolves each setting from its option, the environment or the profile, as AWS's tools do. The SDK's own chains would
+ * fall back to the instance's metadata service. Thread-safe.
  */
 final class AwsSettings {
-    /** For the SDK, so that it finds no settings of its own. */
+    /** An empty profile file for the SDK, so that it finds no settings of its own. */
     static final ProfileFile NO_PROFILES = ProfileFile.aggregator().build();
 
     private static final int MAX_FILE_BYTES = 1 << 20;
@@ -39,7 +39,7 @@ final class AwsSettings {
         this.options = options;
     }
 
-    /** The first of these variables that is not blank. */
+    /** The value of the first of these environment variables that is not blank. */
     @Nullable String variable(String... names) {
         for (String name : names) {
             String value = options.environment().getOrDefault(name, "").strip();
@@ -75,13 +75,16 @@ final class AwsSettings {
         return name;
     }
 
-    /** Null for that of AWS in the region. */
+    /** The configured endpoint, or null for the region's AWS endpoint. */
     @Nullable URI endpoint() throws BucketException {
         String text = setting(options.endpoint(), "endpoint_url", "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
         return text == null ? null : url(text);
     }
 
-    /** Where a web identity is exchanged for credentials. Stores other than AWS do that at their own endpoint. */
+    /**
+     * The endpoint that exchanges a web identity for credentials, or null for AWS's default. Stores other than AWS use
+     * their S3 endpoint.
+     */
     @Nullable URI tokenEndpoint() throws BucketException {
         String text = variable("AWS_ENDPOINT_URL_STS");
         if (text != null) {
@@ -141,7 +144,7 @@ final class AwsSettings {
         return named.startsWith("~/") ? Path.of(home, named.substring(2)) : Path.of(named);
     }
 
-    /** The profile's properties as they are now; empty if there is none. */
+    /** Reads the profile's current properties. Empty if the profile does not exist. */
     Map<String, String> profile() throws BucketException {
         ProfileFile files = ProfileFile.aggregator()
                 .addFile(parse(credentialsFile(), ProfileFile.Type.CREDENTIALS))
@@ -170,7 +173,7 @@ final class AwsSettings {
         }
     }
 
-    /** A small text, without a byte order mark. */
+    /** Reads a small text file, and removes byte order marks. */
     static String read(Path file) throws BucketException {
         try {
             if (!Files.isRegularFile(file) && Disk.exists(file) && !file.equals(Path.of("/dev/null"))) {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 
-/** A stream that needs only one way to read. */
+/** An input stream whose subclasses implement only one read method. */
 abstract class BlockStream extends InputStream {
     /** The JDK reads a file through a native buffer of the requested size, which the thread then keeps. */
     private static final int MAX_BLOCK_BYTES = 256 << 10;
@@ -12,7 +12,7 @@ abstract class BlockStream extends InputStream {
     /**
      * Reads at least one byte.
      *
-     * @return their number, or -1 at the end
+     * @return the number of bytes read, or -1 at the end
      */
     abstract int readSome(byte[] bytes, int offset, int length) throws IOException;
 

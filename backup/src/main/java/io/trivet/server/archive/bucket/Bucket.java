@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * Named objects below one URL, which {@code toString} gives. A name is relative to that URL, with slashes between its parts. Every failure
- * is a {@link BucketException}. Thread-safe; calls block, but none for ever.
+ * Named objects below one URL, which {@code toString} returns. A name is relative to that URL, with slashes between its
+ * parts. Every failure is a {@link BucketException}. Thread-safe; calls block, but never indefinitely.
  */
 public interface Bucket extends AutoCloseable {
     /**
@@ -26,8 +26,8 @@ public interface Bucket extends AutoCloseable {
     }
 
     /**
-     * Stores a file under a new name, and returns the object's version. It appears whole or not at all, and is durable on return. A failed
-     * call may be repeated.
+     * Stores a file under a new name, and returns the object's version. The object appears atomically, and is durable
+     * on return. A failed call may be retried.
      */
     @CanIgnoreReturnValue
     String put(String name, Path file) throws IOException;
@@ -43,8 +43,9 @@ public interface Bucket extends AutoCloseable {
     InputStream get(String name) throws IOException;
 
     /**
-     * Lists objects in the order of their names, and holds only some of them in memory. The listing may delete what it has received.
-     * SeaweedFS orders each directory by itself, so it lists {@code a/} before {@code a-b/}, unlike S3.
+     * Lists objects in the order of their names, and holds only some of them in memory. The callback may delete the
+     * objects that it has received. SeaweedFS orders each directory by itself, so it lists {@code a/} before
+     * {@code a-b/}, unlike S3.
      *
      * @param prefix empty, or ends with a slash
      * @param from names before this may be omitted
@@ -58,7 +59,10 @@ public interface Bucket extends AutoCloseable {
     /** Deletes an object, if it exists. */
     void delete(String name) throws IOException;
 
-    /** Deletes what interrupted uploads have left below a prefix. Uploads that another process may still be working on stay. */
+    /**
+     * Deletes what interrupted uploads have left below a prefix. Uploads that another process may still be working on
+     * are kept.
+     */
     void deleteAbandoned(String prefix) throws IOException;
 
     @Override

@@ -3,15 +3,18 @@ package io.trivet.server.archive.bucket;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A call of a {@link Bucket} has failed. The message is a whole sentence for the operator, which names the URL and the cause. */
+/**
+ * A call to a {@link Bucket} has failed. The message is a whole sentence for the operator, which names the URL and the
+ * cause.
+ */
 public final class BucketException extends IOException {
-    /** The cause. */
+    /** The kind of cause. */
     public enum Kind {
         /** The object does not exist. */
         MISSING,
-        /** Only the operator can help: the bucket does not exist, or the credentials or permissions are wrong. */
+        /** The operator must intervene: the bucket does not exist, or the credentials or permissions are wrong. */
         REFUSED,
-        /** The target does not respond, has failed or is full. That may pass. */
+        /** The target does not respond, has failed or is full. This may be transient. */
         UNAVAILABLE
     }
 

@@ -42,10 +42,12 @@ public final class DirectoryBucket implements Bucket {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryBucket.class);
     private static final Pattern PART = Pattern.compile(".*\\.[0-9a-f]{16}\\.part");
 
-    /** A part that is being written changes all the time. */
+    /** A part file that is unmodified for this long is abandoned: one that is being written changes continuously. */
     private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
-    /** So much is synced at once. One sync of a whole base would delay a node on the same disk. */
+    /**
+     * How many bytes are written between two syncs. Syncing a whole base at once would stall a node on the same disk.
+     */
     private static final long STEP_BYTES = 8 << 20;
 
     private static final int MAX_ATTEMPTS = 20;
@@ -110,7 +112,7 @@ public final class DirectoryBucket implements Bucket {
                 copy(source, target);
             }
             Files.move(part, object, StandardCopyOption.ATOMIC_MOVE);
-            for (Path directory : directories) { // also those that another process has made, and may not have synced
+            for (Path directory : directories) { // including those that another process created and may not have synced
                 Disk.sync(directory);
             }
             Disk.sync(root);
@@ -121,14 +123,14 @@ public final class DirectoryBucket implements Bucket {
         }
     }
 
-    /** The time of the last change also covers ACLs, but it is coarse. */
+    /** A file's version. The ctime also covers ACL changes, but its resolution is coarse. */
     private static String version(Path file) throws IOException {
         return new TreeMap<>(Files.readAttributes(file, "unix:ctime,ino,size,mode,uid,gid"))
                 .values()
                 .toString();
     }
 
-    /** Those between the root and an object, from the top. */
+    /** The directories between the root and an object, outermost first. */
     private List<Path> directories(String name) {
         List<Path> directories = new ArrayList<>();
         for (int slash = name.indexOf('/'); slash >= 0; slash = name.indexOf('/', slash + 1)) {
@@ -137,7 +139,10 @@ public final class DirectoryBucket implements Bucket {
         return directories;
     }
 
-    /** Until the part is in it, a {@link #delete} may remove the directory again. */
+    /**
+     * Creates the part file and its directories. Retries, because a concurrent {@link #delete} may remove a directory
+     * while it is still empty.
+     */
     private static FileChannel createPart(List<Path> directories, Path part) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -178,7 +183,7 @@ public final class DirectoryBucket implements Bucket {
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {
-            // a part is left to deleteAbandoned, and a directory is still in use
+            // a part file is left to deleteAbandoned; a directory is still in use
         }
     }
 
@@ -208,10 +213,10 @@ public final class DirectoryBucket implements Bucket {
     private void walk(String prefix, String from, Listing visitor) throws IOException {
         requireRoot();
         walk(prefix, from, root.resolve(prefix), new HashSet<>(), visitor);
-        requireRoot(); // or the rest has only seemed to be deleted
+        requireRoot(); // if the root has vanished, the remaining objects would only appear to be deleted
     }
 
-    /** @param above the directories on the way here, to which a symbolic link may lead back */
+    /** @param above the ancestor directories, to detect cycles of symbolic links */
     private void walk(String prefix, String from, Path directory, Set<Path> above, Listing visitor) throws IOException {
         Path real;
         List<String> children;
@@ -240,7 +245,10 @@ public final class DirectoryBucket implements Bucket {
         above.remove(real);
     }
 
-    /** An unreadable directory at the top may be another program's. Further down, skipping one would hide a part of an archive. */
+    /**
+     * Whether to skip a directory. An unreadable one at the top level may belong to another program. Further down,
+     * skipping one would hide part of an archive.
+     */
     private boolean isForeign(String prefix, Path directory) {
         if (directory.endsWith("lost+found")) {
             return true;
@@ -256,11 +264,14 @@ public final class DirectoryBucket implements Bucket {
             }
             return true;
         } catch (IOException e) {
-            return false; // listing it reports that
+            return false; // the listing will report the error
         }
     }
 
-    /** Only names, because a day may have 100,000. Those of directories end with a slash, which gives the order of S3. */
+    /**
+     * Lists names only, because a day's directory may have 100,000 files. Directory names get a trailing slash, so that
+     * they sort as in S3.
+     */
     private static List<String> children(Path directory) throws IOException {
         try (Stream<Path> children = Files.list(directory)) {
             return children.map(child -> child.getFileName() + (Files.isDirectory(child) ? "/" : ""))
@@ -272,7 +283,7 @@ public final class DirectoryBucket implements Bucket {
         }
     }
 
-    /** Null unless it is a file, and still there. */
+    /** Returns null unless the name is that of a regular file that still exists. */
     private @Nullable Item item(String name) throws BucketException {
         Path path = root.resolve(name);
         try {
@@ -326,7 +337,7 @@ public final class DirectoryBucket implements Bucket {
         return root.toString();
     }
 
-    /** An object's bytes. */
+    /** Reads an object's file, and fails if it has been truncated. */
     private static final class Reading extends BlockStream {
         private final Path object;
         private final FileChannel file;

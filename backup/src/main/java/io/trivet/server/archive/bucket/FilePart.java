@@ -18,7 +18,7 @@ import java.util.List;
 
 /** A range of a file to upload. It is read again for each digest and attempt, so it is never in memory. */
 record FilePart(FileChannel file, long start, long length) {
-    /** S3 allows 10,000, and some other stores only so many. */
+    /** S3 allows 10,000 parts, but some other stores allow only 1,000. */
     private static final int MAX_PARTS = 1_000;
 
     static FileChannel open(Path file) throws BucketException {
@@ -29,7 +29,7 @@ record FilePart(FileChannel file, long start, long length) {
         }
     }
 
-    /** At least one part. All but the last have the same size, as R2 demands. */
+    /** Splits this range into at least one part. All but the last have the same size, as R2 requires. */
     List<FilePart> split(long minBytes) {
         long each = Math.max(minBytes, (length + MAX_PARTS - 1) / MAX_PARTS);
         List<FilePart> parts = new ArrayList<>();
@@ -39,7 +39,7 @@ record FilePart(FileChannel file, long start, long length) {
         return parts;
     }
 
-    /** For {@code Content-MD5}, which every store checks, and Object Lock requires. */
+    /** The value for {@code Content-MD5}, which every store checks, and Object Lock requires. */
     String md5() throws IOException {
         try {
             MessageDigest digest = MessageDigest.getInstance("MD5");
@@ -50,7 +50,7 @@ record FilePart(FileChannel file, long start, long length) {
         }
     }
 
-    /** Need not be closed. */
+    /** Returns a stream over this range. It need not be closed. */
     InputStream stream() {
         return new BlockStream() {
             private long done;

@@ -13,7 +13,10 @@ public final class FreeSpace {
 
     private FreeSpace() {}
 
-    /** Fails unless the reserve stays free after so many more bytes. A small disk keeps half of its size. */
+    /**
+     * Fails unless the reserve stays free after {@code bytes} more are written. On a small disk, the reserve is half of
+     * its size.
+     */
     public static void require(Path directory, long bytes) throws IOException {
         FileStore disk = Files.getFileStore(directory);
         long reserve = Math.min(RESERVE, disk.getTotalSpace() / 2);

@@ -37,17 +37,17 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.sts.StsClient;
 
 /**
- * Objects below a prefix of a bucket in S3, or in a store with its API. It sends only what all such stores understand: no newer checksums,
- * no chunked encoding and no deletes in batches.
+ * Objects below a prefix of a bucket in S3, or in an S3-compatible store. It sends only what all such stores
+ * understand: no newer checksums, no chunked encoding and no batch deletes.
  */
 public final class S3Bucket implements Bucket {
     private static final Logger LOG = LoggerFactory.getLogger(S3Bucket.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Larger than a segment, which so takes one request. */
+    /** Larger than a segment, so that a segment is uploaded in one request. */
     private static final long PART_BYTES = 32 << 20;
 
-    /** S3 tells only when an upload has begun. */
+    /** Long, because S3 reports only when an upload began, and not whether it is still active. */
     private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
 
     /** An abort must not delay a shutdown. */
@@ -62,7 +62,10 @@ public final class S3Bucket implements Bucket {
     private final S3Failures failures;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    /** Signs for the region in lower case. It replaces the client if a listing shows that the server accepts only that. */
+    /**
+     * A client that signs with the region's name in lower case. It replaces {@code client} if a listing shows that the
+     * server accepts only that spelling.
+     */
     private final S3Client lowerCase;
 
     private volatile S3Client client;
@@ -72,7 +75,7 @@ public final class S3Bucket implements Bucket {
         return new S3Bucket(location, options, TIMEOUT, PART_BYTES);
     }
 
-    /** @param timeout for how long a request may make no progress */
+    /** @param timeout how long a request may go without progress */
     S3Bucket(S3Location location, S3Options options, Duration timeout, long partBytes) throws BucketException {
         this.location = location;
         this.partBytes = partBytes;
@@ -130,13 +133,16 @@ public final class S3Bucket implements Bucket {
         }
     }
 
-    /** Stores differ in where they quote a tag. A transition keeps the tag, but these classes cannot be read. */
+    /**
+     * An object's version. Stores differ in where they quote the ETag, so quotes are removed. A transition keeps the
+     * ETag, so the storage classes that cannot be read are part of the version.
+     */
     private static String version(@Nullable String entityTag, @Nullable String storageClass) {
         boolean isCold = "GLACIER".equals(storageClass) || "DEEP_ARCHIVE".equals(storageClass);
         return String.valueOf(entityTag).replace("\"", "") + (isCold ? " " + storageClass : "");
     }
 
-    /** A web server may respond with 200 to anything. */
+    /** Requires an ETag, because a plain web server may respond with 200 to any request. */
     private String requireTag(String name, @Nullable String entityTag) throws BucketException {
         if (entityTag == null) {
             throw failures.notS3(Action.WRITE, name);
@@ -157,8 +163,8 @@ public final class S3Bucket implements Bucket {
                     .eTag();
         } catch (RuntimeException e) {
             if (S3Failures.isCutOff(e) && !transport.isStopped()) {
-                // A server that refuses an upload may close the connection before its reason is read. This request has
-                // no body.
+                // A server that refuses an upload may close the connection before its error is read. A request without
+                // a body gets the error.
                 abort(name, begin(name));
             }
             throw e;
@@ -272,7 +278,7 @@ public final class S3Bucket implements Bucket {
             failures.hasListed().set(true);
             for (S3Object object : page.contents()) {
                 String key = object.key();
-                if (key.startsWith(location.key(prefix)) && !key.endsWith("/")) { // consoles make those as directories
+                if (key.startsWith(location.key(prefix)) && !key.endsWith("/")) { // consoles' directory placeholders
                     listing.accept(new Item(
                             key.substring(location.prefix().length()),
                             object.size(),
@@ -288,7 +294,10 @@ public final class S3Bucket implements Bucket {
         }
     }
 
-    /** A key just before a name. SeaweedFS skips a directory that the marker names, and may list nothing for one outside the prefix. */
+    /**
+     * The start-after key, which sorts just before a name. SeaweedFS skips a directory that the marker names, and may
+     * list nothing for a marker outside the prefix.
+     */
     private @Nullable String marker(String prefix, String from) {
         int last = from.length() - (from.endsWith("/") ? 2 : 1);
         if (!from.startsWith(prefix) || last < prefix.length()) {
@@ -321,13 +330,13 @@ public final class S3Bucket implements Bucket {
         try {
             client.deleteObject(delete -> delete.bucket(location.bucket()).key(location.key(name)));
         } catch (NoSuchKeyException e) {
-            // some stores say so, unlike S3
+            // unlike S3, some stores report a missing key
         } catch (RuntimeException e) {
             throw failures.of(Action.DELETE, name, e);
         }
     }
 
-    /** Without the permissions for this, archiving still works, so that is only logged. */
+    /** A lack of permission is only logged, because archiving works without this cleanup. */
     @Override
     public void deleteAbandoned(String prefix) throws IOException {
         Instant limit = Instant.now().minus(ABANDONED_AFTER);
@@ -361,7 +370,7 @@ public final class S3Bucket implements Bucket {
         }
     }
 
-    /** Also ends the calls of other threads. */
+    /** Also aborts the calls that other threads have in flight. */
     @Override
     public void close() {
         transport.close();

@@ -23,8 +23,9 @@ import software.amazon.awssdk.services.sts.auth.StsAssumeRoleWithWebIdentityCred
 import software.amazon.awssdk.services.sts.model.AssumeRoleWithWebIdentityRequest;
 
 /**
- * The credentials of one source: the instance role if the option asks for it, or else the environment, a web identity or the profile. Those
- * that expire are renewed, or read again, by the thread of a request. Thread-safe.
+ * Provides credentials from one source: the instance role if the option asks for it, or else the environment, a web
+ * identity or the profile. Expiring credentials are renewed, or read again, on the thread that sends a request.
+ * Thread-safe.
  */
 final class S3Credentials implements AwsCredentialsProvider {
     private static final String KEY_ID = "AWS_ACCESS_KEY_ID";
@@ -36,7 +37,7 @@ final class S3Credentials implements AwsCredentialsProvider {
     private volatile List<String> secrets = List.of();
     private volatile String webToken = "";
 
-    /** Makes a client only if it is needed. */
+    /** Creates the STS client, only if it is needed. */
     @FunctionalInterface
     interface TokenService {
         StsClient connect() throws BucketException;
@@ -131,7 +132,7 @@ final class S3Credentials implements AwsCredentialsProvider {
         if (keyId == null || secret == null) {
             throw AwsSettings.refused(
                     source + " has " + (keyId == null ? SECRET + " but no " + KEY_ID : KEY_ID + " but no " + SECRET));
-        } else if (!(keyId + Objects.requireNonNullElse(token, "")).matches("[!-~]+")) { // they become headers
+        } else if (!(keyId + Objects.requireNonNullElse(token, "")).matches("[!-~]+")) { // they are sent in headers
             throw AwsSettings.refused(
                     "the access key ID or session token of " + source + " has a blank or an invalid character");
         }
@@ -162,7 +163,7 @@ final class S3Credentials implements AwsCredentialsProvider {
         return credentials;
     }
 
-    /** A server's or library's text for a message: one short line, without secrets. */
+    /** Prepares a server's or library's text for a message: one short line, with secrets masked. */
     String quote(String text) {
         String safe = text;
         for (String secret :
@@ -173,7 +174,7 @@ final class S3Credentials implements AwsCredentialsProvider {
         return safe.length() > 300 ? safe.substring(0, 300) + "..." : safe;
     }
 
-    /** Where they are from. */
+    /** Names the source of the credentials. */
     @Override
     public String toString() {
         return source;

@@ -10,7 +10,10 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/** An object's bytes. When the connection breaks, it requests the rest of the same object. For one thread. */
+/**
+ * Streams an object. When the connection breaks, it resumes with a range request for the same version of the object.
+ * Not thread-safe.
+ */
 final class S3Download extends BlockStream {
     private final S3Client client;
     private final S3Failures failures;
@@ -36,7 +39,7 @@ final class S3Download extends BlockStream {
     }
 
     private ResponseInputStream<GetObjectResponse> send(GetObjectRequest.Builder request) {
-        return client.getObject(request.build(), ResponseTransformer.toInputStream(Duration.ZERO)); // may be read late
+        return client.getObject(request.build(), ResponseTransformer.toInputStream(Duration.ZERO)); // no read deadline
     }
 
     @Override
@@ -46,7 +49,7 @@ final class S3Download extends BlockStream {
         }
         try {
             return readBody(bytes, offset, length);
-        } catch (IOException | RuntimeException e) { // also without an outage: a server disconnects a slow reader
+        } catch (IOException | RuntimeException e) { // not only in outages: servers disconnect slow readers
             return retries.call(Action.READ, name, () -> resume(bytes, offset, length));
         }
     }
@@ -65,7 +68,7 @@ final class S3Download extends BlockStream {
     }
 
     private int resume(byte[] bytes, int offset, int length) throws IOException {
-        close(); // until the new body is at the position
+        close(); // stays closed until the new body is at the position
         body = send(request().range("bytes=" + position + "-").ifMatch(first.eTag()));
         String range = body.response().contentRange();
         if (range == null) { // a proxy has ignored the range

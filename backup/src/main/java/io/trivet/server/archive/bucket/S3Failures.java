@@ -20,10 +20,12 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /**
- * Turns the SDK's failures into sentences that name the cause and the cure. The results have no cause, whose message might quote a secret.
+ * Translates the SDK's failures into sentences that name the cause and the remedy. The resulting exceptions carry no
+ * cause, because its message might quote a secret.
  *
- * @param endpoint for messages
- * @param hasListed whether the endpoint has listed the bucket. Then it is an S3 server, and any other kind of response is a proxy's
+ * @param endpoint the server's name in messages
+ * @param hasListed whether the endpoint has listed the bucket. If so, it is an S3 server, and any response that is not
+ *     S3's comes from a proxy
  */
 record S3Failures(
         S3Location location,
@@ -32,7 +34,7 @@ record S3Failures(
         S3Credentials credentials,
         S3Transport transport,
         AtomicBoolean hasListed) {
-    /** Codes of a status below 500 that may pass. */
+    /** Error codes that may be transient although their status is below 500. */
     private static final Set<String> PASSING = Set.of(
             "RequestTimeout",
             "BadDigest",
@@ -76,7 +78,10 @@ record S3Failures(
         return endpoint + transport.via();
     }
 
-    /** A proxy responds with 503 to a wrong host name, but without S3's error code. */
+    /**
+     * Whether a failure is a response from the server itself. A proxy responds to a wrong host name with 503, but
+     * without an S3 error code.
+     */
     boolean isFromServer(Exception failure) {
         return failure instanceof AwsServiceException response
                 && (transport.route() == null || !code(response).isEmpty());
@@ -100,7 +105,7 @@ record S3Failures(
         return sentence(action, name, cause);
     }
 
-    /** For a successful response that lacks what every S3 server sends. */
+    /** The failure for a successful response that lacks something that every S3 server sends. */
     BucketException notS3(Action action, String name) {
         return sentence(action, name, notS3("with something else"));
     }
@@ -118,7 +123,7 @@ record S3Failures(
         return server() + " has listed the bucket, but now responds " + how + "; usually a proxy " + cause;
     }
 
-    /** For a status without S3's error code. */
+    /** What a proxy usually means by a status without an S3 error code. */
     private static String usualCause(int status) {
         return switch (status) {
             case 401, 407 -> "demands credentials of its own";
@@ -238,7 +243,7 @@ record S3Failures(
         return new Cause(Kind.REFUSED, text);
     }
 
-    /** Whether a server has responded, and repeating the request would not help. */
+    /** Whether a server has responded, and retrying the request would not help. */
     static boolean isRefusal(Exception failure) {
         if (!(failure instanceof AwsServiceException response) || PASSING.contains(code(response))) {
             return false;
@@ -247,7 +252,7 @@ record S3Failures(
         return status == 501 || (status / 100 == 4 && status != 408 && status != 429);
     }
 
-    /** Whether a connection was made, and then closed without a response. */
+    /** Whether a connection was established and then closed without a response. */
     static boolean isCutOff(Exception failure) {
         return cause(failure, IOException.class) != null
                 && cause(failure, BucketException.class) == null
@@ -255,7 +260,7 @@ record S3Failures(
                 && cause(failure, HttpTimeoutException.class) == null;
     }
 
-    /** The words of the server, or of the innermost failure that has some. They may have secrets. */
+    /** The server's error text, or else the message of the innermost cause that has one. It may contain secrets. */
     static String text(Exception failure) {
         if (failure instanceof AwsServiceException response) {
             AwsErrorDetails details = response.awsErrorDetails();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What {@code s3://BUCKET/PREFIX} names.
+ * A parsed {@code s3://BUCKET/PREFIX} URL.
  *
  * @param prefix empty, or ends with a slash
  */
@@ -13,7 +13,7 @@ public record S3Location(String bucket, String prefix) {
     private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
 
     /**
-     * Repeated slashes count as one. No message repeats a part that may have credentials.
+     * Repeated slashes count as one. No message quotes a part that may contain credentials.
      *
      * @param path what follows the scheme
      */

@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
 final class S3Proxy extends ProxySelector {
     private static final String LOOPBACK = "localhost,127.0.0.0/8,0.0.0.0,::1,";
 
-    /** Unlike {@link URI}, it allows an underscore in the host, and anything in the password. */
+    /** A proxy's URL. Unlike {@link URI}, it allows an underscore in the host, and anything in the password. */
     private static final Pattern URL = Pattern.compile(
             "(?i)(?:http://|(?!\\w+://))(?:(?<user>.*)@)?(?<host>[\\w.-]+|\\[[0-9a-f:.]+])(?::(?<port>\\d{1,5}))?/*");
 
     private final AwsSettings settings;
 
-    /** @param authorization the header's value */
+    /** @param authorization the value of the {@code Proxy-Authorization} header */
     record Route(String host, int port, @Nullable String authorization) {
         @Override
         public String toString() {
@@ -46,7 +46,10 @@ final class S3Proxy extends ProxySelector {
         this.settings = settings;
     }
 
-    /** Null if the environment has no proxy for this server. An invalid variable matters only where it applies. */
+    /**
+     * The proxy for a server, or null if the environment has none for it. An invalid variable is an error only if it
+     * applies to this server.
+     */
     @Nullable Route route(URI server) {
         String name = server.getScheme() + "_proxy";
         String text = settings.variable(name, name.toUpperCase(Locale.ROOT));
@@ -73,7 +76,9 @@ final class S3Proxy extends ProxySelector {
                         .encodeToString(URLDecoder.decode(escaped, UTF_8).getBytes(UTF_8));
     }
 
-    /** A name covers its subdomains. No name is resolved. */
+    /**
+     * Whether a {@code no_proxy} entry matches a server. A name also matches its subdomains. Names are never resolved.
+     */
     private static boolean covers(String entry, URI server) {
         int port = server.getPort() >= 0 ? server.getPort() : server.getScheme().equals("https") ? 443 : 80;
         String pattern = entry.replaceAll("^([^:]*|\\[.*]):" + port + "$", "$1").replaceAll("^\\*?\\.|\\.$", "");

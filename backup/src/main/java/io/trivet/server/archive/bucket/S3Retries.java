@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats reads during an outage. The SDK's quick retries correct a skewed clock, but stop when its token bucket is empty, and do not cover
- * a download's body. Thread-safe.
+ * Retries reads during an outage. The SDK's quick retries correct a skewed clock, but stop when its token bucket is
+ * empty, and do not cover a download's body. Thread-safe.
  */
 final class S3Retries {
     private static final Logger LOG = LoggerFactory.getLogger(S3Retries.class);
@@ -18,7 +18,10 @@ final class S3Retries {
     private final S3Failures failures;
     private final Duration maxOutage;
 
-    /** Until then, a failure more likely means a wrong endpoint. */
+    /**
+     * Retries start only after the server has responded once. Before that, a failure more likely means a wrong
+     * endpoint.
+     */
     private volatile boolean hasResponded;
 
     @FunctionalInterface
@@ -43,7 +46,7 @@ final class S3Retries {
                 Thread.currentThread().interrupt();
                 throw failures.of(action, name, e);
             } catch (IOException
-                    | RuntimeException e) { // the SDK has several kinds for a response that it cannot parse
+                    | RuntimeException e) { // the SDK throws several types for a response that it cannot parse
                 if (failures.isFromServer(e)) {
                     hasResponded = true;
                 }

@@ -44,14 +44,17 @@ import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.SdkHttpResponse;
 
 /**
- * Sends the SDK's requests with the JDK's HTTP client, and follows no redirect. The SDK's own blocking clients wait for ever when a server
- * stops reading, and ignore interrupts. Here every wait ends when no byte moves for the timeout, at an interrupt, and at {@link #close}.
+ * Sends the SDK's requests with the JDK's HTTP client, and follows no redirect. The SDK's own blocking clients wait for
+ * ever when a server stops reading, and ignore interrupts. Here every wait fails after the timeout without progress, on
+ * an interrupt, and on {@link #close}.
  */
 final class S3Transport implements SdkHttpClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final long TICK_MILLIS = 100;
 
-    /** A server may be silent for so many timeouts while it joins the parts of an upload. */
+    /**
+     * Multiplies the timeout while a server assembles the parts of a multipart upload, during which it may be silent.
+     */
     private static final int TIMEOUTS_TO_COMPLETE = 10;
 
     private static final Set<String> SET_BY_CLIENT = Set.of("host", "content-length", "connection", "expect");
@@ -91,13 +94,13 @@ final class S3Transport implements SdkHttpClient {
         return route;
     }
 
-    /** Empty without a proxy. */
+    /** Names the proxy in a message. Empty without a proxy. */
     String via() {
         Route latest = route;
         return latest == null ? "" : " via " + latest;
     }
 
-    /** Whether this thread's calls can only fail. */
+    /** Whether the transport is closed or this thread is interrupted, so that its calls can only fail. */
     boolean isStopped() {
         return isClosed || Thread.currentThread().isInterrupted();
     }
@@ -107,10 +110,10 @@ final class S3Transport implements SdkHttpClient {
         isClosed = true;
     }
 
-    /** Waits for a tick. */
+    /** A wait that blocks for at most one tick. */
     @FunctionalInterface
     private interface Wait<T> {
-        /** Null if there is nothing yet. */
+        /** Returns null if there is no result yet. */
         @Nullable T poll() throws IOException, InterruptedException;
     }
 
@@ -157,7 +160,10 @@ final class S3Transport implements SdkHttpClient {
                     .build();
         }
 
-        /** Undoes the copy of a failure that a blocking send makes, which keeps only a few types. */
+        /**
+         * Sends the request, and rethrows the original failure. The blocking send throws a copy, which preserves only a
+         * few exception types.
+         */
         private HttpResponse<Flow.Publisher<List<ByteBuffer>>> send(HttpRequest translated)
                 throws IOException, InterruptedException {
             try {
@@ -242,7 +248,7 @@ final class S3Transport implements SdkHttpClient {
             isAborted = true;
         }
 
-        /** Unlike the JDK's stream, it has a timeout. It requests one list of buffers ahead. */
+        /** The response body. Unlike the JDK's stream, it has a timeout. It prefetches one list of buffers. */
         private final class Body extends BlockStream implements Flow.Subscriber<List<ByteBuffer>> {
             private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
             private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
@@ -306,7 +312,7 @@ final class S3Transport implements SdkHttpClient {
         }
     }
 
-    /** Bytes of a response, its failure, or with neither its end. */
+    /** Buffers of a response body, or its failure. If both are null, the body is complete. */
     private record Signal(
             @Nullable List<ByteBuffer> buffers, @Nullable Throwable failure) {}
 }

@@ -1,4 +1,4 @@
-/** Where the objects of an archive are: a directory, or a bucket of S3. Knows nothing of their names and content. */
+/** Stores the objects of an archive in a directory or an S3 bucket. Knows nothing about their names and content. */
 @NullMarked
 package io.trivet.server.archive.bucket;
 

@@ -22,7 +22,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongConsumer;
 
-/** Reads and decrypts objects. It tells an unusable object from a failure of the bucket or of the local disk. Thread-safe. */
+/**
+ * Reads and decrypts objects. It distinguishes an unusable object from a failure of the bucket or of the local disk.
+ * Thread-safe.
+ */
 public final class Archive {
     private static final int BUFFER_BYTES = 256 << 10;
 
@@ -55,7 +58,7 @@ public final class Archive {
     Segment segment(ObjectName name) throws DamageException, ArchiveException {
         try {
             Segment segment = read(name, decrypted -> Segment.read(name, decrypted));
-            segment.entries().forEach(entry -> ProposalCodec.wallMillis(entry.data())); // fails for a newer entry
+            segment.entries().forEach(entry -> ProposalCodec.wallMillis(entry.data())); // fails for a newer format
             return segment;
         } catch (NewerFormatException e) {
             throw DamageException.newer(name, e);
@@ -73,7 +76,7 @@ public final class Archive {
         }
     }
 
-    /** @throws UncheckedIOException when the file fails, and not the stream */
+    /** @throws UncheckedIOException when writing the file fails, as opposed to reading the stream */
     private static long copy(InputStream in, Path file, LongConsumer progress) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
         long bytes = 0;

@@ -22,16 +22,19 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** One listing of an archive. Its memory grows with bases, gaps and days, not with segments. One thread. */
+/**
+ * The result of listing an archive once. Memory use grows with bases, gaps and days, not with segments. Not
+ * thread-safe.
+ */
 public final class Catalog {
-    /** A directory of segments, which have the entries after one index and up to another. */
+    /** One day's directory of segments, which hold the entries after index {@code after} and up to {@code last}. */
     record Day(String prefix, long after, long last) {
         Day join(Day other) {
             return new Day(prefix, Math.min(after, other.after), Math.max(last, other.last));
         }
     }
 
-    /** What a URL that points into an archive takes from the front of the names. */
+    /** Stand-ins for the prefixes that names lack when the URL points inside an archive, and not at its root. */
     private static final List<String> INNER = List.of("c/", "c/i-1/", "c/i-1/base/", "c/i-1/log/");
 
     private static final int MAX_HINTS = 5;
@@ -59,7 +62,7 @@ public final class Catalog {
         return read(bucket, shown, (name, item) -> {});
     }
 
-    /** @param observer receives each name that is shown */
+    /** @param observer receives each name that passes the filter */
     static Catalog read(Bucket bucket, Predicate<ObjectName> shown, BiConsumer<ObjectName, Bucket.Item> observer)
             throws ArchiveException {
         Catalog catalog = new Catalog(bucket.toString(), shown, observer);
@@ -132,17 +135,17 @@ public final class Catalog {
                 .toList();
     }
 
-    /** The timelines with all their objects, shown or not. At least one. */
+    /** The timelines with all their objects, including those that the filter hides. Never empty. */
     public List<Timeline> whole() {
         return byEnd(whole.values());
     }
 
-    /** The timelines of the objects that are shown. */
+    /** The timelines with only the objects that pass the filter. */
     List<Timeline> timelines() {
         return byEnd(timelines.values());
     }
 
-    /** What is shown of a timeline, which may be nothing. */
+    /** A timeline with only the objects that pass the filter, which may be none. */
     public Timeline timeline(TimelineId id) {
         return timelines.getOrDefault(id, new Timeline(id));
     }
@@ -154,7 +157,7 @@ public final class Catalog {
                 .toList();
     }
 
-    /** @param wanted an ID, or a part of exactly one */
+    /** @param wanted a timeline ID, or a substring of exactly one */
     TimelineId find(String wanted) throws ArchiveException {
         List<Timeline> all = Stream.concat(
                         whole().stream().map(Timeline::id), forks.stream().map(Fork::successor))
@@ -197,7 +200,7 @@ public final class Catalog {
         return days.getOrDefault(timeline, Map.of()).values();
     }
 
-    /** No archived revision is higher, in any timeline. A restore may have given the cluster another name. */
+    /** The highest revision in any timeline, under any cluster name: a restore may have renamed the cluster. */
     long highestRevision() {
         return highestRevision;
     }

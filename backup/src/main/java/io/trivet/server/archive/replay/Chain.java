@@ -20,13 +20,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log after a base, and the one place that proves it to be one history. It gives an entry only if that continues the one before, and
- * all usable segments agree on it. It passes over an unusable segment only if others have its entries. One thread.
+ * Reads the log after a base, and is the only place that proves it to be a single history. It returns an entry only if
+ * that entry continues the previous one, and all usable segments agree on it. It skips an unusable segment only if
+ * others contain its entries. Not thread-safe.
  */
 final class Chain implements AutoCloseable {
-    /** The entries that come next. */
+    /** The next entries of the chain, and the segment that they come from. */
     record Link(ObjectName segment, List<Entry> entries) {
-        /** Its revision may be an upper bound. */
+        /** The point after the last of these entries. Its revision may be an upper bound. */
         Point end() {
             Stamp last = Stamp.of(entries.get(entries.size() - 1));
             Point end = segment.end();
@@ -42,7 +43,7 @@ final class Chain implements AutoCloseable {
     private final Segments segments;
     private final BiConsumer<ObjectName, DamageException> observer;
 
-    /** Why objects that end after {@link #passed} are unusable. */
+    /** The unusable objects that end after {@link #passed}, each with its reason. */
     private final Map<ObjectName, DamageException> unusable = new LinkedHashMap<>();
 
     private @Nullable Furthest furthest;
@@ -68,7 +69,7 @@ final class Chain implements AutoCloseable {
     }
 
     /**
-     * Null once it has given all entries up to an index.
+     * Returns the next entries, or null once all entries up to index {@code last} have been returned.
      *
      * @throws DamageException when the log cannot be continued
      */
@@ -99,7 +100,10 @@ final class Chain implements AutoCloseable {
         }
     }
 
-    /** A base of a copy of the cluster must not hide that the log has other entries. */
+    /**
+     * Fails if a segment disagrees with a base about its last entry. A base from a copy of the cluster must not hide
+     * that the log has different entries.
+     */
     static void requireUndisputed(Archive archive, Catalog catalog, ObjectName base)
             throws DamageException, ArchiveException {
         try (Segments covering = new Segments(archive, catalog, base.timeline(), base.after() - 1, base.after())) {
@@ -109,7 +113,7 @@ final class Chain implements AutoCloseable {
                 try {
                     segment = next.await();
                 } catch (DamageException e) {
-                    continue; // it proves nothing
+                    continue; // an unusable segment proves nothing
                 }
                 if (!lastUpTo(segment, base.after()).equals(base.end().stamp())) {
                     throw conflict(base, next.name());
@@ -170,23 +174,23 @@ final class Chain implements AutoCloseable {
                 "the segments of " + timeline + " after index " + passed + " and up to " + last + " are missing");
     }
 
-    /** It counts as a cause if the chain breaks before its end. */
+    /** Records an unusable object. It is reported as a cause if the chain breaks before the object's end. */
     void addUnusable(ObjectName name, DamageException damage) {
         unusable.put(name, damage);
     }
 
-    /** Goes on after a later entry. The segments before it are still read. */
+    /** Continues after a later entry. The segments before that entry are still read. */
     void skipTo(Stamp stamp) {
         reached = stamp;
         passed = stamp.index();
     }
 
-    /** Of the segments that were read. */
+    /** The number of segments read so far. */
     long count() {
         return count;
     }
 
-    /** Those after one index and up to another. */
+    /** The entries after index {@code after} and up to {@code last}. */
     static List<Entry> between(List<Entry> entries, long after, long last) {
         int from = countUpTo(entries, after);
         return entries.subList(from, Math.max(from, countUpTo(entries, last)));

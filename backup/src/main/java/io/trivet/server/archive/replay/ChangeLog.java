@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The changes of keys between two times, from a replay. One thread, once. */
+/** Lists the changes to keys between two times, by replaying the log. Single use, not thread-safe. */
 public final class ChangeLog {
     /** Receives the changes in their order. Must not throw. */
     public interface Output {
-        /** @param time the clock of the leader that proposed it */
+        /** @param time when the change was proposed, by the leader's clock */
         void changed(Instant time, KeyChange change);
 
-        /** Shows what it has received. Returns false if no more is wanted. */
+        /** Flushes the changes received so far. Returns false to stop the listing. */
         boolean flush();
     }
 
@@ -42,8 +42,9 @@ public final class ChangeLog {
     private int gaps;
 
     /**
-     * Clocks jump, so the window is a stretch of the log. It begins with the first entry at or after one time, and ends with the last
-     * that is known to be at or before the other. So a wrong clock makes the list longer, not shorter.
+     * Clocks jump, so the window is a contiguous range of the log. It begins with the first entry at or after
+     * {@code from}, and ends with the last that is known to be at or before {@code to}. So a wrong clock makes the list
+     * longer, not shorter.
      *
      * @param to null for the end of the archive
      */
@@ -56,8 +57,8 @@ public final class ChangeLog {
     }
 
     /**
-     * @return the option that selects the timeline, with a blank before it; empty if the archive has no other
-     * @throws ArchiveException also at the end, if the window has a gap, or passes a fork
+     * @return the option that selects the timeline, with a leading space; empty if the archive has no other timeline
+     * @throws ArchiveException also after the listing, if the window has a gap or crosses a fork
      */
     public String run(Choice choice) throws ArchiveException {
         View view = View.read(choice, shown -> {
@@ -147,7 +148,7 @@ public final class ChangeLog {
         session.notes().accept("GAP, changes are missing here: " + why);
     }
 
-    /** After an unusable object, it goes on at the next base. */
+    /** Replays a range. After an unusable object, continues at the next base. */
     private void read(Catalog catalog, TimelineId timeline, Range range) throws ArchiveException {
         List<ObjectName> earlier = range.bases().stream()
                 .filter(base ->
@@ -215,12 +216,12 @@ public final class ChangeLog {
         return Instant.ofEpochMilli(ProposalCodec.wallMillis(entry.data()));
     }
 
-    /** Receives the changes as they are applied, so no later compaction takes them away. */
+    /** Receives the changes as they are applied, so that a later compaction cannot remove them. */
     private final class Listener implements ChangeListener {
         private final Store store;
         private List<Entry> batch = List.of();
 
-        /** The entry of the batch that has made the last change, and the revision after it. */
+        /** The position in the batch of the entry that made the last change, and the revision after that entry. */
         private int place;
 
         private long revision;

@@ -10,16 +10,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An object cannot be used. Another one may have the same entries. The message names the object and the cause. */
+/**
+ * An object cannot be used. Another object may contain the same entries. The message names the object and the cause.
+ */
 final class DamageException extends Exception {
     enum Kind {
-        /** Retention may have deleted it since the listing. */
+        /** The object does not exist. Retention may have deleted it since the listing. */
         MISSING,
         CORRUPT,
-        /** No private key fits. */
+        /** None of the private keys can decrypt the object. */
         LOCKED,
         NEWER,
-        /** The bucket works, but fails to give this object. */
+        /** The bucket works, but fails to return this object. */
         UNREADABLE,
         /** Intact objects contradict each other, so no other object helps. */
         CONFLICT
@@ -38,7 +40,7 @@ final class DamageException extends Exception {
         this(kind, message, null);
     }
 
-    /** @param why a clause */
+    /** @param why a clause that follows "is corrupt:" */
     static DamageException corrupt(ObjectName name, String why, @Nullable Throwable cause) {
         return new DamageException(Kind.CORRUPT, name + " is corrupt: " + why, cause);
     }
@@ -50,7 +52,10 @@ final class DamageException extends Exception {
                 cause);
     }
 
-    /** All alternatives have failed. Objects for other keys come last: a second archiver's are seldom the cause. */
+    /**
+     * Combines the failures of all alternatives. Objects for other keys are named last: those of a second archiver are
+     * seldom the cause.
+     */
     static DamageException ofAll(Collection<DamageException> failures) {
         List<DamageException> named = Stream.concat(
                         failures.stream()

@@ -30,20 +30,21 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Makes an ordinary backup of one point of an archive. One thread, once. */
+/** Creates an ordinary backup from one point of an archive. Single use, not thread-safe. */
 public final class Extraction {
-    /** Retention may delete what a listing had. The next listing has the bases that have replaced it. */
+    /** Retention may delete objects after they were listed. The next listing has the bases that replaced them. */
     private static final int MAX_LISTINGS = 3;
 
     /**
      * @param time the backup is the cluster's state at this time
-     * @param bump for a restore, so that it begins above every archived revision
-     * @param mayMove whether the goal is the last archived revision, whose last state changes with entries that make no revision
+     * @param bump the revision bump that makes a restored cluster start above every archived revision
+     * @param mayMove whether the goal is the last archived revision, whose last state changes with entries that create
+     *     no revision
      */
     public record Result(Saved saved, TimelineId timeline, Instant time, long bump, boolean mayMove) {
         private static final long BUMP_UNIT = 1_000_000_000;
 
-        /** Members list the archive at different times. They agree on this bump, although the archive grows. */
+        /** The bump, rounded up, so that members that list a growing archive at different times still agree on it. */
         public long roundedBump() {
             return (bump + BUMP_UNIT - 1) / BUMP_UNIT * BUMP_UNIT;
         }
@@ -57,7 +58,7 @@ public final class Extraction {
     /** Null unless the goal is a time. */
     private @Nullable TimeSearch times;
 
-    /** @param version of this software, written into the backup */
+    /** @param version the version of this software, which is written into the backup */
     public Extraction(Session session, Goal goal, Target target, String version) {
         this.session = session;
         this.goal = goal;
@@ -124,7 +125,7 @@ public final class Extraction {
         return view.choose(having, "have " + goal);
     }
 
-    /** The last range with the goal; null if none has it. An earlier point never passes for the latest. */
+    /** The last range that contains the goal, or null. An earlier point is never accepted as the latest. */
     private @Nullable Range rangeIn(Timeline timeline) {
         Range found = null;
         for (Range range : timeline.ranges()) {
@@ -168,7 +169,7 @@ public final class Extraction {
     }
 
     /**
-     * Names only points that it has read.
+     * Builds the error for a goal that cannot be restored. It suggests only points that were read successfully.
      *
      * @param reached null if none of the bases that were tried could be opened
      */
@@ -247,11 +248,14 @@ public final class Extraction {
     }
 
     private interface Stop {
-        /** Applies what belongs to the goal, and returns whether that was the last. */
+        /** Applies the link's entries up to the goal, and returns whether the goal is reached. */
         boolean isIn(Link link) throws DamageException, ArchiveException;
     }
 
-    /** Returns whether it has come to the goal. Damage after a point that suffices is only noted. */
+    /**
+     * Replays the log, and returns whether the goal was reached. An unusable object after a point that suffices causes
+     * only a warning.
+     */
     @CanIgnoreReturnValue
     private boolean advance(Replay replay, Stop stop, Predicate<Point> suffices)
             throws DamageException, ArchiveException {
@@ -295,7 +299,10 @@ public final class Extraction {
         }
     }
 
-    /** Deletes the replica once it is written, because the target needs as much room to verify the backup. */
+    /**
+     * The source of the backup. Deletes the replica once the backup is written, because the target needs as much space
+     * to verify it.
+     */
     private record Checkpoint(Path directory, Replay replay) implements Source {
         @Override
         public void writeTo(OutputStream out) throws IOException {

@@ -5,10 +5,10 @@ import java.time.Instant;
 
 /** The point to extract. Its {@code toString} names it for the operator. */
 public sealed interface Goal {
-    /** Where it lies, on a scale of its own. */
+    /** The goal's position on its own scale: a revision, or a time in milliseconds. */
     long position();
 
-    /** Where a point lies on that scale. */
+    /** A point's position on the goal's scale. */
     long positionOf(Point point);
 
     /** The state before the first entry that a leader proposed after a time. */
@@ -30,8 +30,8 @@ public sealed interface Goal {
     }
 
     /**
-     * The last state with a revision, which is the moment before the next change. Leases, tokens and users change without a revision, so
-     * many states may have it.
+     * The last state that has a given revision, which is the moment before the next change. Leases, tokens and users
+     * change without a new revision, so several states may share one.
      */
     record Revision(long revision) implements Goal {
         @Override

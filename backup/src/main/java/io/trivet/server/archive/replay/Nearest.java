@@ -26,7 +26,7 @@ final class Nearest {
                 .thenComparing(candidate -> Points.time(candidate.point()));
     }
 
-    /** For a goal that lies in no range of these timelines. */
+    /** Finds the nearest points to a goal that lies in no range of these timelines. */
     static Nearest outside(View view, Goal goal, List<Timeline> timelines) {
         Nearest nearest = new Nearest(view, goal);
         for (Timeline timeline : timelines) {
@@ -53,7 +53,7 @@ final class Nearest {
     ArchiveException refusal(String problem, @Nullable DamageException cause) {
         ExitCode code = cause == null ? ExitCode.BACKUP : cause.exitCode();
         if (code != ExitCode.BACKUP && before.isEmpty() && after.isEmpty()) {
-            return new ArchiveException(code, problem, cause); // with a key or a permission, all may work
+            return new ArchiveException(code, problem, cause); // the right key or permission may fix it all
         }
         String points = before.isEmpty() && after.isEmpty()
                 ? "\nno other point can be restored"
@@ -67,7 +67,7 @@ final class Nearest {
         return "\n  " + side + " " + nearest.map(this::options).orElse("none");
     }
 
-    /** No wrong clock makes a revision ambiguous. */
+    /** The options that select a point. A revision is preferred, because a wrong clock cannot make it ambiguous. */
     private String options(Candidate candidate) {
         Point point = candidate.point();
         String time = Points.text(Points.time(point));

@@ -15,7 +15,9 @@ public final class Points {
 
     private Points() {}
 
-    /** The time that selects a point. It is never before the point's own entry, although the leader's clock may be ahead. */
+    /**
+     * The time that selects a point. It is never before the point's own entry, even if the leader's clock was ahead.
+     */
     public static Instant time(Point point) {
         Instant proposed = Instant.ofEpochMilli(point.stamp().wallMillis());
         return proposed.isAfter(point.time()) ? proposed : point.time();
@@ -34,7 +36,7 @@ public final class Points {
         return TIME.format(time);
     }
 
-    /** Such as {@code 2026-12-31T14:05:00.000Z (revision 12)}. */
+    /** Formats a point, as in {@code 2026-12-31T14:05:00.000Z (revision 12)}. */
     public static String text(Point point) {
         return text(time(point)) + " (revision " + (point.isExact() ? "" : "at most ") + point.revision() + ")";
     }

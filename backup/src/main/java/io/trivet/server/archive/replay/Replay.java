@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The newest usable base, and the log after it up to the end of a range. One thread. */
+/** Opens the newest usable base, and reads the log after it up to the end of a range. Not thread-safe. */
 final class Replay implements AutoCloseable {
-    /** A second archiver with another key has thousands of objects. */
+    /** Limits the warnings, because a second archiver with another key has thousands of objects. */
     private static final int MAX_NOTES = 10;
 
     private final Session session;
@@ -71,7 +71,9 @@ final class Replay implements AutoCloseable {
         return reached;
     }
 
-    /** As {@link Chain#next}. The caller applies a whole link before it asks for another. */
+    /**
+     * Returns the next link, as {@link Chain#next} does. The caller must apply a whole link before it requests another.
+     */
     @Nullable Link next() throws DamageException, ArchiveException {
         reached = new Point(given.stamp(), replica.store().revision(), true, given.time());
         Link link = chain.next(last);

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The store of a base, in a directory of its own, which applies entries as a node did. One thread. */
+/** A store that is opened from a base in its own directory, and applies entries as a node did. Not thread-safe. */
 final class Replica implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
     private static final StoreOptions OPTIONS = new StoreOptions(64 << 20, 16 << 20, 1 << 20, 32 << 20, 512);
@@ -46,7 +46,7 @@ final class Replica implements AutoCloseable {
     private final Path directory;
     private final Store store;
 
-    /** Of the base's files, most of which the result still has. */
+    /** The digests of the base's files, most of which are still part of the extracted backup. */
     private final KnownDigests digests;
 
     private Replica(ObjectName base, Path directory, Store store, KnownDigests digests) {
@@ -56,7 +56,7 @@ final class Replica implements AutoCloseable {
         this.digests = digests;
     }
 
-    /** Downloads a base, verifies its digests, and requires it to be what its name says. */
+    /** Downloads a base, verifies its digests, and checks that it matches its name. */
     static Replica open(Archive archive, ObjectName base, WorkDirectory work, Progress progress)
             throws DamageException, ArchiveException {
         Path directory = newDirectory(work);
@@ -109,7 +109,7 @@ final class Replica implements AutoCloseable {
                 cause);
     }
 
-    /** Blames an object for a failure of the store, unless the machine has failed. */
+    /** Attributes a failure of the store to an object, unless the local machine is at fault. */
     private static DamageException damage(ObjectName object, Path directory, StoreException e) throws ArchiveException {
         if (e instanceof NewerFormatException) {
             return DamageException.newer(object, e);
@@ -145,7 +145,7 @@ final class Replica implements AutoCloseable {
         try {
             EntryBatcher batcher = new EntryBatcher(batch -> applying.accept(batch, () -> {
                 store.apply(batch, place -> false);
-                store.collectGarbage(Urgency.NORMAL); // or the disk would need room for the whole log
+                store.collectGarbage(Urgency.NORMAL); // otherwise the disk would need room for the whole log
             }));
             entries.forEach(batcher::add);
             batcher.flush();
@@ -165,7 +165,7 @@ final class Replica implements AutoCloseable {
         apply(segment, entries, (batch, call) -> call.run());
     }
 
-    /** Remembers the state for {@link #rollBack}, by hard links. */
+    /** Saves the state for {@link #rollBack}, using hard links. */
     void save() throws ArchiveException {
         onDisk(() -> {
             Disk.deleteTree(directory.resolve("saved"));
@@ -177,18 +177,18 @@ final class Replica implements AutoCloseable {
         onDisk(() -> store.replaceWith(directory.resolve("saved")));
     }
 
-    /** Applies a part of an entry, after which no name tells the revision. */
+    /** Applies part of an entry. No object name gives the resulting revision, so it is not checked. */
     void applyPart(Entry part) throws ArchiveException {
         onDisk(() -> store.apply(List.of(part), place -> false));
     }
 
-    /** Makes the directory of a backup, which lasts until this is closed. */
+    /** Creates the checkpoint directory for a backup. It exists until this replica is closed. */
     Path checkpoint(String version, Instant created) throws ArchiveException {
         Path checkpoint = directory.resolve("checkpoint");
         onDisk(() -> {
             store.flush();
             boolean hasGarbage = true;
-            while (hasGarbage) { // or each later pass would copy it
+            while (hasGarbage) { // otherwise each later pass would copy it
                 hasGarbage = store.collectGarbage(Urgency.NORMAL);
             }
             store.checkpoint(checkpoint);
@@ -203,7 +203,7 @@ final class Replica implements AutoCloseable {
         return HexFormat.of().formatHex(read(view -> view.withProgress(hashed).digest()));
     }
 
-    /** Requires what a restore requires: that the store agrees with itself. */
+    /** Checks that the store is internally consistent, as a restore does. */
     void audit(Progress progress) throws DamageException, ArchiveException {
         LongConsumer audited = progress.begin("audited");
         read(view -> view.withProgress(audited).audit());

@@ -16,17 +16,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a replica to the last state with a revision. Only applying an entry tells how many revisions it makes. So a segment that may pass
- * the revision is applied on trial, and then again up to the right entry.
+ * Advances a replica to the last state that has a given revision. Only applying an entry shows how many revisions it
+ * creates. So a segment that may overshoot is applied tentatively, rolled back, and applied again up to the right
+ * entry.
  *
- * <p>One entry can make several revisions: it has the writes of several clients, ends several leases, or copies several revisions of etcd.
- * Such an entry is cut between two revisions. A revision itself is never cut.
+ * <p>One entry can create several revisions: it may batch the writes of several clients, expire several leases, or copy
+ * several revisions from etcd. Such an entry is split between two revisions. A revision itself is never split.
  */
 final class RevisionSearch {
     private final Replica replica;
     private final long revision;
 
-    /** The first entry after which the revision is higher; null until it is found. */
+    /** The first entry that takes the store past the wanted revision; null until it is found. */
     private @Nullable Entry passing;
 
     /** The lowest revision above the wanted one that the store has had. */
@@ -37,7 +38,7 @@ final class RevisionSearch {
         this.revision = revision;
     }
 
-    /** Applies a link as far as it does not pass the revision. Returns whether it would. */
+    /** Applies a link up to the wanted revision. Returns whether the rest of it would overshoot. */
     boolean stopsIn(Link link) throws DamageException, ArchiveException {
         if (link.segment().end().revision() <= revision) {
             replica.apply(link.segment(), link.entries());
@@ -71,7 +72,7 @@ final class RevisionSearch {
         }
     }
 
-    /** Finds by bisection the most parts that do not pass the revision. */
+    /** Applies as many parts of an entry as possible without overshooting, found by binary search. */
     private void cut(Entry entry) throws ArchiveException {
         Proposal whole = ProposalCodec.decode(entry.data());
         int fit = 0;
@@ -93,7 +94,10 @@ final class RevisionSearch {
         }
     }
 
-    /** Each makes one revision at most, unless it skips some. */
+    /**
+     * The number of parts that a proposal can be split into. Each part raises the revision by at most one, unless it
+     * skips revisions.
+     */
     private static int parts(Proposal proposal) {
         Command command = proposal.writes().get(0).command();
         if (command instanceof Command.Expire expire) {

@@ -16,14 +16,14 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments with entries between two indexes, ordered by where they begin. Other threads read and decode the next ones. Only the names
- * of the current days are in memory. One thread calls it.
+ * Iterates over the segments with entries between two indexes, ordered by their start. Background threads prefetch and
+ * decode the next ones. Only the names of the current days are in memory. Not thread-safe.
  */
 final class Segments implements AutoCloseable {
     private static final int THREADS = 4;
     private static final int MAX_AHEAD = 16;
 
-    /** A segment's size tells only how long it can be when decoded: deflate shrinks to a thousandth at best. */
+    /** Bounds a segment's decoded size by its stored size: deflate compresses by this ratio at most. */
     private static final long MAX_INFLATION = 1032;
 
     private static final long LONGEST_BYTES = 2L * Segment.FULL_BYTES;
@@ -62,7 +62,7 @@ final class Segments implements AutoCloseable {
     private final Queue<Pending> ahead = new ArrayDeque<>();
     private final ExecutorService readers = Threads.pool("archive-reader", THREADS);
 
-    /** Those that end after one index and begin before another. */
+    /** Selects the segments that end after index {@code after} and begin before {@code last}. */
     Segments(Archive archive, Catalog catalog, TimelineId timeline, long after, long last) {
         this.archive = archive;
         this.catalog = catalog;
@@ -73,7 +73,7 @@ final class Segments implements AutoCloseable {
                 .forEach(this.days::add);
     }
 
-    /** The index after which the next one begins; the highest number after the last. */
+    /** The index after which the next segment begins, or {@code Long.MAX_VALUE} if none is left. */
     long nextAfter() throws ArchiveException {
         readAhead();
         return ahead.isEmpty() ? Long.MAX_VALUE : ahead.element().name().after();
@@ -97,7 +97,10 @@ final class Segments implements AutoCloseable {
                 && ahead.stream().mapToLong(Pending::decodedBytes).sum() + next.decodedBytes() <= MAX_AHEAD_BYTES;
     }
 
-    /** Days may overlap: a clock can be set back, and a second archiver can lag. */
+    /**
+     * The next segment to fetch, for which days are listed as needed. Days may overlap: a clock can be set back, and a
+     * second archiver can lag.
+     */
     private @Nullable Listed first() throws ArchiveException {
         while (!days.isEmpty()
                 && (listed.isEmpty()

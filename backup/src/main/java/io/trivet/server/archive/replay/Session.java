@@ -6,7 +6,7 @@ import java.time.InstantSource;
 import java.util.function.Consumer;
 
 /**
- * What every replay of a command needs.
+ * The context that all replays of one command share.
  *
  * @param notes receives warnings for the operator, each a sentence
  */

@@ -17,15 +17,16 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Finds the state before the first entry that a leader proposed after a time. After a wrong clock, the log passes that time more than
- * once. An object is <i>dated</i> if its name and the bucket agree on its time. The state lies between the dated objects around the time,
- * regardless of the times of other entries. A contradiction between those two is refused, because a guess could be days off. One thread.
+ * Finds the state before the first entry that a leader proposed after a time. After a wrong clock, the log passes that
+ * time more than once. An object is <i>dated</i> if its name and the bucket agree on its time. The state lies between
+ * the dated objects around the time, regardless of the times of other entries. If those two contradict each other, the
+ * search fails, because a guess could be days off. Not thread-safe.
  */
 final class TimeSearch {
-    /** The clocks of leaders may differ by this much, and a time is still not ambiguous. */
+    /** The clock skew between leaders that is tolerated before a time counts as ambiguous. */
     private static final Duration SKEW = Duration.ofSeconds(1);
 
-    /** For clocks of other machines, and the time of an upload. */
+    /** Allows for the clocks of other machines, and for the duration of an upload. */
     private static final long TOLERANCE_MILLIS = 60_000;
 
     private static final Stamp FIRST = new Stamp(-1, 0, 0);
@@ -45,7 +46,7 @@ final class TimeSearch {
     private final Goal.At goal;
     private final long time;
 
-    /** Later times are wrong. */
+    /** A time after this one can only come from a wrong clock. */
     private final long future;
 
     private final Map<TimelineId, Bounds> dated = new HashMap<>();
@@ -64,7 +65,7 @@ final class TimeSearch {
         return new Window(goal.time().plus(SKEW), goal.time().minus(SKEW));
     }
 
-    /** Lists twice if it has to forget names that turn out to be outside the bounds. */
+    /** Lists the archive. Lists it again if the first pass has used names that turn out to be outside the bounds. */
     Catalog list(Bucket bucket, Predicate<ObjectName> shown) throws ArchiveException {
         Catalog catalog = Catalog.read(bucket, shown, (name, item) -> {
             date(name, item.modified());
@@ -102,7 +103,7 @@ final class TimeSearch {
         return dated.getOrDefault(timeline, Bounds.NONE);
     }
 
-    /** Whether the state has an entry or a point with this index and time. */
+    /** Whether the wanted state includes an entry or point with this index and time. */
     boolean includes(TimelineId timeline, long index, long millis) {
         Bounds bounds = bounds(timeline);
         return index <= bounds.low().index()
@@ -119,7 +120,7 @@ final class TimeSearch {
                 || (end.index() >= low.index() && (isBehind || goal.positionOf(end) >= time));
     }
 
-    /** Whether a point was still the last at the time. */
+    /** Whether a point was still the latest at the wanted time. */
     boolean lasts(TimelineId timeline, Point end) {
         long until = goal.positionOf(end);
         return end.index() >= bounds(timeline).low().index()
@@ -128,7 +129,7 @@ final class TimeSearch {
                 && until <= future;
     }
 
-    /** Applies a link as far as the state has it. Returns whether entries are left. */
+    /** Applies the entries of a link that the wanted state includes. Returns whether entries are left. */
     boolean stopsIn(Link link, Replica replica) throws DamageException, ArchiveException {
         TimelineId timeline = link.segment().timeline();
         Bounds bounds = bounds(timeline);

@@ -17,14 +17,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads every object of every range. It replays from each base to the next, where the two stores must be equal, and from the last to the
- * end. After an unusable object it reads on, and replays again from the next base. One thread, once.
+ * Reads every object of every range. It replays from each base to the next, where the two stores must be equal, and
+ * from the last to the end. After an unusable object it keeps reading, and restarts the replay at the next base. Single
+ * use, not thread-safe.
  */
 public final class Verifier {
     private final Session session;
     private final Consumer<String> report;
 
-    /** What is missing, by the index up to which it is needed. */
+    /** The failures for missing objects, by the index up to which each object is needed. */
     private final NavigableMap<Long, DamageException> missing = new TreeMap<>();
 
     private ExitCode exitCode = ExitCode.CONFIGURATION;
@@ -32,7 +33,7 @@ public final class Verifier {
     private int locked;
     private int compared;
 
-    /** Null while no base has led here. */
+    /** The replayed store. Null before the first usable base, and from a failure until the next one. */
     private @Nullable Replica replica;
 
     /** @param report receives each line of the result */
@@ -42,8 +43,9 @@ public final class Verifier {
     }
 
     /**
-     * @param wanted as for {@link Catalog#find}; null for all
-     * @throws ArchiveException at the end, unless all ranges can be restored, and the end of each timeline. No name tells which are in use
+     * @param wanted as for {@link Catalog#find}; null for all timelines
+     * @throws ArchiveException at the end, unless all ranges and the end of each timeline can be restored. Names do not
+     *     show which timelines are in use
      */
     public void run(@Nullable String wanted) throws ArchiveException {
         Catalog catalog = Catalog.read(session.archive().bucket(), name -> true);
@@ -91,7 +93,7 @@ public final class Verifier {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    /** Returns false if a problem keeps the replay from the end. */
+    /** Returns false if a problem keeps the replay from reaching the end of the range. */
     private boolean verify(Catalog catalog, Range range) throws ArchiveException {
         int known = problems;
         int before = problems + locked;
@@ -118,7 +120,7 @@ public final class Verifier {
         }
     }
 
-    /** Without a replica it only reads. */
+    /** Replays the log up to a point. Without a replica, only reads it. */
     private void replay(Chain chain, Point end) throws ArchiveException {
         while (true) {
             try {
@@ -129,7 +131,7 @@ public final class Verifier {
                     replica.apply(link.segment(), link.entries());
                 }
             } catch (DamageException e) {
-                if (!(e.getCause() instanceof DamageException)) { // the chain reports those when it passes them
+                if (!(e.getCause() instanceof DamageException)) { // the chain reports such causes when it passes them
                     found(end.index(), e);
                 }
                 discard();
@@ -138,7 +140,9 @@ public final class Verifier {
         }
     }
 
-    /** The replay goes on from this base, unless it is unusable. */
+    /**
+     * Opens a base and compares it with the replayed store. The replay continues from this base, unless it is unusable.
+     */
     private void open(ObjectName base) throws ArchiveException {
         try {
             Replica opened = Replica.open(session.archive(), base, session.work(), session.progress());
@@ -153,7 +157,7 @@ public final class Verifier {
                 }
             }
         } catch (DamageException e) {
-            found(base.after() + 1, e); // it is needed until a later one is the oldest
+            found(base.after() + 1, e); // a base is needed until a later one is the oldest
         }
     }
 
@@ -180,7 +184,10 @@ public final class Verifier {
         report.accept("  " + damage.text());
     }
 
-    /** What lies before the base that is the oldest now, retention has deleted meanwhile. */
+    /**
+     * Reports missing objects. Those before the base that is now the oldest are not a problem: retention has deleted
+     * them in the meantime.
+     */
     private void reportMissing(TimelineId timeline) throws ArchiveException {
         if (missing.isEmpty()) {
             return;

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place that keeps the data of a cluster's copy from a reader. One thread.
+ * The only place that hides from readers the data that a copy of the cluster has archived. Not thread-safe.
  *
  * <ol>
  *   <li>A timeline with a {@link Fork} ends with its last common object.
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class View {
-    /** Lists an archive, and forgets what it has learnt from an earlier listing. */
+    /** Lists an archive, and discards any state from an earlier listing. */
     public interface Lister {
         Catalog list(Predicate<ObjectName> shown) throws ArchiveException;
     }
@@ -69,7 +69,7 @@ public final class View {
         return catalog;
     }
 
-    /** The chosen timeline and those that it succeeds, or all without a choice. */
+    /** The chosen timeline and those that it succeeds, or all timelines if none is chosen. */
     List<Timeline> timelines() {
         return catalog.timelines().stream()
                 .filter(timeline -> chosen == null
@@ -85,14 +85,15 @@ public final class View {
                 : List.of(timeline, catalog.timeline(chosen));
     }
 
-    /** Whether later points of a timeline are withheld. */
+    /** Whether the points after a timeline's fork are hidden. */
     boolean endsAtFork(Timeline timeline) {
         return !isReadWhole(timeline.id()) && !catalog.successors(timeline.id()).isEmpty();
     }
 
     /**
-     * Whether the cluster may have written between the last entry before a fork and a time. An object's time does not rule that out, as
-     * a quiet copy may have uploaded it. A successor that begins with the same entry does.
+     * Whether the cluster may have written between the last entry before a fork and a time. An object's time does not
+     * rule that out, as an idle copy may have uploaded it. A successor that begins with the same entry does rule it
+     * out.
      */
     boolean mayLackWrites(Timeline timeline, Instant time) {
         Stamp last = Objects.requireNonNull(timeline.end()).stamp();
@@ -112,9 +113,9 @@ public final class View {
     }
 
     /**
-     * The timelines to read, which are all of one cluster. The newest is the first.
+     * The timelines to read, newest first. All belong to one cluster.
      *
-     * @param having those with what is asked for, at least one
+     * @param having the timelines that contain what was requested, at least one
      * @param what completes "2 timelines"
      */
     List<Timeline> choose(List<Timeline> having, String what) throws ArchiveException {
@@ -133,7 +134,10 @@ public final class View {
         return having;
     }
 
-    /** In one incarnation, only what is before a fork is common. Of two incarnations, the later is suspect if the earlier has written on. */
+    /**
+     * Whether a timeline may belong to a copy of the other's cluster. Within one incarnation, only the part before a
+     * fork is common. Across two incarnations, the later is suspect if the earlier kept writing.
+     */
     private boolean mayBeCopy(Timeline timeline, Timeline other) {
         if (timeline.id().succeeds(other.id()) || other.id().succeeds(timeline.id())) {
             return !catalog.successors(timeline.id()).contains(other.id());
@@ -150,7 +154,10 @@ public final class View {
                 && Objects.requireNonNull(other.end()).stamp().wallMillis() > start.toEpochMilli();
     }
 
-    /** Warns if the last writes of a timeline are read although a cluster has left it, or if it began beside a running one. */
+    /**
+     * Warns if the last writes of a timeline are read although a cluster has left it, or if it began while another was
+     * still being written.
+     */
     void warn(Timeline timeline, Session session) {
         List<TimelineId> recorded =
                 catalog.forks().stream().map(Fork::successor).toList();
@@ -175,7 +182,7 @@ public final class View {
         }
     }
 
-    /** The options that select a timeline, with a blank before them. Empty if none is needed. */
+    /** The options that select a timeline, with a leading space. Empty if none is needed. */
     String option(Timeline timeline) {
         if (catalog.whole().size() == 1 && catalog.forks().isEmpty()) {
             return "";
@@ -184,7 +191,7 @@ public final class View {
                 + (ignoresFork ? " --ignore-fork" : "");
     }
 
-    /** Adds to a refusal how to reach the points of earlier timelines, and those after each fork. */
+    /** Adds hints to an error on how to reach the points of earlier timelines, and those after each fork. */
     ArchiveException explained(ArchiveException refusal) {
         StringBuilder message = new StringBuilder(String.valueOf(refusal.getMessage()));
         List<Timeline> searched = timelines();

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where two times lie in each timeline, by the names of its objects. After a leader with a wrong clock, the log passes a time more than
- * once. A replay sees only one of those places. One thread.
+ * Locates two times in each timeline, using the names of its objects. After a leader with a wrong clock, the log passes
+ * a time more than once. A replay sees only one of those places. Not thread-safe.
  */
 final class Window implements Consumer<ObjectName> {
     private final Instant from;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the parts of the archiver. */
+/** Starts and stops the archiver's loops, and reports their progress to the members. */
 public final class Archiver {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final Duration REPORT_EVERY = Duration.ofSeconds(2);
@@ -55,7 +55,10 @@ public final class Archiver {
                 new Loop("report", this::report, REPORT_EVERY, clocks, crash));
     }
 
-    /** A mistake in the URL or the credentials fails at once. A target that is down is waited for. */
+    /**
+     * Fails at once if the URL or the credentials are wrong. A target that is down is not an error: the archiver waits
+     * for it.
+     */
     public static void requireAccess(Bucket bucket) throws IOException {
         try {
             bucket.list("", item -> {
@@ -70,7 +73,10 @@ public final class Archiver {
         }
     }
 
-    /** Returns what fails if the archiver meets a fault of its own. Faults of nodes, disks and the bucket are waited out. */
+    /**
+     * Starts the loops. The returned future fails on an internal error of the archiver. Failures of nodes, disks and
+     * the bucket are retried.
+     */
     public CompletableFuture<Void> start() {
         loops().forEach(Loop::start);
         return crash;
@@ -97,7 +103,7 @@ public final class Archiver {
         return REPORT_EVERY;
     }
 
-    /** Uploads the rest of the log if it can. A node or a bucket that hangs is left behind after the timeout. */
+    /** Stops, and uploads the rest of the log if possible. Gives up after the timeout if a node or the bucket hangs. */
     public void stop(Duration timeout) {
         FutureTask<@Nullable Void> stopping = new FutureTask<>(() -> {
             stop();

@@ -28,15 +28,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a base when one is due. It needs twice the size of the store in the work directory. One thread. */
+/** Takes a base when one is due. It needs twice the size of the store in the work directory. Not thread-safe. */
 final class Bases {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final Duration IDLE = Duration.ofMillis(250);
 
     /**
-     * An encrypted base.
+     * An encrypted base that is ready for upload.
      *
-     * @param savedAt when it had come from the node
+     * @param savedAt when its download from the node finished, by the monotonic clock
      */
     private record Ready(Session session, ObjectName name, Path file, long savedAt) {}
 
@@ -79,8 +79,8 @@ final class Bases {
     }
 
     /**
-     * Returns whether the base is done with. It waits for the log up to it, and for proof that the cluster still had the timeline's history
-     * after the download.
+     * Uploads a base, and returns false if it must wait. It waits until the log up to it is uploaded, and until a
+     * quorum confirms that the cluster still had the timeline's history after the download.
      */
     private boolean upload(Ready base) throws IOException {
         Session session = base.session();
@@ -141,7 +141,10 @@ final class Bases {
         throw new IOException(String.join("; ", failures));
     }
 
-    /** A backup does not name its incarnation, so the node is asked before and after. */
+    /**
+     * Whether a member belongs to the timeline's incarnation. A backup does not name its incarnation, so this is
+     * checked before and after the download.
+     */
     private static boolean serves(Member member, Session session) throws MemberException {
         return Follower.isOf(session.id(), member.log(OptionalLong.empty(), true));
     }
@@ -165,7 +168,7 @@ final class Bases {
         return new Ready(session, session.signed(policy.base(session.id(), end)), file, savedAt);
     }
 
-    /** Ends a download while there is still room for a second copy. */
+    /** Wraps a source so that the download fails before it leaves too little space for the encrypted copy. */
     private Source within(Source source) {
         return new Source() {
             @Override

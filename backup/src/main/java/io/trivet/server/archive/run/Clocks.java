@@ -18,7 +18,7 @@ interface Clocks {
         }
     };
 
-    /** In whole milliseconds. */
+    /** The wall clock, in whole milliseconds. */
     Instant now();
 
     long nanoTime();

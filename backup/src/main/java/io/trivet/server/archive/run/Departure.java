@@ -17,11 +17,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds up to where a timeline is the history of a cluster that does not continue it, and whether that is a {@link Fork}. One thread, once.
+ * When a cluster does not continue a timeline, finds how much of the timeline is that cluster's history, and whether to
+ * record a {@link Fork}. Single use, not thread-safe.
  *
- * <p>An archiver that finds another history while it follows its cluster has witnessed a fork. One that starts can only compare writers. If
- * the writer of the last common entry has also archived what the cluster lacks, the cluster is rolled back or an old copy, and the
- * timeline stays that writer's. Otherwise a copy may have used the timeline while this cluster's archiver was down.
+ * <p>An archiver that finds another history while it follows its cluster has witnessed a fork. One that is starting can
+ * only compare writers. If the writer of the last common entry has also archived what the cluster lacks, the cluster is
+ * rolled back or an old copy, and the timeline stays that writer's. Otherwise a copy may have used the timeline while
+ * this cluster's archiver was down.
  */
 final class Departure {
     /** At most this many ends of objects are compared with a member's log. */
@@ -33,17 +35,17 @@ final class Departure {
     private final Stamp last;
     private final @Nullable Session session;
 
-    /** The writers of the objects whose end the cluster lacks, or may lack. */
+    /** The writers of the objects whose last entry the cluster lacks, or may lack. */
     private final Set<String> others = new HashSet<>();
 
-    /** No such object has an entry up to this index. */
+    /** Up to this index, no entry is in an object that the cluster lacks or may lack. */
     private long limit = Long.MAX_VALUE;
 
     private boolean hasFork;
 
     /**
      * @param last the cluster's last entry
-     * @param session has written the timeline; null unless the cluster still has all of its entries
+     * @param session the session that wrote the timeline; null unless the cluster still has all of its entries
      */
     Departure(Bucket bucket, TimelineId timeline, Member member, Stamp last, @Nullable Session session) {
         this.bucket = bucket;
@@ -53,7 +55,7 @@ final class Departure {
         this.session = session;
     }
 
-    /** Null if there is no fork to record. */
+    /** Returns the fork to record, or null if there is none. */
     @Nullable Fork fork(TimelineId successor, boolean isWitnessed) throws IOException, MemberException {
         ObjectName own = lastOwn();
         if (!isWitnessed && (own == null || others.contains(own.writer()) || (others.isEmpty() && !hasFork))) {
@@ -65,7 +67,10 @@ final class Departure {
                 : new Fork(timeline, proved, last.index(), session.writer(), successor);
     }
 
-    /** The furthest object that is proved to be the cluster's, before any that is not. Of several, the first to archive that entry. */
+    /**
+     * The furthest object that is proved to be the cluster's, before any that is not. If several end with the same
+     * entry, the first that archived it.
+     */
     private @Nullable ObjectName lastOwn() throws IOException, MemberException {
         for (List<ObjectName> names : candidates().descendingMap().values()) {
             List<ObjectName> own = new ArrayList<>();
@@ -87,7 +92,10 @@ final class Departure {
         return null;
     }
 
-    /** The last objects that may be the cluster's, by their ends. The first listing finds the limit. */
+    /**
+     * The last objects that may be the cluster's, by their end index. The first of the two listings computes
+     * {@code limit}.
+     */
     private NavigableMap<Long, List<ObjectName>> candidates() throws IOException {
         bucket.list(
                 timeline.prefix(),
@@ -111,7 +119,10 @@ final class Departure {
         return ends;
     }
 
-    /** An object in a gap of the session may be a copy's, although the objects after the gap are not. */
+    /**
+     * Whether the cluster lacks, or may lack, an object's last entry. An object in a gap of the session may be a
+     * copy's, even if the objects after the gap are not.
+     */
     private boolean isSuspect(Stamp end) {
         return end.index() > last.index()
                 || (session != null

@@ -21,16 +21,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the cluster's log, at one member for as long as that works. If no member continues the log, it begins again at the cluster's
- * end: after a gap, or in another timeline. Only a response with a quorum leads to that. One thread runs it; any may ask for the session.
+ * Follows the cluster's log, and stays with one member for as long as that works. If no member continues the log, it
+ * restarts at the end of the cluster's log: after a gap, or in another timeline. Only a response from a member with a
+ * quorum can cause that. One thread runs it; any thread may ask for the session.
  */
 final class Follower {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
 
-    /** Under the heaviest load a node keeps several seconds of its log. */
+    /** Short enough, because even under the heaviest load a node keeps several seconds of its log. */
     private static final Duration POLL = Duration.ofMillis(500);
 
-    /** How long other members get to continue the log, after one has said that it cannot be continued. */
+    /** How long other members get to continue the log, after one has reported that it cannot be continued. */
     static final Duration GRACE = Duration.ofSeconds(3);
 
     private final List<Member> members;
@@ -44,7 +45,7 @@ final class Follower {
     private volatile @Nullable String incarnation;
     private volatile @Nullable LogWriter writer;
 
-    /** Since when a member says that the log cannot be continued. Null while one continues it. */
+    /** When a member first reported that the log cannot be continued. Null while a member continues it. */
     private @Nullable Long brokenSince;
 
     private boolean isRolledBack;
@@ -58,23 +59,23 @@ final class Follower {
         this.clocks = clocks;
     }
 
-    /** Null until the cluster and the bucket have responded. */
+    /** The current session. Null until the cluster and the bucket have responded. */
     @Nullable Session session() {
         LogWriter log = writer;
         return log == null ? null : log.session();
     }
 
-    /** The cluster's, which is known before the bucket responds. Null until the cluster has. */
+    /** The cluster's incarnation, which is known before the bucket responds. Null until the cluster has responded. */
     @Nullable String incarnation() {
         return incarnation;
     }
 
-    /** The place of the member that has responded last. */
+    /** The list index of the member that responded last. */
     int current() {
         return current;
     }
 
-    /** Reads one page, and asks each member for it if need be. */
+    /** Reads one page, trying each member in turn if necessary. */
     Duration step() throws IOException {
         LogWriter log = writer;
         Duration poll = policy.interval().compareTo(POLL) < 0 ? policy.interval() : POLL;
@@ -120,7 +121,11 @@ final class Follower {
         return new IOException(String.join("; ", failures.values()));
     }
 
-    /** Returns the page if it continues the log. A member without a quorum still gives what it has applied, and counts as failed. */
+    /**
+     * Returns the page if it continues the log, or else null. A member without a quorum still serves the entries that
+     * it has applied, but counts as failed. Those entries must never confirm the history, show that the archive has
+     * caught up, or start a gap or a timeline.
+     */
     private @Nullable LogPage follow(LogWriter log, Member member) throws IOException, MemberException {
         long asked = clocks.nanoTime();
         Instant now = clocks.now();
@@ -140,7 +145,7 @@ final class Follower {
         }
         brokenSince = null;
         isRolledBack = false;
-        // One clock that runs ahead must not promise the future.
+        // Uses the earlier of two clocks, so that one that runs ahead cannot claim completeness for the future.
         log.add(page, page.hasMore() ? null : (now.isBefore(page.time()) ? now : page.time()));
         log.session().history().confirmed(asked, page.hasMore());
         if (!page.hasMore()) {
@@ -167,7 +172,10 @@ final class Follower {
         return isOf(log.session().id(), page) && follows(page, log.position());
     }
 
-    /** A page that does not name the entry before it proves nothing: the cluster may have been rolled back. */
+    /**
+     * Whether a page directly follows an entry. A page that does not name its previous entry proves nothing: the
+     * cluster may have been rolled back.
+     */
     static boolean follows(LogPage page, Stamp stamp) {
         return page.previous() != null && previous(page).equals(stamp);
     }
@@ -213,7 +221,10 @@ final class Follower {
         isRolledBack = false;
     }
 
-    /** The fork is recorded before the next timeline has an object, so a crash in between loses no record. */
+    /**
+     * Moves to another timeline. The fork is recorded before that timeline has an object, so a crash in between cannot
+     * lose the record.
+     */
     private void leave(Session left, Member member, LogPage head) throws IOException, MemberException {
         Resumption found = Resumption.find(bucket, policy, member, head, left);
         boolean isForked = left.history().isForked();
@@ -263,7 +274,7 @@ final class Follower {
         }
     }
 
-    /** Takes the last page, and hands all to the spool. No step may be running. */
+    /** Reads one last page, and passes the open segment to the spool. No step may be running. */
     void finish() throws IOException {
         LogWriter log = writer;
         if (log == null) {

@@ -3,15 +3,18 @@ package io.trivet.server.archive.run;
 import io.trivet.server.archive.Stamp;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster's recent entries. They tell a second archiver's objects from those of a copy of the cluster. Thread-safe. */
+/**
+ * Hashes of the cluster's recent entries. They distinguish a second archiver's objects from those of a copy of the
+ * cluster. Thread-safe.
+ */
 final class History {
-    /** Several minutes of the heaviest load, in 4 MiB. */
+    /** Enough entries for several minutes of the heaviest load, in 4 MiB. */
     private static final int SIZE = 1 << 20;
 
     private static final int UNKNOWN = 0;
     private static final int RAFTS_OWN = 2;
 
-    /** By index. The hash of a stamp is odd. */
+    /** A ring buffer, by log index. The hash of a stamp is odd, so it never equals one of the two constants above. */
     private final int[] hashes = new int[SIZE];
 
     private long first = Long.MAX_VALUE;
@@ -25,7 +28,7 @@ final class History {
 
     private long awaitedSince;
 
-    /** The next entry with writes. */
+    /** Records the next entry that has writes. */
     void add(Stamp stamp) {
         advance(stamp, RAFTS_OWN);
     }
@@ -66,12 +69,12 @@ final class History {
         return index > first && holds(index, UNKNOWN);
     }
 
-    /** Another archiver has recorded a fork of the timeline. */
+    /** Notes that another archiver has recorded a fork of the timeline. */
     synchronized void forked() {
         isForked = true;
     }
 
-    /** An object of the timeline ends with this entry. */
+    /** Notes that a listed object of the timeline ends with this entry. */
     synchronized void listed(Stamp end, long nanoTime) {
         isForked |= contradicts(end);
         if (end.index() > (awaited == null ? last : awaited.index())) {
@@ -80,7 +83,7 @@ final class History {
         }
     }
 
-    /** A quorum had these entries at that moment, and perhaps more. */
+    /** Notes that a quorum had the recorded entries at this moment, and later ones too if {@code hasMore}. */
     synchronized void confirmed(long nanoTime, boolean hasMore) {
         isConfirmed = true;
         confirmedAt = nanoTime;

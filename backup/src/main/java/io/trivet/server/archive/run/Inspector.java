@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks that the bucket still has what the latest point needs, and no other history. Only {@code verify} finds silent corruption. One thread. */
+/**
+ * Checks that the bucket still has the objects that the latest point needs, and no other history. Only {@code verify}
+ * finds silent corruption. Not thread-safe.
+ */
 final class Inspector {
     static final Duration EVERY = Duration.ofMinutes(1);
 
@@ -25,7 +28,7 @@ final class Inspector {
     private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Item MISSING = new Item("", -1, Instant.EPOCH, "");
 
-    /** A listing may lag, and a read may fail by chance. */
+    /** Failed checks before an object counts as lost: a listing may lag, and a read may fail transiently. */
     private static final int ATTEMPTS = 4;
 
     private final Supplier<@Nullable Session> current;

@@ -12,7 +12,10 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts a log without gaps into segments. After a failure it is back at the end of its last segment. One thread. */
+/**
+ * Splits a gapless log into segments. After a failure it rewinds to the end of its last finished segment. Not
+ * thread-safe.
+ */
 final class LogWriter {
     private final Session session;
     private final Spool spool;
@@ -20,10 +23,10 @@ final class LogWriter {
     private final Policy policy;
     private final Clocks clocks;
 
-    /** The last entry that is taken. */
+    /** The last entry that was added. */
     private Stamp position;
 
-    /** Only Raft's own entries lie between the position and this index. They may be compacted, and leave no gap. */
+    /** Only Raft's internal entries lie between the position and this index. Their compaction leaves no gap. */
     private long scanned;
 
     private @Nullable OpenSegment open;
@@ -49,13 +52,13 @@ final class LogWriter {
         return position;
     }
 
-    /** The index to ask for. */
+    /** The index after which to request the next page. */
     long scanned() {
         return scanned;
     }
 
     /**
-     * Takes a page that continues the log.
+     * Adds a page that continues the log.
      *
      * @param completeUntil all writes acknowledged before this time are in the log up to the end of the page; null if that is not known
      */
@@ -94,14 +97,17 @@ final class LogWriter {
         }
     }
 
-    /** While an upload waits, a segment grows until it is full. So a long outage leaves few files. */
+    /**
+     * Finishes the open segment if it is full or the interval has passed. While an upload is pending, a segment grows
+     * until it is full, so a long outage leaves few files.
+     */
     void finishIfDue() throws IOException {
         if (open != null && (open.isFull() || (spool.isEmpty() && clocks.hasPassed(policy.interval(), finishedAt)))) {
             finish();
         }
     }
 
-    /** Hands all that is taken to the spool. */
+    /** Finishes the open segment, and passes it to the spool. */
     void finish() throws IOException {
         if (open == null) {
             return;

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the end of the timeline's log, with one request. So a copy of the cluster that archives there is found within seconds, also while
- * this cluster is quiet or has no base. One thread.
+ * Lists the end of the timeline's log with one request. This detects within seconds a copy of the cluster that archives
+ * there, even while this cluster is idle or has no base. Not thread-safe.
  */
 final class Lookout {
     private static final Duration EVERY = Duration.ofSeconds(10);

@@ -13,13 +13,13 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Repeats a step on a thread of its own. After a failure it backs off, and warns once a minute. */
+/** Repeats a step on its own thread. After a failure it backs off, and warns once a minute. */
 final class Loop {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(250);
     private static final Duration WARN_EVERY = Duration.ofMinutes(1);
 
-    /** Some work, which may be repeated after it has failed. */
+    /** A unit of work, which may be retried after a failure. */
     @FunctionalInterface
     interface Step {
         /** Returns the pause before the next step. */
@@ -33,15 +33,15 @@ final class Loop {
     private final Thread thread;
     private final Clocks clocks;
 
-    /** Zero after a step that has worked. */
+    /** Zero after a successful step. */
     private Duration backoff = Duration.ZERO;
 
     private long warnedAt;
     private int rest;
 
     /**
-     * @param task continues "cannot …"
-     * @param crash receives a failure that no step expects, which ends the loop
+     * @param task completes "cannot …" in the log
+     * @param crash receives an unexpected exception, which stops the loop
      */
     Loop(String task, Step step, Duration longestBackoff, Clocks clocks, CompletableFuture<?> crash) {
         this.clocks = clocks;
@@ -53,7 +53,10 @@ final class Loop {
         thread.setUncaughtExceptionHandler((ended, failure) -> crash.completeExceptionally(failure));
     }
 
-    /** For steps that load the nodes: after a failure, those rest at least so many times as long. */
+    /**
+     * Makes the backoff at least {@code factor} times as long as the failed step took. Meant for steps that put load on
+     * the nodes.
+     */
     @CanIgnoreReturnValue
     Loop resting(int factor) {
         rest = factor;
@@ -64,7 +67,7 @@ final class Loop {
         thread.start();
     }
 
-    /** Has no further step begin, and returns whether the current one has ended in time. */
+    /** Prevents further steps, and returns whether the current one finished within the timeout. */
     boolean stop(Duration timeout) throws InterruptedException {
         stop.countDown();
         TimeUnit.NANOSECONDS.timedJoin(thread, timeout.toNanos());
@@ -78,7 +81,7 @@ final class Loop {
         }
     }
 
-    /** Takes one step, and returns the pause before the next. */
+    /** Runs one step, and returns the pause before the next. */
     Duration turn() {
         long begun = clocks.nanoTime();
         try {
@@ -108,7 +111,7 @@ final class Loop {
         }
     }
 
-    /** Some exceptions say nothing but the name of a file. */
+    /** Describes a failure. The message of some exceptions is only a file name. */
     static String reason(IOException failure) {
         if (failure instanceof FileSystemException e) {
             return e.getFile() + ": " + Disk.reason(e);

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** What the archiver needs of a node, which {@code toString} names. Thread-safe. */
+/** The operations that the archiver needs from a node. Its {@code toString} names the node. Thread-safe. */
 public interface Member {
     /**
      * Reads the log. Blocks for a few seconds at most.
@@ -19,10 +19,10 @@ public interface Member {
     Source backup();
 
     /**
-     * Says up to when the archive is complete. Neither blocks nor fails.
+     * Reports up to when the archive is complete. Never blocks or throws.
      *
      * @param timeline null until the cluster is known to continue one
-     * @param age null if it is not known to be restorable
+     * @param age null if the archive is not known to be restorable
      */
     void report(String incarnation, @Nullable TimelineId timeline, @Nullable Duration age);
 }

@@ -2,12 +2,12 @@ package io.trivet.server.archive.run;
 
 import org.jspecify.annotations.Nullable;
 
-/** A member gives no page of its log. The message names the member and the cause. */
+/** A member failed to return a page of its log. The message names the member and the cause. */
 public final class MemberException extends Exception {
     enum Kind {
-        /** It no longer has the entries. */
+        /** The member has compacted the requested entries. */
         COMPACTED,
-        /** It responds, and may give what it has applied. */
+        /** The member responds but has no quorum. It may still serve the entries that it has applied. */
         NO_QUORUM,
         OTHER
     }

@@ -21,15 +21,21 @@ import org.slf4j.LoggerFactory;
 public final class NodeMember implements Member {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMember.class);
 
-    /** A node may be silent for a third of this. So with the default interval, a write is still stored within 15 s if a node hangs. */
+    /**
+     * A node may be silent for a third of this timeout. So with the default interval, a write is still archived within
+     * 15 s if a node hangs.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
-    /** A node reads what is new since its last snapshot before it sends a backup. */
+    /** Long, because a node reads everything that is new since its last snapshot before it sends a backup. */
     private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Duration RECONNECT_EVERY = Duration.ofSeconds(5);
 
-    /** A node of an earlier release writes each report to its audit log. */
+    /**
+     * How often to retry a report that a node does not support. A node of an earlier release writes each attempt to its
+     * audit log.
+     */
     private static final Duration UNKNOWN_REPORT_EVERY = Duration.ofMinutes(1);
 
     private final URI node;
@@ -65,7 +71,10 @@ public final class NodeMember implements Member {
         }
     }
 
-    /** The files of the token and the certificates may have been replaced since they were read. */
+    /**
+     * Creates a new client after an authentication or TLS failure. The token and certificate files may have been
+     * replaced since they were read.
+     */
     private synchronized void reconnectIfRefused(TrivetException failure) {
         boolean isRefused = failure.status() == 401
                 || failure.status() == 403

@@ -14,7 +14,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The segment that is being written to a file. One thread. */
+/** The segment that is being written to a file. Not thread-safe. */
 final class OpenSegment {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
 
@@ -26,7 +26,7 @@ final class OpenSegment {
     private Point end;
     private long bytes;
 
-    /** @param end of the entries that are added first */
+    /** @param end the end of the first entries that will be added */
     OpenSegment(Path file, Stamp previous, Point end, Policy policy) throws IOException {
         this.file = file;
         this.previous = previous;
@@ -41,12 +41,12 @@ final class OpenSegment {
         }
     }
 
-    /** The entry before the first. */
+    /** The entry before the segment's first. */
     Stamp previous() {
         return previous;
     }
 
-    /** @param entries none if only more is known of the end */
+    /** @param entries empty if only the end point is updated */
     void add(List<Entry> entries, Point newEnd) throws IOException {
         for (Entry entry : entries) {
             writer.add(entry);
@@ -65,7 +65,7 @@ final class OpenSegment {
         spool.add(session, name, file);
     }
 
-    /** After a failure. */
+    /** Closes and deletes the file after a failure. */
     void discard() {
         try (out) {
             Files.deleteIfExists(file);

@@ -8,11 +8,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the operator has chosen.
+ * The operator's settings for the archiver.
  *
- * @param interval the least time between two segments that are not full
- * @param baseEvery the age at which a base gets a successor, if there were writes since
- * @param keep how far back points stay restorable; null for ever
+ * @param interval the minimum time between two segments that are not full
+ * @param baseEvery the age of a base at which a new one is taken, if there were writes since
+ * @param keep how far back points stay restorable; null to keep them for ever
  */
 public record Policy(
         Recipients recipients,
@@ -28,7 +28,7 @@ public record Policy(
         return ObjectName.ofSegment(timeline, after, end, !recipients.isEmpty()).marked(recipients.fingerprint());
     }
 
-    /** Whether an object is for these recipients. */
+    /** Whether an object was written for these recipients. */
     boolean owns(ObjectName name) {
         return name.fingerprint().equals(recipients.fingerprint());
     }

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 enum Proof {
     HAS,
     LACKS,
-    /** The log is compacted there. */
+    /** Unknown, because the log is compacted at that index. */
     NONE;
 
     static Proof of(Member member, Stamp stamp) throws MemberException {

@@ -19,22 +19,26 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timeline in which an archiver goes on, and the entry after which it does.
+ * The timeline in which an archiver continues, and the entry after which it continues.
  *
- * @param end of the furthest object for any recipients; null in a new timeline
- * @param passed the timelines that it might have resumed, if it begins a new one
+ * @param end the end of the furthest object, for any recipients; null in a new timeline
+ * @param passed if it begins a new timeline, those that it might have resumed
  */
 record Resumption(
         TimelineId timeline, Stamp position, @Nullable Stamp end, List<TimelineId> passed) {
-    /** A cluster and its copy leave a timeline at the same time, and must not meet in the next. */
+    /**
+     * The range of the random offset for a timeline's number after a fork. A cluster and its copy leave a timeline at
+     * the same time, and must not choose the same successor.
+     */
     private static final int FORK_NUMBERS = 10_000;
 
     /**
-     * Prefers the furthest timeline whose end the cluster has. Otherwise a new archiver tries the only one, but does not guess among
-     * several. A timeline with a fork is never resumed.
+     * Prefers the furthest timeline whose end the cluster has. Otherwise a new archiver tries the only timeline, but
+     * does not guess among several. A timeline with a fork is never resumed.
      *
-     * @param head begins at the cluster's last entry
-     * @param left has entries that the cluster lacks; null if there was no session in this incarnation
+     * @param head the page that follows the cluster's last entry
+     * @param left the session being left, whose timeline has entries that the cluster lacks; null if there was no
+     *     session in this incarnation
      */
     static Resumption find(Bucket bucket, Policy policy, Member member, LogPage head, @Nullable Session left)
             throws IOException, MemberException {
@@ -88,7 +92,10 @@ record Resumption(
         return new TimelineId(head.cluster(), head.incarnation(), number);
     }
 
-    /** The successor of a quiet cluster ends with an entry that both sides of the fork have. The side that has written on must stay out. */
+    /**
+     * Whether this cluster may resume a timeline. The successor of an idle cluster ends with an entry that both sides
+     * of the fork have. The side that has written since must not resume it.
+     */
     private static boolean isOpen(TimelineId timeline, Stamp end, Stamp last, List<Fork> forks) {
         return forks.stream()
                 .noneMatch(fork -> fork.timeline().equals(timeline)

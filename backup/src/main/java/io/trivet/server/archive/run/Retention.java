@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists the current timeline each hour, and deletes what has expired in it, oldest first. Of the objects for its own recipients, it keeps
- * the newest base before the window, everything after that, and always two bases. Those for other recipients expire together, once they
- * end before that base. One thread.
+ * Lists the current timeline each hour, and deletes what has expired in it, oldest first. Among the objects for its own
+ * recipients, it must keep the newest base before the retention window, everything after that, and at least two bases.
+ * The objects for other recipients expire together, once they end before that base. Not thread-safe.
  */
 final class Retention {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
@@ -33,7 +33,7 @@ final class Retention {
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final int LEAST_BASES = 2;
 
-    /** A base has two times, by its name and by the bucket. Either may be wrong. */
+    /** A base with its two timestamps: the one in its name, and the bucket's. Either may be wrong. */
     private record Base(ObjectName name, Instant earlier, Instant later) {}
 
     private final Supplier<@Nullable Session> current;
@@ -66,7 +66,10 @@ final class Retention {
         return Collections.min(List.of(policy.baseEvery(), HOUR));
     }
 
-    /** A timeline that is kept for ever is searched whole only once. Later uploads are bases, or segments of the last days. */
+    /**
+     * Deletes interrupted uploads. A timeline that is kept for ever is scanned in full only once. After that, uploads
+     * can only be bases, or segments of the last days.
+     */
     private void deleteAbandoned(TimelineId timeline) {
         try {
             if (policy.keep() != null || !timeline.equals(cleaned)) {
@@ -116,8 +119,9 @@ final class Retention {
     }
 
     /**
-     * The place of a base that is before the window by both its times; -1 if there is none. The window ends with the newest base, but not
-     * long after the one before. From there it moves by the monotonic clock. So one base under wrong clocks expires little.
+     * The list index of the oldest base to keep, or -1 if nothing may expire. That base must be before the window by
+     * both its timestamps. The window ends at the newest base, but at most two base intervals after the one before it,
+     * and then advances by the monotonic clock. So a single base taken under wrong clocks cannot expire much.
      */
     private int oldestKept(Session session, List<Base> bases, Duration keep) {
         int last = bases.size() - LEAST_BASES;
@@ -145,7 +149,10 @@ final class Retention {
         return oldest;
     }
 
-    /** Nothing is deleted after a failure, so that no hole opens. A write-once bucket refuses each time. */
+    /**
+     * Deletes the expired objects. Stops at the first failure, so that no gap opens. A write-once bucket refuses each
+     * time.
+     */
     private void delete(String prefix, Predicate<ObjectName> hasExpired) {
         AtomicInteger deleted = new AtomicInteger();
         try {

@@ -16,25 +16,35 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timeline that the archiver writes, and the one place that says whether it is complete. The archiver vouches only for its own
- * uploads: a base, and the segments after it without a gap. Thread-safe.
+ * The timeline that the archiver writes, and the only place that decides whether it is complete. The archiver vouches
+ * only for its own uploads: a base, and the segments after it without a gap. All loops share a session, so its mutable
+ * state must be accessed only under its monitor; the {@link History} has its own.
  */
 final class Session {
-    /** Replaying more log than this, and than the base has, takes longer than a new base is worth. */
+    /**
+     * A new base is due when the log since the last one exceeds both this size and the base's. Replaying more would
+     * take longer than a new base is worth.
+     */
     private static final long LOG_BYTES_PER_BASE = 1L << 30;
 
-    /** More make a base due. They take memory, and are listed each minute. */
+    /** A new base is due above this number of segments. They take memory, and are listed each minute. */
     private static final int SEGMENTS_PER_BASE = 20_000;
 
-    /** While nothing can be uploaded, the oldest are dropped. */
+    /** The maximum size of {@code caughtUp}. While nothing can be uploaded, its oldest entries are dropped. */
     private static final int MAX_CAUGHT_UP = 1024;
 
-    /** A target that keeps losing objects needs the alert, not a base each minute. */
+    /**
+     * Limits the new bases after losses. A target that keeps losing objects should raise the alert, not get a base each
+     * minute.
+     */
     private static final int REPAIRS_PER_HOUR = 3;
 
     private static final Duration CONFIRMED_WITHIN = Duration.ofSeconds(10);
 
-    /** While the cluster was quiet for so long, a copy of it may have joined the timeline. */
+    /**
+     * An upload after this much idle time triggers an inspection: a copy of the cluster may have joined the timeline
+     * meanwhile.
+     */
     private static final Duration QUIET = Duration.ofSeconds(15);
 
     /** @param isReadable false if the archiver may only write */
@@ -49,25 +59,27 @@ final class Session {
     private final History history = new History();
     private final String writer = ObjectName.newWriter();
 
-    /** Null unless the segments continue it. */
+    /** The newest base. Null unless the segments continue it. */
     private @Nullable Base base;
 
-    /** They have each entry after {@link #first} and up to {@link #stored}. */
+    /** The uploaded segments, which contain every entry after {@link #first} and up to {@link #stored}. */
     private final Deque<Upload> segments = new ArrayDeque<>();
 
-    /** The last entry that is uploaded, or else the one after which the session has begun. */
+    /** The last uploaded entry, or else the entry after which the session began. */
     private Stamp tail = new Stamp(0, 0, 0);
 
     private long first;
     private long stored;
     private long logBytes;
 
-    /** For entries that may not be stored yet: the last moment at which each was the cluster's last. */
+    /**
+     * Maps the index of an entry that may not be uploaded yet to the last moment at which it was the cluster's latest.
+     */
     private final NavigableMap<Long, Long> caughtUp = new TreeMap<>();
 
     private final Map<ObjectName, Long> losses = new HashMap<>();
 
-    /** Until an inspection passes. */
+    /** Whether the archive is in doubt. Cleared when an inspection passes. */
     private boolean isDoubted;
 
     private long uploadedAt;
@@ -89,12 +101,12 @@ final class Session {
         return writer;
     }
 
-    /** The name with this session as its writer. */
+    /** Returns the name with this session as its writer. */
     ObjectName signed(ObjectName name) {
         return name.marked(name.fingerprint() + writer);
     }
 
-    /** Parses a listing of the timeline, and compares it with the cluster's history. */
+    /** Returns a callback that parses a listing of the timeline, and compares it with the cluster's history. */
     Bucket.Listing listing(ObjectName.Receiver receiver) {
         return ObjectName.listing(
                 (name, item) -> {
@@ -108,7 +120,7 @@ final class Session {
         return tail;
     }
 
-    /** The log is taken after this entry, at the start or after a gap. */
+    /** Notes that the log is archived after this entry, at the start or after a gap. */
     synchronized void beginAfter(Stamp position) {
         tail = position;
         history.skipTo(position);
@@ -119,12 +131,12 @@ final class Session {
         return history;
     }
 
-    /** Whether a quorum has just had the timeline's history. */
+    /** Whether a quorum has recently confirmed the timeline's history. */
     boolean isCurrent() {
         return history.isConfirmedSince(clocks.nanoTime() - CONFIRMED_WITHIN.toNanos());
     }
 
-    /** Each write acknowledged before this moment is in an entry up to the index. */
+    /** Notes that every write acknowledged before this moment is in an entry up to the index. */
     synchronized void caughtUp(long index, long nanoTime) {
         caughtUp.put(index, nanoTime);
         if (caughtUp.size() > MAX_CAUGHT_UP) {
@@ -132,7 +144,7 @@ final class Session {
         }
     }
 
-    /** The log up to this index does not count any more, and neither does an earlier base. */
+    /** Stops tracking the log up to this index, and any earlier base. */
     synchronized void skipTo(long index) {
         first = Math.max(first, index);
         stored = Math.max(stored, index);
@@ -197,7 +209,7 @@ final class Session {
         return losses.containsKey(name);
     }
 
-    /** Forgets the losses that neither limit repairs nor concern one of these listed bases. */
+    /** Drops the losses that no longer count toward the repair limit, unless they concern one of these listed bases. */
     synchronized void forgetLossesBut(Set<ObjectName> bases) {
         losses.entrySet()
                 .removeIf(loss ->
@@ -218,8 +230,8 @@ final class Session {
     }
 
     /**
-     * Each write acknowledged before so long ago can be restored. Null if that is not known of any time. It also grows while bases or
-     * inspections fail, so that the alert fires.
+     * The archive's age: every write that was acknowledged longer ago than this can be restored. Null if no such time
+     * is known. It also grows while bases or inspections fail, so that the alert fires.
      */
     synchronized @Nullable Duration age() {
         Map.Entry<Long, Long> newest = caughtUp.floorEntry(stored);

@@ -11,12 +11,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finished segments, which wait in files to be uploaded in order. One thread adds them, and one uploads. */
+/**
+ * A queue of finished segments, which wait in files to be uploaded in order. One thread adds them, and another uploads
+ * them.
+ */
 final class Spool {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final Duration IDLE = Duration.ofMillis(100);
 
-    /** With the segment that is being written, that makes about 64 MiB. */
+    /** The spool's limit. Together with the open segment, that is about 64 MiB. */
     private static final long FULL_BYTES = 48 << 20;
 
     private record Waiting(Session session, ObjectName name, Path file, long bytes) {}

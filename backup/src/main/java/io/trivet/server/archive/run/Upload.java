@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
-/** An object that this process has stored. */
+/** An object that this process has uploaded. */
 final class Upload {
     private final ObjectName name;
     private final long bytes;
@@ -44,7 +44,10 @@ final class Upload {
         return bytes;
     }
 
-    /** A new version does not prove a change, so then the object is read. */
+    /**
+     * Whether the object still has the uploaded content. A new version does not prove a change, so in that case the
+     * object is read and its checksum compared.
+     */
     boolean hasItsContent(Bucket bucket, String listedVersion) throws IOException {
         if (!listedVersion.equals(version) && checksum(bucket.get(name.toString())) != checksum) {
             return false;

@@ -8,7 +8,7 @@
  *   <li>{@code Inspector} checks that the newest base and the log after it are still there.
  *   <li>{@code Lookout} checks whether a copy of the cluster archives in the timeline. Then the follower leaves it, and records a fork.
  *   <li>{@code Retention} lists the timeline again, and deletes what has expired.
- *   <li>{@code Archiver} tells the members its timeline, and up to when the archive is complete.
+ *   <li>{@code Archiver} reports to the members its timeline, and up to when the archive is complete.
  * </ol>
  *
  * <p>They share the {@code Session} of the current timeline. The bucket is the only state that outlasts the process: after kill -9 the
