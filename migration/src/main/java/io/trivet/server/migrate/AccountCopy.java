@@ -21,13 +21,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** etcd's users and roles. Its API does not give the hashes of passwords, so they are read from a snapshot. */
+/** Copies etcd's users and roles. etcd's API does not return password hashes, so they are read from a snapshot. */
 final class AccountCopy {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Reads etcd;
 
-    /** A directory with space for the snapshot; null to leave them out. */
+    /** A directory with space for the snapshot; null to skip users and roles. */
     private final @Nullable Path temporary;
 
     private StoredAccounts accounts = StoredAccounts.getDefaultInstance();
@@ -38,7 +38,10 @@ final class AccountCopy {
         this.temporary = temporary;
     }
 
-    /** Returns whether there are any to copy. Two sets are not merged: a user of the cluster could have been made by any client. */
+    /**
+     * Returns whether there are users or roles to copy. Fails if the cluster has its own. The two sets are not merged,
+     * because any client could have created a user in the cluster.
+     */
     boolean check(MigrationStatus cluster) throws CallException, InterruptedException {
         try {
             if (temporary == null || !etcd.hasAccounts()) {
@@ -56,7 +59,7 @@ final class AccountCopy {
         return true;
     }
 
-    /** As late as possible, as their changes raise no revision. */
+    /** Reads the users and roles. Call this as late as possible, because changes to them create no revision. */
     StoredAccounts read(MigrationStatus cluster) throws CallException, InterruptedException {
         try {
             accounts = check(cluster)
@@ -80,7 +83,10 @@ final class AccountCopy {
         return CallException.refused(why + ", or leave out etcd's users and roles with --skip-users");
     }
 
-    /** Only its owner can read the file, and it has no name once it is open. */
+    /**
+     * Reads the users and roles from a snapshot in a temporary file. Only its owner can read the file, and it is
+     * unlinked as soon as it is open.
+     */
     private static StoredAccounts fromSnapshot(Reads etcd, Path temporary)
             throws CallException, InterruptedException, IOException {
         Path path = Files.createTempFile(temporary, ".trivet-etcd-", "");
@@ -100,7 +106,7 @@ final class AccountCopy {
         }
     }
 
-    /** Says what has come along, and what has not. */
+    /** Reports what was copied, and what was not. */
     void report(Screen screen) {
         if (temporary == null) {
             screen.say(

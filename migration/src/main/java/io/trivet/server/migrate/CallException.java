@@ -2,21 +2,21 @@ package io.trivet.server.migrate;
 
 /** A call to etcd or to the cluster has failed. The message is a sentence for the operator. */
 public final class CallException extends Exception {
-    /** What helps. */
+    /** The kind of failure, which determines the remedy. */
     enum Kind {
-        /** To try again. */
+        /** The call may be retried. */
         UNAVAILABLE,
-        /** To go on from a later revision. */
+        /** The revision is compacted; continue from a later one. */
         COMPACTED,
-        /** To ask for less. */
+        /** A request or response is too large; ask for less. */
         TOO_LARGE,
-        /** Fewer records with one lease. */
+        /** A lease would exceed the cluster's limit for its records. */
         LEASE_FULL,
-        /** Another user of etcd. */
+        /** etcd requires another user. */
         NEEDS_USER,
-        /** Another token of the cluster. */
+        /** The cluster requires another token. */
         NEEDS_TOKEN,
-        /** Nothing that the command can do. */
+        /** The command cannot recover. */
         REFUSED
     }
 
@@ -35,7 +35,7 @@ public final class CallException extends Exception {
         return kind;
     }
 
-    /** Whether no repeat can help. */
+    /** Whether a retry cannot help. */
     boolean isFinal() {
         return kind == Kind.NEEDS_USER || kind == Kind.NEEDS_TOKEN || kind == Kind.REFUSED;
     }

@@ -8,14 +8,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's changes, a whole revision at a time. For a watch that begins in the past, etcd loads all changes since then at once. So one {@link
- * Watch} is kept as long as possible, and a new one begins only a few revisions back.
+ * Reads etcd's changes, a whole revision at a time. For a watch that begins in the past, etcd loads all changes since
+ * then at once. So one {@link Watch} is kept as long as possible, and a new one begins only a few revisions back.
  */
 final class Changes implements AutoCloseable {
-    /** An etcd whose whole database is this small may be asked for more revisions. */
+    /** If etcd's whole database is at most this size, a watch may begin further back. */
     private static final long SMALL_BYTES = 32 << 20;
 
-    /** etcd loads the rest again for each 1,000 revisions that it sends, and its writes wait meanwhile. */
+    /**
+     * How far back a watch of a small database may begin. For each 1,000 revisions that it sends, etcd loads the
+     * remaining ones again, and blocks its writes meanwhile.
+     */
     private static final long MAX_REVISIONS_OF_SMALL = 10_000;
 
     private final Reads etcd;
@@ -25,7 +28,7 @@ final class Changes implements AutoCloseable {
         this.etcd = etcd;
     }
 
-    /** Begins after a revision that was among etcd's newest a moment ago. */
+    /** Opens a new watch after a revision, which must be one of etcd's most recent. */
     void beginAfter(long revision) throws CallException, InterruptedException {
         close();
         watch = etcd.watch(revision + 1);
@@ -35,12 +38,15 @@ final class Changes implements AutoCloseable {
         }
     }
 
-    /** Whether the open watch serves the revisions after one. It drops those before. */
+    /** Whether the open watch can serve the revisions after this one. Makes it drop the earlier ones. */
     boolean hasAfter(long revision) {
         return watch != null && watch.keepFrom(revision + 1);
     }
 
-    /** Must precede {@link #take} and {@link #poll} of the revisions after this one, and follow their failure. */
+    /**
+     * Ensures that a watch serves the revisions after this one. Must be called before {@link #take} or {@link #poll} of
+     * those revisions, and again after either has failed.
+     */
     void keepAfter(long revision) throws CallException, InterruptedException {
         if (hasAfter(revision)) {
             return;

@@ -7,8 +7,9 @@ import io.trivet.server.migration.RecordLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the cluster's records with those of two members of etcd. Keys that were equal stay so while the cluster follows etcd. So it goes
- * on where it was, also at a later revision, unless the copy was begun anew.
+ * Compares the cluster's records with those of two members of etcd. Keys that were equal stay equal while the cluster
+ * follows etcd. So an interrupted comparison resumes where it stopped, even at a later revision, unless the copy was
+ * restarted.
  */
 final class Comparison {
     private final Reads etcd;
@@ -17,10 +18,10 @@ final class Comparison {
     private final Mirror mirror;
     private final Screen screen;
 
-    /** The first key that is not compared yet; null once all are. */
+    /** The first key that has not been compared; null once all have. */
     private @Nullable ByteString next = ByteString.EMPTY;
 
-    /** At which the last page was compared. */
+    /** The revision at which the last page was compared. */
     private long revision;
 
     private boolean isWitnessed = true;
@@ -34,7 +35,10 @@ final class Comparison {
         this.screen = screen;
     }
 
-    /** Whether the cluster has only followed etcd since the last page. A new copy would have ended its history. */
+    /**
+     * Whether the comparison so far is still valid, because the cluster has only followed etcd since the last page. A
+     * new copy would have discarded the cluster's history.
+     */
     boolean holds() throws CallException, InterruptedException {
         return mirror.revision() == revision || cluster.has(revision + 1);
     }
@@ -65,7 +69,10 @@ final class Comparison {
         return true;
     }
 
-    /** A member that has lost writes may still have all that the other has at its revision. */
+    /**
+     * Requires both members to be at the same revision. A member that has lost writes may still match the other at its
+     * own, lower revision.
+     */
     private void requireSameRevision() throws CallException, InterruptedException {
         long before = etcd.revision();
         long member = etcd.member();

@@ -32,7 +32,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** gRPC to one node of a {@link Peer} at a time. A call that fails goes to the next node, so only calls that may be repeated belong here. */
+/**
+ * A gRPC connection to one node of a {@link Peer} at a time. A failed call is retried on the next node, so all calls
+ * must be safe to retry.
+ */
 final class Connection implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -48,10 +51,10 @@ final class Connection implements AutoCloseable {
     private boolean hasAnswered;
     private @Nullable ManagedChannel channel;
 
-    /** Null while a login is due. */
+    /** The authentication token; null when a login is needed. */
     private @Nullable String token;
 
-    /** The responses of a call that stays open. */
+    /** The responses of a streaming call. */
     final class Responses<R> implements AutoCloseable {
         private final BlockingClientCall<Message, R> call;
         private final URI node = node();
@@ -61,7 +64,7 @@ final class Connection implements AutoCloseable {
             this.call = call;
         }
 
-        /** Null if none comes in time, or if there is no more. */
+        /** Returns the next response, or null after the timeout or at the end of the stream. */
         @Nullable R next(Duration wait) throws CallException, InterruptedException {
             try {
                 R response = call.read(wait.toNanos(), TimeUnit.NANOSECONDS);
@@ -75,7 +78,10 @@ final class Connection implements AutoCloseable {
             }
         }
 
-        /** Waits for the next of a stream that must not end. Another thread may call it, so it leaves {@link #lost} to the caller. */
+        /**
+         * Waits for the next response of a stream that must stay open. It may be called from another thread, so it
+         * leaves calling {@link #lost} to the caller.
+         */
         R take() throws CallException, InterruptedException {
             try {
                 R response = call.read();
@@ -92,7 +98,7 @@ final class Connection implements AutoCloseable {
             return hasEnded;
         }
 
-        /** Gives up this node. */
+        /** Moves the connection away from this stream's node, and returns the failure to throw. */
         CallException lost(String reason) {
             if (node.equals(node())) {
                 turn();
@@ -111,12 +117,12 @@ final class Connection implements AutoCloseable {
         this.peer = peer;
     }
 
-    /** For the calls from now on. */
+    /** Sets the timeout of subsequent calls. */
     void setTimeout(Duration timeout) {
         this.timeout = timeout;
     }
 
-    /** The one that is asked next, and has given the last response. */
+    /** The node that gets the next call, and that sent the last response. */
     URI node() {
         return peer.nodes().get(current);
     }
@@ -125,7 +131,7 @@ final class Connection implements AutoCloseable {
         return callAll(method, List.of(request), type).get(0);
     }
 
-    /** Sends all requests at once. Asks each node once at most. */
+    /** Sends all requests concurrently. Tries each node at most once. */
     <R extends Message> List<R> callAll(String method, List<? extends Message> requests, R type)
             throws CallException, InterruptedException {
         StringJoiner reasons = new StringJoiner(", ", peer.name() + " is unavailable: ", "");
@@ -197,9 +203,9 @@ final class Connection implements AutoCloseable {
     }
 
     /**
-     * Opens a stream. A call must have succeeded just before, which has found a node and logged in.
+     * Opens a stream. A call must have succeeded just before, so that a node is chosen and logged in to.
      *
-     * @param isLast whether the request is the only one; a watch ends with its requests
+     * @param isLast whether the request is the only one; a watch closes when its request stream does
      */
     <R extends Message> Responses<R> open(String method, Message request, boolean isLast, R type)
             throws CallException, InterruptedException {
@@ -263,7 +269,10 @@ final class Connection implements AutoCloseable {
                 .build();
     }
 
-    /** A new channel connects at once, where one that has failed would wait. A stream of the old one goes on until it fails or is closed. */
+    /**
+     * Switches to the next node, with a new channel: a new channel connects at once, whereas a failed one would back
+     * off. A stream on the old channel continues until it fails or is closed.
+     */
     private void turn() {
         if (channel != null) {
             channel.shutdown();

@@ -11,19 +11,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the cluster lacks to equal etcd, in the keys of one page.
+ * The changes that make the cluster equal to etcd, within the keys of one page.
  *
- * @param records etcd's, and deletions of those that only the cluster has
- * @param next the first key behind the page; null behind the last page
- * @param keys how many etcd has in the page
+ * @param records etcd's records that differ, and deletions for the keys that only the cluster has
+ * @param next the first key after the page; null after the last page
+ * @param keys how many keys etcd has in the page
  */
 record Difference(List<KeyValue> records, @Nullable ByteString next, long keys) {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
     /**
-     * Reads the cluster's side of a page of etcd. The records fit into a step.
+     * Reads the cluster's side of a page of etcd, and compares the two. The resulting records fit into one step.
      *
-     * @param maxKeyBytes of the cluster, which refuses much longer bounds
+     * @param maxKeyBytes the cluster's limit; it refuses range bounds that are much longer
      */
     static Difference read(RangeResponse theirs, Reads cluster, ByteString start, int maxKeyBytes)
             throws CallException, InterruptedException {
@@ -33,14 +33,14 @@ record Difference(List<KeyValue> records, @Nullable ByteString next, long keys) 
                 cluster.page(shortened(start, maxKeyBytes), end == null ? null : shortened(end, maxKeyBytes), 0));
     }
 
-    /** A bound that divides keys of that length in the same way. */
+    /** Truncates a range bound without changing how it divides the keys of up to {@code maxKeyBytes}. */
     private static ByteString shortened(ByteString bound, int maxKeyBytes) {
         return bound.size() <= maxKeyBytes
                 ? bound
                 : bound.substring(0, maxKeyBytes).concat(Reads.ZERO);
     }
 
-    /** Of two pages with one start, as far as both reach. */
+    /** Compares two pages that have the same start, as far as both reach. */
     static Difference of(RangeResponse theirs, RangeResponse ours) {
         ByteString end = earlier(Pages.next(ours), Pages.next(theirs));
         NavigableMap<ByteString, KeyValue> differing = new TreeMap<>(ORDER);
@@ -70,12 +70,12 @@ record Difference(List<KeyValue> records, @Nullable ByteString next, long keys) 
                         .count());
     }
 
-    /** @param end null for none */
+    /** @param end null for no upper bound */
     static boolean isBefore(KeyValue record, @Nullable ByteString end) {
         return end == null || ORDER.compare(record.getKey(), end) < 0;
     }
 
-    /** Of two ends, where null is none. */
+    /** The lower of two range ends, where null means unbounded. */
     static @Nullable ByteString earlier(@Nullable ByteString one, @Nullable ByteString other) {
         return one == null || (other != null && ORDER.compare(other, one) < 0) ? other : one;
     }

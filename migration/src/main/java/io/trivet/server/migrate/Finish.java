@@ -7,7 +7,10 @@ import io.trivet.server.migrate.Mirror.EndedException;
 import java.time.Duration;
 import java.util.List;
 
-/** Ends a migration. Programs are down meanwhile, so the comparison runs within the time for which etcd must be quiet. */
+/**
+ * Completes a migration. Clients are down meanwhile, so the comparison runs during the time for which etcd must have no
+ * writes.
+ */
 final class Finish {
     private final Reads etcd;
     private final Target target;
@@ -30,7 +33,7 @@ final class Finish {
         this.retries = new Retries(screen, Duration.ofSeconds(30));
     }
 
-    /** Whether the cluster may be open, although no response has said so. */
+    /** Whether the final step was sent, so that the cluster may be open even if no response has confirmed it. */
     boolean isSent() {
         return isSent;
     }
@@ -39,7 +42,7 @@ final class Finish {
     long run(AccountCopy accounts) throws CallException, EndedException, InterruptedException {
         accounts.check(target.status());
         if (!mirror.hasBegun()) {
-            quiet.await(); // a refusal leaves the cluster as it is
+            quiet.await(); // a refusal leaves the cluster unchanged
         }
         while (true) {
             try {
@@ -74,7 +77,10 @@ final class Finish {
         }
     }
 
-    /** Returns false if the copy was begun anew meanwhile, or the cluster has got users. */
+    /**
+     * Opens the cluster for writes. Returns false if the copy was restarted meanwhile, or if users were created in the
+     * cluster.
+     */
     private boolean open(AccountCopy accounts) throws CallException, EndedException, InterruptedException {
         quiet.await();
         StoredAccounts stored = accounts.read(target.status());
@@ -82,7 +88,7 @@ final class Finish {
         catchUp();
         leases.requireNoRecords(ended);
         etcd.requireIntact();
-        while (true) { // another command may follow the expiry of a lease before the step arrives
+        while (true) { // another command may replicate a lease's expiry before the step arrives
             catchUp();
             if (!comparison.holds()) {
                 return false;

@@ -6,7 +6,7 @@ import io.trivet.etcd.MigrationStatus;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.server.migration.RecordLimits;
 
-/** What a command says that finds the migration finished. Programs may use the cluster by now, so nothing is changed. */
+/** Reports on a migration that was already finished. Clients may be using the cluster by now, so nothing is changed. */
 final class Finished {
     private final MigrationStatus cluster;
     private final Screen screen;
@@ -20,18 +20,21 @@ final class Finished {
         return !cluster.hasSource() && cluster.getFinishedAt() > 0;
     }
 
-    /** Whether the cluster is empty again, and etcd has something for it. */
+    /** Whether another migration may start: the cluster is empty again, and etcd has keys. */
     boolean allowsAnother(long etcdKeys) {
         return cluster.getKeys() == 0 && etcdKeys > 0;
     }
 
-    /** etcd is stopped after a migration, so its absence is no failure. */
+    /** Reports when etcd is unreachable. That is not a failure, because etcd is stopped after a migration. */
     void reportWithoutEtcd(CallException absence) {
         say();
         screen.warn("later writes to etcd are not checked, as " + absence.getMessage());
     }
 
-    /** The cluster does not keep the id of its source. Another etcd has an earlier revision or later records. */
+    /**
+     * Reports after checking etcd for later writes. The cluster does not keep the ID of its source, but a different
+     * etcd shows itself by an earlier revision or by later records.
+     */
     void report(Reads etcd) throws CallException, InterruptedException {
         long newest = etcd.revision();
         if (newest < cluster.getFinishedAt()) {

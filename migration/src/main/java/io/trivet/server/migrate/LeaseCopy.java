@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the cluster's leases the time that they have in etcd. No watch tells of leases, so it asks for each. */
+/** Copies the remaining TTLs of etcd's leases to the cluster. Watches do not report leases, so it polls each one. */
 final class LeaseCopy {
     static final int CALLS_AT_ONCE = 64;
 
@@ -25,7 +25,9 @@ final class LeaseCopy {
 
     private static final Duration LEAST_PAUSE = Duration.ofSeconds(5);
 
-    /** So that many leases take a small share of etcd's time. */
+    /**
+     * The pause is this many times as long as a pass took, so that even many leases take a small share of etcd's time.
+     */
     private static final int PAUSE_PER_WORK = 20;
 
     private final Reads etcd;
@@ -41,7 +43,7 @@ final class LeaseCopy {
         this.screen = screen;
     }
 
-    /** Those of some records that are not copied yet. */
+    /** Copies the leases of these records that have not been copied yet. */
     void copyNew(List<KeyValue> records) throws CallException, InterruptedException {
         copy(records.stream().map(KeyValue::getLease).filter(id -> !copied.contains(id)), null);
     }
@@ -53,9 +55,9 @@ final class LeaseCopy {
     }
 
     /**
-     * Returns those of the cluster that etcd does not have.
+     * Copies all leases, and returns the IDs of those that etcd no longer has.
      *
-     * @param quiet checks each lease; null while programs may use them
+     * @param quiet checks that each lease is untouched; null while clients may still use leases
      */
     List<Long> copyAll(@Nullable Quiet quiet) throws CallException, InterruptedException {
         long begun = System.nanoTime();
@@ -73,7 +75,10 @@ final class LeaseCopy {
         return ended;
     }
 
-    /** etcd keeps a record for ever if it has lost its lease. The cluster would delete it at once. */
+    /**
+     * Fails if a record is attached to one of these leases. etcd keeps a record for ever if it has lost the lease, but
+     * the cluster would delete it at once.
+     */
     void requireNoRecords(List<Long> ended) throws CallException, InterruptedException {
         for (long id : ended) {
             List<ByteString> keys = target.reads().keysOfLease(id);
@@ -85,7 +90,7 @@ final class LeaseCopy {
         }
     }
 
-    /** Names the leases of a step that has overfilled one. Those that take most of the step come first. */
+    /** Names the leases in a step that has exceeded a lease's limit, those with the most bytes first. */
     static String suspects(List<KeyValue> records) {
         Map<Long, Long> bytes = records.stream()
                 .filter(record -> record.getLease() != 0)
@@ -97,7 +102,10 @@ final class LeaseCopy {
                 .collect(Collectors.joining(" or ", "the lease ", bytes.size() > NAMED_LEASES ? " or another" : ""));
     }
 
-    /** A step that finds the migration ended changes nothing, and the next one of {@link Mirror} notices that. */
+    /**
+     * Copies leases, and returns those that etcd does not have. If the migration is over, these steps change nothing,
+     * and the next step of {@link Mirror} notices it.
+     */
     private List<Long> copy(Stream<Long> ids, @Nullable Quiet quiet) throws CallException, InterruptedException {
         List<Long> ended = new ArrayList<>();
         for (List<Long> step :

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs, finishes or aborts a migration into one cluster. For one thread; its calls block. */
+/** Runs, finishes or aborts a migration into one cluster. Not thread-safe; its calls block. */
 public final class Migrator implements AutoCloseable {
     private static final Duration ALARM_INTERVAL = Duration.ofSeconds(5);
 
@@ -20,7 +20,7 @@ public final class Migrator implements AutoCloseable {
     private final Screen screen;
 
     /**
-     * How to finish.
+     * The options for finishing a migration.
      *
      * @param quietTime how long etcd must have had no writes
      * @param temporary the directory for a snapshot of etcd; null omits its users and roles
@@ -50,7 +50,7 @@ public final class Migrator implements AutoCloseable {
         screen.say("the copy is deleted, and the cluster takes writes");
     }
 
-    /** @param cutover null follows etcd until another command ends the migration */
+    /** @param cutover null to follow etcd until another command finishes or aborts the migration */
     public void migrate(Peer from, @Nullable Cutover cutover) throws CallException, InterruptedException {
         try (Connection connection = new Connection(from)) {
             Reads etcd = new Reads(connection, Pages.ETCD_KEYS);
@@ -68,7 +68,7 @@ public final class Migrator implements AutoCloseable {
                 if (cutover != null) {
                     finish(etcd, mirror, leases, witness, cutover);
                 } else {
-                    witness.find(); // to warn before programs are down
+                    witness.find(); // to warn before clients are down
                     follow(etcd, mirror, leases);
                 }
             } catch (EndedException e) {
@@ -81,8 +81,8 @@ public final class Migrator implements AutoCloseable {
     }
 
     /**
-     * Reaches both sides, and reports a migration that is finished. What is wrong now is most likely wrong on the command line, so
-     * nothing is tried again.
+     * Connects to both sides, and reports if the migration is already finished. A failure now is most likely a mistake
+     * on the command line, so nothing is retried.
      */
     private boolean isFinished(Peer from, Reads etcd, boolean finishes) throws CallException, InterruptedException {
         MigrationStatus status;
@@ -113,9 +113,10 @@ public final class Migrator implements AutoCloseable {
     }
 
     /**
-     * A finished migration may have turned authentication on, with etcd's users. A password that has TLS to etcd is not sent without.
+     * Reads the cluster's status as etcd's user, because a finished migration may have enabled authentication with
+     * etcd's users. A password that is sent to etcd over TLS is never sent to the cluster without TLS.
      *
-     * @param refusal of the cluster; thrown unless the migration is finished
+     * @param refusal the cluster's first error; rethrown unless the migration is finished
      */
     private MigrationStatus statusAsUserOf(Peer from, CallException refusal)
             throws CallException, InterruptedException {
@@ -188,7 +189,7 @@ public final class Migrator implements AutoCloseable {
         }
     }
 
-    /** Adds what state a failure leaves. */
+    /** Adds to a final failure that the cluster stays closed for writes. */
     private static CallException closed(CallException failure, Mirror mirror) {
         return failure.isFinal() && mirror.hasBegun()
                 ? CallException.refused(

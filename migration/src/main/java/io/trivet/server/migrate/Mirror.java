@@ -23,8 +23,9 @@ final class Mirror implements AutoCloseable {
     private static final int STEP_DELETIONS = 1_000;
 
     /**
-     * A copy stays so far behind etcd. It ends with the first of these revisions, so a client that has listed a part of the keys finds its
-     * revision compacted. The second is followed, so a watch can begin there.
+     * How many revisions the copy stays behind etcd. The copy completes with the first of them, so that a client that
+     * has listed only part of the keys finds its revision compacted. The second is replicated as a change, so that a
+     * watch can begin there.
      */
     private static final int REVISIONS_IN_HAND = 2;
 
@@ -42,7 +43,7 @@ final class Mirror implements AutoCloseable {
 
     /** Another command has finished or aborted the migration. */
     static final class EndedException extends Exception {
-        /** The revision; 0 after an abort. */
+        /** The revision at which the migration was finished; 0 after an abort. */
         final long finishedAt;
 
         private EndedException(long finishedAt) {
@@ -63,7 +64,7 @@ final class Mirror implements AutoCloseable {
         return hasBegun;
     }
 
-    /** How many the cluster has done for this command. */
+    /** How many steps the cluster has applied for this command. */
     long steps() {
         return steps.done();
     }
@@ -73,7 +74,7 @@ final class Mirror implements AutoCloseable {
         return steps.revision();
     }
 
-    /** Does a bounded piece of work. With nothing to do, it waits a moment for etcd's next change. */
+    /** Does a bounded piece of work. With nothing to do, it waits briefly for etcd's next change. */
     void step() throws CallException, EndedException, InterruptedException {
         MigrationPosition here = steps.position();
         try {
@@ -101,12 +102,12 @@ final class Mirror implements AutoCloseable {
         }
     }
 
-    /** Has the next step ask the cluster where it is. */
+    /** Drops the cached position, so that the next step reads it from the cluster. */
     void forget() {
         steps.setPosition(null);
     }
 
-    /** Checks that the cluster can take this etcd, and changes nothing. */
+    /** Checks that this etcd can be copied into the cluster. Changes nothing in the cluster. */
     MigrationStatus check() throws CallException, EndedException, InterruptedException {
         MigrationStatus status = target.status();
         long own = status.getPosition().getRevision();
@@ -153,7 +154,10 @@ final class Mirror implements AutoCloseable {
         begin(revision);
     }
 
-    /** Leaves out the revisions up to etcd's newest. Records that are equal are not written again. */
+    /**
+     * Restarts the copy at etcd's newest revision, and skips the revisions in between. Equal records are not written
+     * again.
+     */
     void copyAgain(String reason) throws CallException, EndedException, InterruptedException {
         screen.say(reason + ": copying what differs");
         forget();
@@ -162,8 +166,9 @@ final class Mirror implements AutoCloseable {
     }
 
     /**
-     * A lease may have been too full only in the past, or only together with records that etcd has deleted since. So the copy begins
-     * anew, without any record that has a lease. If that overfills one too, it is too full now.
+     * Recovers from a lease that exceeds its limit. It may have done so only in the past, or only together with records
+     * that etcd has since deleted. So the copy restarts after deleting every record that has a lease. If a lease
+     * exceeds the limit again, it really is too large now.
      */
     private void emptyLeases(String reason) throws CallException, EndedException, InterruptedException {
         if (hasEmptiedLeases) {
@@ -189,7 +194,7 @@ final class Mirror implements AutoCloseable {
 
     private void begin(long revision) throws CallException, InterruptedException {
         changes.beginAfter(
-                revision); // before a busy etcd is far ahead; from now on it sends them, whatever it compacts
+                revision); // before a busy etcd is far ahead; the watch then gets all revisions despite compaction
         screen.expect(etcd.count(ByteString.EMPTY));
         hasEmptiedLeases = false;
         boolean isDone =
@@ -228,9 +233,9 @@ final class Mirror implements AutoCloseable {
     }
 
     /**
-     * Applies etcd's changes to the keys that are copied, up to a revision that etcd has, or as many as a step takes.
+     * Applies etcd's changes to the keys already copied, up to a revision that etcd has, or as many as fit into a step.
      *
-     * @return whether that revision is reached
+     * @return whether that revision was reached
      */
     private boolean advance(MigrationPosition from, long revision, @Nullable ByteString nextKey)
             throws CallException, InterruptedException {
@@ -261,7 +266,10 @@ final class Mirror implements AutoCloseable {
         }
     }
 
-    /** Without it only a watch from this very revision is cancelled as compacted. It is left out where etcd has deleted something there. */
+    /**
+     * Sends the keys that changed at the copy's final revision, so that a watch can begin there. Without this, the only
+     * loss is that a watch from exactly this revision is cancelled as compacted. Skipped if the revision deleted a key.
+     */
     private void recall(long revision) throws CallException, InterruptedException {
         List<Event> events = List.of();
         if (revision > 1) {

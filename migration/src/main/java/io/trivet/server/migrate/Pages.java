@@ -12,16 +12,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a range page by page, at a bounded cost to the side that serves it.
  *
- * <p>etcd loads every value up to a request's limit, even with {@code keys_only}, and tells no size beforehand. So only a small limit
- * bounds its memory, and a page takes many requests. For each of them etcd also walks its index over the whole range, whatever the
- * limit. So each request gets a narrow range, which is found with {@code count_only}: that loads no values.
- * A copy of the records tells their sizes, so {@link #readLike} needs only one request.
+ * <p>etcd loads every value up to a request's limit, even with {@code keys_only}, and reports no sizes in advance. So
+ * only a small limit bounds its memory, and a page takes many requests. For each of them etcd also walks its index over
+ * the whole range, whatever the limit. So each request gets a narrow range, which is found with {@code count_only}:
+ * that loads no values. A copy of the records gives their sizes, so {@link #readLike} needs only one request.
  */
 final class Pages {
-    /** How many values, or revisions, etcd is made to load at once. */
+    /** The maximum number of values, or revisions, that etcd is asked to load at once. */
     static final int ETCD_KEYS = 32;
 
-    /** Trivet streams a response of any size, and needs no narrow ranges. */
+    /**
+     * The maximum number of keys per request to the cluster. Trivet streams a response of any size, and needs no narrow
+     * ranges.
+     */
     static final int CLUSTER_KEYS = 4_096;
 
     private static final int PAGE_BYTES = 2 << 20;
@@ -38,13 +41,13 @@ final class Pages {
     private final Source source;
     private final int mostKeys;
 
-    /** The limit of the next request. It follows the size of the values. */
+    /** The limit of the next request. It adapts to the size of the values. */
     private int limit;
 
-    /** The keys of the last narrow range shared so many leading bits. The next search begins there. */
+    /** How many leading bits the keys of the last narrow range shared. The next search begins there. */
     private int prefixBits;
 
-    /** @param mostKeys the highest limit of a request */
+    /** @param mostKeys the maximum limit of a request */
     Pages(Source source, int mostKeys) {
         this.source = source;
         this.mostKeys = mostKeys;
@@ -57,10 +60,11 @@ final class Pages {
     }
 
     /**
-     * The first records of a range, and whether there may be more. A page with an end is longer, so that it covers the other side's.
+     * Reads the first records of a range, and whether there may be more. With an end, the page may be twice as large,
+     * so that it covers the other side's page.
      *
      * @param start empty for the first key of all
-     * @param end null for none
+     * @param end null for no upper bound
      * @param revision 0 for the newest
      */
     RangeResponse read(ByteString start, @Nullable ByteString end, long revision)
@@ -88,7 +92,7 @@ final class Pages {
         return page.setMore(true).build();
     }
 
-    /** The first records of a page: as many as {@link #readLike} may be given. */
+    /** Truncates a page to the size that {@link #readLike} accepts. */
     static RangeResponse head(RangeResponse page) {
         long bytes = 0;
         for (int keys = 1; keys < page.getKvsCount(); keys++) {
@@ -104,9 +108,9 @@ final class Pages {
     }
 
     /**
-     * The first records of the range that a copy's page covers, and whether that range has more.
+     * Reads the first records of the range that a page of the copy covers, and whether that range has more.
      *
-     * @param copy begins at the start, and is expected to be equal
+     * @param copy a page that begins at {@code start}, and is expected to equal the result
      */
     RangeResponse readLike(RangeResponse copy, ByteString start, long revision)
             throws CallException, InterruptedException {
@@ -120,7 +124,7 @@ final class Pages {
         }
     }
 
-    /** @param end null for none */
+    /** @param end null for no upper bound */
     long count(ByteString start, @Nullable ByteString end, long revision) throws CallException, InterruptedException {
         return source.range(request(start, end, revision).setCountOnly(true)).getCount();
     }
@@ -163,8 +167,9 @@ final class Pages {
     }
 
     /**
-     * The end of the keys that share a prefix with the start. The search for the prefix's length gallops, then bisects. If no narrow
-     * range fills a request, it returns the narrowest wide one: its first keys are a better start.
+     * Finds the end of a narrow range: the keys that share a prefix with the start. The prefix length is found by
+     * exponential and then binary search. If no narrow range fills a request, returns the narrowest wide one: its first
+     * keys are a better start.
      */
     private @Nullable ByteString narrowEnd(ByteString start, @Nullable ByteString end, long revision)
             throws CallException, InterruptedException {
@@ -191,7 +196,7 @@ final class Pages {
         return Difference.earlier(endOfPrefix(start, prefixBits), end);
     }
 
-    /** The first key that lacks the leading bits of another and follows it; null if there is none. */
+    /** The lowest key above {@code key} that does not share its leading {@code bits}; null if there is none. */
     private static @Nullable ByteString endOfPrefix(ByteString key, int bits) {
         byte[] prefix = Arrays.copyOf(key.toByteArray(), (bits + Byte.SIZE - 1) / Byte.SIZE);
         if (bits % Byte.SIZE != 0) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One side of a migration, as the command line names it.
  *
- * @param name for messages
- * @param tls null for what the JVM has
+ * @param name the side's name in messages
+ * @param tls null for the JVM's default
  * @param token empty for none
  * @param login null for none
  */
@@ -34,9 +34,9 @@ public record Peer(
     public static final String TRIVET = "the cluster";
 
     /**
-     * What a call's failure means. Where a node is unavailable, the message is only its reason.
+     * Translates the status of a failed call. If a node is unavailable, the message is only the reason.
      *
-     * @param hasAnswered whether a node has, so that the options for TLS are known to be right
+     * @param hasAnswered whether any node has responded, which shows that the TLS options are right
      */
     CallException explain(Status status, URI node, boolean hasAnswered) {
         String text = Text.line(String.valueOf(status.getDescription()).replace("etcdserver: ", ""));

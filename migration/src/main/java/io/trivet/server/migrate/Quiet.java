@@ -16,13 +16,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices programs that write to etcd. Leases expire without them, and a watch shows that like any deletion. So it notes when each lease
- * is due, and takes a deletion for an expiry only if its lease was due and has ended.
+ * Detects clients that write to etcd. Leases expire without any client, and a watch shows that like any other deletion.
+ * So this class records when each lease is due, and treats a deletion as an expiry only if its lease was due and has
+ * expired.
  */
 final class Quiet implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** A TTL is told in whole seconds. */
+    /** etcd reports a TTL in whole seconds. */
     private static final long ROUNDING_MILLIS = 1_000;
 
     private final Reads etcd;
@@ -32,9 +33,9 @@ final class Quiet implements AutoCloseable {
     private long checked;
 
     /**
-     * When a lease expires if it is left alone, by {@link Quiet#millis}.
+     * When a lease expires unless it is renewed, by {@link Quiet#millis}.
      *
-     * @param term etcd's; a new leader renews all leases
+     * @param term etcd's Raft term; a new leader renews all leases
      */
     private record Deadline(long earliest, long latest, long term) {
         static Deadline of(LeaseTimeToLiveResponse lease, long askedAt) {
@@ -47,8 +48,9 @@ final class Quiet implements AutoCloseable {
     }
 
     /**
-     * @param time for how long etcd must be quiet at least
-     * @param cluster if its copy has etcd's revision, etcd has been quiet since it got that
+     * @param time the minimum time for which etcd must have no writes
+     * @param cluster the cluster's status; if the copy is at etcd's revision, the time since it got there counts as
+     *     quiet
      */
     Quiet(Reads etcd, Duration time, MigrationStatus cluster) throws CallException, InterruptedException {
         this.etcd = etcd;
@@ -64,12 +66,12 @@ final class Quiet implements AutoCloseable {
         }
     }
 
-    /** A monotonic clock. The longest TTL overflows in nanoseconds. */
+    /** A monotonic clock in milliseconds. The longest TTL would overflow in nanoseconds. */
     static long millis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
-    /** Waits for what is left of the time. */
+    /** Waits for the rest of the quiet time, and fails if a client writes. */
     void await() throws CallException, InterruptedException {
         for (long left; (left = endsAt - System.nanoTime()) > 0; ) {
             require();
@@ -86,9 +88,9 @@ final class Quiet implements AutoCloseable {
     }
 
     /**
-     * Checks a lease, whose changes raise no revision.
+     * Fails if a client has granted, renewed or revoked a lease. Such changes create no revision.
      *
-     * @param askedAt by {@link #millis}
+     * @param askedAt when the TTL was requested, by {@link #millis}
      */
     void requireUntouched(LeaseTimeToLiveResponse lease, long askedAt) throws CallException {
         Deadline before = deadlines.get(lease.getID());
@@ -109,7 +111,7 @@ final class Quiet implements AutoCloseable {
         return CallException.refused("programs still write to etcd: " + write + ". Stop them, and run this again");
     }
 
-    /** Describes the first write of a program since the last call; null if there is none. */
+    /** Describes the first write by a client since the last call; null if there is none. */
     @Nullable String firstWrite() throws CallException, InterruptedException {
         long newest = etcd.revision();
         try {
@@ -138,7 +140,10 @@ final class Quiet implements AutoCloseable {
         }
     }
 
-    /** Reads the one record. With {@code prev_kv}, etcd would load all that a revision has deleted. */
+    /**
+     * Whether a deletion was the expiry of a lease. Reads just the one record: with {@code prev_kv}, etcd would load
+     * everything that the revision deleted.
+     */
     private boolean hasExpired(Event deletion) throws CallException, InterruptedException {
         KeyValue key = deletion.getKv();
         List<KeyValue> before = etcd.get(key.getKey(), key.getModRevision() - 1);
@@ -148,7 +153,7 @@ final class Quiet implements AutoCloseable {
                 && etcd.timesToLive(List.of(lease)).get(0).getTTL() <= 0;
     }
 
-    /** A lease without a deadline had ended before the deadlines were read. */
+    /** Whether a lease may have expired by now. One without a deadline was gone before the deadlines were read. */
     private boolean isDue(long lease) {
         Deadline deadline = deadlines.get(lease);
         return deadline == null || millis() >= deadline.earliest;

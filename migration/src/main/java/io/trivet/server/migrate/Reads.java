@@ -32,9 +32,12 @@ import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What both sides are asked through etcd's API. Nothing here writes, and all reads of the newest revision are linearizable. */
+/**
+ * Reads from either side through etcd's API. Nothing here writes, and all reads of the newest revision are
+ * linearizable.
+ */
 final class Reads {
-    /** As a key the first of all, as an end none. */
+    /** The single zero byte. As a key it is the lowest, and as a range end it means no upper bound. */
     static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private final Connection connection;
@@ -43,13 +46,13 @@ final class Reads {
     private long member;
     private long newest;
 
-    /** @param mostKeys that one request may ask for */
+    /** @param mostKeys the maximum number of keys in one request */
     Reads(Connection connection, int mostKeys) {
         this.connection = connection;
         this.pages = new Pages(this::rangeOfPage, mostKeys);
     }
 
-    /** The id of the one that has served the last read. */
+    /** The ID of the member that served the last read. */
     long member() {
         return member;
     }
@@ -59,12 +62,12 @@ final class Reads {
         return connection.node();
     }
 
-    /** Known after the first read. */
+    /** The cluster's ID, which is known after the first read. */
     long clusterId() {
         return clusterId;
     }
 
-    /** The revision that the last read has told. */
+    /** The revision that the last read reported. */
     long newest() {
         return newest;
     }
@@ -88,7 +91,7 @@ final class Reads {
     }
 
     /**
-     * The record of a key: one, or none.
+     * Returns a key's record, or an empty list.
      *
      * @param revision 0 for the newest
      */
@@ -97,7 +100,7 @@ final class Reads {
                 .getKvsList();
     }
 
-    /** How many keys there are from one on. */
+    /** The number of keys from {@code start} on. */
     long count(ByteString start) throws CallException, InterruptedException {
         return pages.count(start, null, 0);
     }
@@ -114,7 +117,10 @@ final class Reads {
         return pages.readLike(copy, start, revision);
     }
 
-    /** A member that has a revision serves it without its leader. After a change of the member, the next may lack it yet. */
+    /**
+     * Uses a serializable read for a revision that the member has, so that the leader is not involved. Falls back to a
+     * linearizable one, because after a switch of members the new one may not have that revision yet.
+     */
     private RangeResponse rangeOfPage(RangeRequest.Builder request) throws CallException, InterruptedException {
         boolean isThere = request.getRevision() > 0 && request.getRevision() <= newest;
         try {
@@ -141,7 +147,7 @@ final class Reads {
         return response;
     }
 
-    /** etcd goes on serving reads under this alarm. */
+    /** Fails if etcd has a CORRUPT alarm. etcd keeps serving reads under this alarm. */
     void requireIntact() throws CallException, InterruptedException {
         AlarmResponse alarms = connection.call(
                 "etcdserverpb.Maintenance/Alarm",
@@ -165,7 +171,7 @@ final class Reads {
                 .getMembersList();
     }
 
-    /** What all revisions take. The highest number if etcd tells that only to root. */
+    /** The size of etcd's database, with all revisions. {@code Long.MAX_VALUE} if etcd reports it only to root. */
     long databaseBytes() throws CallException, InterruptedException {
         try {
             StatusResponse status = connection.call(
@@ -193,7 +199,7 @@ final class Reads {
                 .toList();
     }
 
-    /** One that has ended has the granted TTL 0. */
+    /** Reads the TTLs of leases. An expired or revoked lease has a granted TTL of 0. */
     List<LeaseTimeToLiveResponse> timesToLive(List<Long> leases) throws CallException, InterruptedException {
         return connection.callAll(
                 "etcdserverpb.Lease/LeaseTimeToLive",
@@ -232,7 +238,10 @@ final class Reads {
                         > 0;
     }
 
-    /** Of all keys. Without fragments: to make those of a large deletion takes etcd minutes. */
+    /**
+     * Opens a watch of all keys. It does not ask for fragments, because etcd takes minutes to fragment a large
+     * deletion.
+     */
     Watch watch(long firstRevision) throws CallException, InterruptedException {
         revision();
         WatchRequest request = WatchRequest.newBuilder()
@@ -246,7 +255,7 @@ final class Reads {
                 firstRevision);
     }
 
-    /** The read before it makes sure that the member has all that is written. */
+    /** Streams a snapshot. The preceding linearizable read ensures that the member has all writes. */
     Connection.Responses<SnapshotResponse> snapshot() throws CallException, InterruptedException {
         revision();
         return connection.open(

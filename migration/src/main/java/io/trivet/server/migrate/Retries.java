@@ -3,7 +3,7 @@ package io.trivet.server.migrate;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a command goes on after a failure. */
+/** Decides whether a command retries after a failure. */
 final class Retries {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
@@ -12,7 +12,7 @@ final class Retries {
     private boolean isFailing;
     private long failingSince;
 
-    /** @param patience for how long all may fail; null for ever */
+    /** @param patience how long to keep retrying without a success; null for no limit */
     Retries(Screen screen, @Nullable Duration patience) {
         this.screen = screen;
         this.patience = patience;
@@ -22,7 +22,7 @@ final class Retries {
         isFailing = false;
     }
 
-    /** Returns after a pause, or throws the failure. */
+    /** Returns after a pause if the failure may be retried, and otherwise throws it. */
     void after(CallException failure) throws CallException, InterruptedException {
         failingSince = isFailing ? failingSince : System.nanoTime();
         isFailing = true;

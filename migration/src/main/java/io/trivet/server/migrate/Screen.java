@@ -26,7 +26,7 @@ final class Screen {
         lines.accept(line);
     }
 
-    /** Not twice in a row. */
+    /** Prints a warning, unless it repeats the previous one. */
     void warn(String line) {
         if (!line.equals(lastWarning)) {
             warnings.accept(line);

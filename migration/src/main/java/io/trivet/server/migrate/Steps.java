@@ -11,12 +11,14 @@ import io.trivet.server.migration.RecordLimits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the steps that {@link Mirror} makes. It knows what fits into one, and the position at which they leave the cluster. */
+/**
+ * Sends the steps that {@link Mirror} builds. Enforces their size limits, and tracks the cluster's position after them.
+ */
 final class Steps {
-    /** A step with so many bytes is full. */
+    /** A step is full when it has this many bytes. */
     static final int BYTES = 2 << 20;
 
-    /** A step has room for this beside the revisions that it has already. */
+    /** The largest revision that fits into a step, in addition to the revisions that it already has. */
     private static final int MAX_REVISION_BYTES = MigrationCalls.MAX_STEP_BYTES - BYTES - (1 << 20);
 
     private final Reads etcd;
@@ -32,17 +34,17 @@ final class Steps {
         this.leases = leases;
     }
 
-    /** At most what a record takes of a step, on the wire and in the log. */
+    /** An upper bound for a record's size in a step, on the wire and in the log. */
     static int bytes(KeyValue record) {
         return 64 + record.getKey().size() + record.getValue().size();
     }
 
-    /** How many the cluster has done for this command. */
+    /** How many steps the cluster has applied for this command. */
     long done() {
         return done;
     }
 
-    /** Null when the cluster must be asked for it. */
+    /** The cluster's position, or null if it must be read from the cluster. */
     @Nullable MigrationPosition position() {
         return position;
     }
@@ -51,12 +53,12 @@ final class Steps {
         this.position = position;
     }
 
-    /** The revision at which the cluster has all keys; 0 while it has not, or that is not known. */
+    /** The revision at which the cluster has all keys; 0 while the copy is incomplete or the position is unknown. */
     long revision() {
         return position == null || position.hasNextKey() ? 0 : position.getRevision();
     }
 
-    /** @param limits the cluster's */
+    /** @param limits the cluster's limits */
     void setLimits(RecordLimits limits) {
         this.limits = limits;
     }
@@ -75,7 +77,10 @@ final class Steps {
         return events;
     }
 
-    /** A record that is too large does no harm if etcd no longer has it. */
+    /**
+     * Fails if a record exceeds the cluster's limits. The failure is final only if etcd still has a record that is too
+     * large under that key.
+     */
     void requireFit(List<KeyValue> records) throws CallException, InterruptedException {
         for (KeyValue record : records) {
             String refusal = limits.refusal(record);
@@ -100,7 +105,7 @@ final class Steps {
                 to);
     }
 
-    /** Returns whether the cluster has done it. */
+    /** Sends a step, and returns whether the cluster applied it. */
     boolean send(MigrationRequest.Builder step, List<KeyValue> records, MigrationPosition to)
             throws CallException, InterruptedException {
         leases.copyNew(records);

@@ -5,7 +5,7 @@ import io.trivet.etcd.MigrationResponse;
 import io.trivet.etcd.MigrationStatus;
 import io.trivet.etcd.MigrationStatusRequest;
 
-/** The cluster that a migration fills. */
+/** The cluster that a migration copies into. */
 final class Target {
     private final Connection connection;
     private final Reads reads;
@@ -31,7 +31,7 @@ final class Target {
         try {
             return connection.call(
                     "trivet.Migration/Step", step.setSource(source).build(), MigrationResponse.getDefaultInstance());
-        } catch (CallException e) { // it was made to fit
+        } catch (CallException e) { // the step was sized to fit
             throw e.kind() == CallException.Kind.TOO_LARGE ? CallException.refused(String.valueOf(e.getMessage())) : e;
         }
     }

@@ -14,16 +14,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch of all keys, and the revisions that it has received. A thread of its own reads them at once: what a client leaves unread, etcd
- * later loads in one piece. If too much piles up here, the watch is given up. The lock guards all fields that change.
+ * A watch of all keys, with a buffer of the revisions that it has received. Its own thread reads them immediately,
+ * because etcd later loads in one piece whatever a client leaves unread. If the buffer exceeds its limit, the watch is
+ * abandoned. The lock guards all mutable fields.
  */
 final class Watch implements AutoCloseable {
     private static final long MAX_HELD_BYTES = 64 << 20;
 
-    /** About what the objects of an event take beside its record. */
+    /** The approximate heap overhead of an event, in addition to its record. */
     private static final int EVENT_BYTES = 128;
 
-    /** How long etcd may take for what it is known to have. */
+    /** How long etcd may take to send a revision that it is known to have. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Connection.Responses<WatchResponse> responses;
@@ -42,7 +43,7 @@ final class Watch implements AutoCloseable {
         reader.start();
     }
 
-    /** Drops the revisions before one. Returns false if it takes a new watch to get that one. */
+    /** Drops the revisions before this one. Returns false if getting this one requires a new watch. */
     synchronized boolean keepFrom(long revision) {
         // Unless the connection is at fault, a new watch would fail at the same revision.
         if (revision < first
@@ -57,7 +58,7 @@ final class Watch implements AutoCloseable {
         return true;
     }
 
-    /** The events of a revision that etcd is known to have. */
+    /** Waits for the events of a revision that etcd is known to have. */
     List<Event> take(long revision) throws CallException, InterruptedException {
         List<Event> events = poll(revision, TIMEOUT);
         if (events.isEmpty()) {
@@ -67,9 +68,9 @@ final class Watch implements AutoCloseable {
     }
 
     /**
-     * The events of a revision; none if it does not come in time.
+     * Returns the events of a revision, or an empty list if it does not arrive in time.
      *
-     * @throws CallException with {@link Kind#COMPACTED} or {@link Kind#TOO_LARGE} when it cannot come
+     * @throws CallException with {@link Kind#COMPACTED} or {@link Kind#TOO_LARGE} when it can never arrive
      */
     synchronized List<Event> poll(long revision, Duration wait) throws CallException, InterruptedException {
         long end = System.nanoTime() + wait.toNanos();
@@ -101,7 +102,7 @@ final class Watch implements AutoCloseable {
         }
     }
 
-    /** A response has whole revisions. */
+    /** Buffers the events of a response, which contains only whole revisions. */
     private synchronized void receive(WatchResponse response) throws CallException {
         if (response.getCompactRevision() != 0) {
             throw new CallException(Kind.COMPACTED, "etcd has compacted revision " + (received + 1));

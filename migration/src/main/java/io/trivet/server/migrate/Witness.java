@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A second member of etcd. Any member may have served a part of the copy, so only two that agree show that it is intact. */
 final class Witness implements AutoCloseable {
-    /** An advertised address may lead nowhere, and programs are down meanwhile. */
+    /** Short, because an advertised address may be unreachable, and clients are down meanwhile. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Peer peer;
@@ -29,7 +29,10 @@ final class Witness implements AutoCloseable {
         this.screen = screen;
     }
 
-    /** Another member than the one that has sent the last response; null if there is none. It warns if none responds. */
+    /**
+     * Returns a member other than the one that sent the last response, or null if there is none. Warns if no other
+     * member responds.
+     */
     @Nullable Reads find() throws CallException, InterruptedException {
         if (hasGivenUp || (reads != null && reads.member() != etcd.member())) {
             return reads;
@@ -55,7 +58,10 @@ final class Witness implements AutoCloseable {
         return null;
     }
 
-    /** Those of the command line first. No other host may get a password, or the client certificate that TLS would present. */
+    /**
+     * The addresses to try, those from the command line first. No other host may receive a password, or the client
+     * certificate that TLS would present.
+     */
     private Set<URI> addresses(List<Member> others) {
         Set<URI> nodes = new LinkedHashSet<>(peer.nodes());
         boolean isAnonymous = peer.login() == null && etcd.node().getScheme().equals("http");
@@ -71,7 +77,7 @@ final class Witness implements AutoCloseable {
         return nodes;
     }
 
-    /** Null for what has no host, such as a Unix socket. */
+    /** Returns null for a URL without a host, such as a Unix socket's. */
     private static @Nullable URI parse(String url) {
         try {
             URI node = NodeUrl.parse(url);
@@ -97,7 +103,7 @@ final class Witness implements AutoCloseable {
         return other;
     }
 
-    /** The next {@link #find} looks again. */
+    /** Disconnects. The next {@link #find} searches again. */
     @Override
     public void close() {
         if (connection != null) {

@@ -1,16 +1,17 @@
 /**
- * {@link Migrator} copies a running etcd; see decision 0032. All but the reading of a {@link Watch} runs on the command's thread.
+ * {@link Migrator} copies a running etcd; see decision 0032. Everything runs on the command's thread, except the reader
+ * of a {@link Watch}.
  *
  * <ol>
- *   <li>{@link Mirror} closes the cluster for writes, and copies the keys page by page. It applies etcd's changes to what is copied, so a
- *       compaction of etcd does not stop it.
- *   <li>It then makes each revision as etcd has made it. When it cannot, it copies again what differs.
+ *   <li>{@link Mirror} closes the cluster for writes, and copies the keys page by page. It applies etcd's changes to
+ *       the keys already copied, so a compaction of etcd does not stop it.
+ *   <li>It then replays each of etcd's revisions. When it cannot, it copies again what differs.
  *   <li>{@link Finish} runs a {@link Comparison}, waits until etcd is {@link Quiet}, and opens the cluster.
  * </ol>
  *
- * <p>etcd serves its programs meanwhile: {@link Pages} and {@link Changes} bound what a request costs it.
+ * <p>etcd keeps serving its clients meanwhile: {@link Pages} and {@link Changes} bound what a request costs it.
  *
- * <p>The position of a migration is in the cluster, so the command keeps nothing.
+ * <p>The position of a migration is stored in the cluster, so the command keeps no state.
  */
 @NullMarked
 package io.trivet.server.migrate;

@@ -29,7 +29,10 @@ import picocli.CommandLine.Option;
             "It never writes to etcd. After an interruption, run it again."
         })
 public final class MigrateCommand extends ClusterCommand {
-    /** Held, as they would lose their level otherwise. gRPC and Netty log stack traces for what the command says in a sentence. */
+    /**
+     * gRPC's and Netty's loggers, which are turned off: they log stack traces for failures that the command reports in
+     * a sentence. The strong references keep them from losing their level.
+     */
     private static final List<Logger> LIBRARIES = List.of(Logger.getLogger("io.grpc"), Logger.getLogger("io.netty"));
 
     @Mixin

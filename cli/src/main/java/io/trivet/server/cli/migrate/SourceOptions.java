@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** How to reach etcd. What is not given comes from the environment variables of etcdctl. */
+/** How to reach etcd. Missing options are taken from etcdctl's environment variables. */
 final class SourceOptions {
     private static final int MAX_PASSWORD_BYTES = 4096;
 
@@ -67,7 +67,7 @@ final class SourceOptions {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    /** @param cluster its files serve where none is named for etcd */
+    /** @param cluster supplies the TLS files that are not given for etcd */
     Peer peer(Endpoints cluster) {
         Path trusted = Endpoints.given(authorities);
         Path own = Endpoints.given(certificate);
@@ -86,7 +86,7 @@ final class SourceOptions {
         return new Peer(Peer.ETCD, nodes, cluster.tls(trusted, own, ownKey), "", login());
     }
 
-    /** As for etcdctl, files for TLS turn it on where no scheme is given. */
+    /** Parses a member's URL. As in etcdctl, TLS files imply https when no scheme is given. */
     private URI parse(String url, boolean hasFiles) {
         try {
             URI node = NodeUrl.parse(hasFiles && !url.contains("://") ? "https://" + url : url);
@@ -94,7 +94,7 @@ final class SourceOptions {
                 return node;
             }
         } catch (IllegalArgumentException e) {
-            // The message below has the port of etcd.
+            // Reported below, with etcd's port in the example.
         }
         throw wrong("--from has '" + url + "': a member is written like https://10.0.0.1:2379");
     }
@@ -117,7 +117,7 @@ final class SourceOptions {
                 .build();
     }
 
-    /** Its first line. Blanks may be part of a password. */
+    /** Reads the file's first line, untrimmed: spaces may be part of a password. */
     private String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MAX_PASSWORD_BYTES);
