@@ -27,7 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code trivet certs}: makes a CA and the certificates of a cluster. */
+/** {@code trivet certs}: creates a CA and the certificates of a cluster. */
 @Command(
         name = "certs",
         description = {
@@ -96,7 +96,7 @@ final class CertsCommand extends ToolCommand {
         }
     }
 
-    /** They become names of files, beside those of the CA. */
+    /** Validates the names, which become file names next to those of the CA. */
     private void checkNames(Stream<String> names) {
         names.filter(name -> !NAME.matcher(name).matches() || name.equalsIgnoreCase(AUTHORITY))
                 .findFirst()
@@ -126,7 +126,10 @@ final class CertsCommand extends ToolCommand {
         return created;
     }
 
-    /** The user of this machine's node, to which its key has to belong; the file may also have nothing but members. */
+    /**
+     * The user that runs this machine's node, and must own its key. Empty if the file is not a full configuration: it
+     * may list only members.
+     */
     private static Optional<NodeUser> nodeUser(Path config) {
         try {
             return NodeUser.other(ConfigLoader.load(config, List.of()).dataDir());
@@ -135,7 +138,7 @@ final class CertsCommand extends ToolCommand {
         }
     }
 
-    /** @param owner of the key, if that is not the user of this process */
+    /** @param owner the key's owner, if that is not the user of this process */
     private void write(String name, Credential credential, Optional<NodeUser> owner) throws TlsException {
         Path certificate = folder.resolve(name + ".crt");
         Path key = folder.resolve(name + ".key");

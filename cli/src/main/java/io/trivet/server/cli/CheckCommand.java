@@ -16,7 +16,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/** {@code trivet check}: has all members read their files and compare their replicas, and says whether each is sound. */
+/**
+ * {@code trivet check}: makes all members scrub their files and compare their replicas, and reports whether each is
+ * intact.
+ */
 @Command(
         name = "check",
         description = {

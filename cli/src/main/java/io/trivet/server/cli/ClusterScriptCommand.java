@@ -19,7 +19,10 @@ import picocli.CommandLine.Parameters;
         description = "For the script that runs a local cluster in a checkout.")
 final class ClusterScriptCommand extends BaseCommand {
 
-    /** Prints items like {@code FILE:raft=HOST:PORT}. An invalid file has none, and does not hide those of the others. */
+    /**
+     * Prints items like {@code FILE:raft=HOST:PORT}. An invalid file yields no items, but those of the other files are
+     * still printed.
+     */
     @Command(name = "settings")
     int settings(@Parameters(paramLabel = "FILE", arity = "1..*") List<Path> files) {
         ExitCode code = ExitCode.OK;
@@ -40,12 +43,18 @@ final class ClusterScriptCommand extends BaseCommand {
         return code.code();
     }
 
-    /** No path has a NUL. The first NUL ends any warnings that the JVM itself has printed. */
+    /**
+     * Prints an item between NUL characters, which no path contains. The first NUL separates it from any warnings that
+     * the JVM itself has printed.
+     */
     private void printItem(String item) {
         printf("\0%s\0", item);
     }
 
-    /** Says where data was kept. In a mode that may keep it, also says if it was deleted. */
+    /**
+     * Removes each node's data, and prints where it was moved aside. In a mode that may keep data, also prints when it
+     * was deleted.
+     */
     @Command(name = "remove-data")
     void removeData(
             @Option(names = "--mode", required = true) DataRemoval.Mode mode,

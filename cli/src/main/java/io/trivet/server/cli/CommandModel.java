@@ -6,7 +6,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** What man pages and completions show of picocli's model. */
+/** The parts of picocli's model that man pages and completions show. */
 final class CommandModel {
     private CommandModel() {}
 
@@ -28,7 +28,7 @@ final class CommandModel {
         return description.split("\\.( |$)", 2)[0];
     }
 
-    /** Picocli takes each line of a description or footer for a format. */
+    /** Joins the lines of a description or footer. Picocli treats each as a format string. */
     static String text(String[] lines) {
         return String.format(Locale.ROOT, String.join("\n", lines), new Object[0]);
     }

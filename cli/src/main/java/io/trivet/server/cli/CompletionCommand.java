@@ -28,12 +28,15 @@ final class CompletionCommand extends ToolCommand {
             return;
         }
         String script = AutoComplete.bash("trivet", spec.root().commandLine());
-        // A file of completions is sourced, not run.
-        // picocli turns off the shell's own completion, of files, for arguments that may be more than a file's name.
+        // A completion file is sourced, so it needs no shebang. Also restores the shell's file name completion, which
+        // picocli turns off for arguments that are not just files.
         print(script.replaceFirst("#!.*\n", "").replace("compopt +o default", "compopt -o default"));
     }
 
-    /** Picocli's script needs zsh's emulation of bash, which cannot be set up from within a completion. */
+    /**
+     * Prints native zsh functions. Picocli's script needs zsh's emulation of bash, which cannot be set up from within a
+     * completion.
+     */
     private void printZshFunctions(CommandSpec command) {
         List<CommandSpec> subcommands = CommandModel.subcommands(command);
         print(function(command) + "() {");

@@ -11,11 +11,11 @@ import java.util.concurrent.Callable;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** A ZIP file of which each part is tried: one that fails says why in its place. */
+/** A ZIP file whose entries are best effort: one that cannot be produced contains the reason instead. */
 final class DebugArchive implements AutoCloseable {
     private final ZipOutputStream zip;
 
-    /** @throws IOException also when there is such a file */
+    /** @throws IOException also if the file already exists */
     DebugArchive(Path file) throws IOException {
         OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         zip = new ZipOutputStream(out);
@@ -25,7 +25,7 @@ final class DebugArchive implements AutoCloseable {
         byte[] bytes;
         try {
             bytes = content.call();
-        } catch (Exception e) { // the other parts are of use without this one
+        } catch (Exception e) { // the other entries are useful without this one
             String why = e instanceof IOException io ? Disk.reason(io) : e.toString();
             bytes = ("not available: " + why + "\n").getBytes(StandardCharsets.UTF_8);
         }

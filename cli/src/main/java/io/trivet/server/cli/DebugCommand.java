@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code trivet debug}: what a support request needs, in one file. */
+/** {@code trivet debug}: collects what a support request needs in one file. */
 @Command(
         name = "debug",
         description = {
@@ -42,7 +42,7 @@ final class DebugCommand extends ClusterCommand {
     private static final long TOOL_SECONDS = 30;
     private static final int LOG_BYTES = 20 << 20;
 
-    /** Its key and the name of its token are in JSON, at the end of the line. */
+    /** A log line about a slow request. The key and the token's name are in the JSON at its end. */
     private static final Pattern SLOW_REQUEST = Pattern.compile("( took [0-9]+ ms: [^\"\\n]*)\\{.*");
 
     private static final List<String> PATHS = List.of("/v1/cluster", "/readyz", "/metrics");
@@ -103,7 +103,10 @@ final class DebugCommand extends ClusterCommand {
         return bytes(text.toString());
     }
 
-    /** Their names are those of RocksDB and the log, and say nothing of what is in them. */
+    /**
+     * Lists the files in the data directory. Their names come from RocksDB and the log, and reveal nothing about their
+     * content.
+     */
     private static byte[] files(NodeConfig config) throws IOException {
         Path folder = config.dataDir();
         StringBuilder text = new StringBuilder()
@@ -120,7 +123,7 @@ final class DebugCommand extends ClusterCommand {
         return bytes(text.toString());
     }
 
-    /** Of the node's log, without the keys that the lines about slow requests have. */
+    /** The node's log, with the keys removed from the lines about slow requests. */
     private byte[] log() throws IOException, InterruptedException {
         String log = new String(wholeLog(), StandardCharsets.ISO_8859_1);
         return SLOW_REQUEST.matcher(log).replaceAll("$1{...}").getBytes(StandardCharsets.ISO_8859_1);
@@ -136,7 +139,7 @@ final class DebugCommand extends ClusterCommand {
         }
     }
 
-    /** Those of the process that has the data folder open; this machine may run other nodes. */
+    /** A thread dump of the process that has the data directory open; this machine may run other nodes. */
     private static byte[] threads(NodeConfig config) throws IOException, InterruptedException {
         Path lock = DataFiles.lock(config.dataDir());
         for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
@@ -157,7 +160,7 @@ final class DebugCommand extends ClusterCommand {
                 }
             }
             return false;
-        } catch (IOException | UncheckedIOException e) { // it has ended, or belongs to another user
+        } catch (IOException | UncheckedIOException e) { // it has exited, or belongs to another user
             return false;
         }
     }

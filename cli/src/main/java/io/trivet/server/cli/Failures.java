@@ -32,7 +32,7 @@ final class Failures {
         return ExitCode.INTERNAL;
     }
 
-    /** The message alone for an expected failure, and also the type of an unexpected one. */
+    /** Describes a failure: only the message for an expected one, and also the type for an unexpected one. */
     static String sentence(Exception failure) {
         if (failure instanceof TrivetException e) {
             return ClientFailure.sentence(e);

@@ -7,18 +7,19 @@ import java.lang.management.MemoryUsage;
 import javax.management.NotificationEmitter;
 
 /**
- * Keeps garbage from growing the heap. The serial collector of JDK 17 collects the old generation before that grows much. The one of JDK 25
- * waits until the heap has reached its limit, so a node would take 512 MB in the end for 20 MB that it needs. Other collectors are left alone.
+ * Keeps garbage from growing the heap. The serial collector of JDK 17 collects the old generation before it grows much.
+ * JDK 25's waits until the heap has reached its limit, so a node that needs 20 MB would eventually take 512 MB. Other
+ * collectors are left alone.
  */
 final class HeapGrowth {
     /** A smaller old generation is not worth a pause. */
     private static final long MIN_BYTES = 48 << 20;
-    /** Nor is less growth since the last one. */
+    /** Less growth than this since the last full collection is not worth a pause. */
     private static final long MIN_GROWTH_BYTES = 32 << 20;
 
     private HeapGrowth() {}
 
-    /** From now on, checks the old generation after each young collection, on the JVM's thread for notifications. */
+    /** Starts checking the old generation after each young collection, on the JVM's notification thread. */
     static void limit() {
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             if (pool.getName().equals("Tenured Gen")) {
@@ -31,7 +32,10 @@ final class HeapGrowth {
         }
     }
 
-    /** What {@code -Xms} has set aside may always be filled. */
+    /**
+     * Runs a full collection if the old generation has grown enough. The space that {@code -Xms} has reserved may
+     * always be filled.
+     */
     private static void collectIfGrown(MemoryPoolMXBean old) {
         MemoryUsage now = old.getUsage();
         long live = old.getCollectionUsage().getUsed();

@@ -47,7 +47,10 @@ final class LeaderCommand extends ClusterCommand {
         }
     }
 
-    /** A member that is down may return with a higher one. A node before 0.7.0 reports none at all. */
+    /**
+     * Whether only some members report a priority. A member that is down may return with a higher one. A node before
+     * 0.7.0 reports none at all.
+     */
     private static boolean lacksAPriority(ClusterStatus status) {
         long known = status.members().stream()
                 .filter(member -> member.leaderPriority() != null)
@@ -59,7 +62,7 @@ final class LeaderCommand extends ClusterCommand {
         try {
             client.transferLeadership(to);
         } catch (TrivetException e) {
-            if (!(e instanceof OutcomeUnknownException)) { // which the cluster can tell
+            if (!(e instanceof OutcomeUnknownException)) { // the status will show the outcome
                 throw new ClusterException(to + " does not lead: " + ClientFailure.detail(e));
             }
         }
@@ -79,8 +82,7 @@ final class LeaderCommand extends ClusterCommand {
     }
 
     /**
-     * The leader after another one led. Not every node knows it at once. Null when it is still not known after some
-     * time.
+     * Waits for a leader other than {@code before}; not every node learns of it at once. Returns null after a timeout.
      */
     private static @Nullable String successor(TrivetClient client, @Nullable String before)
             throws InterruptedException {

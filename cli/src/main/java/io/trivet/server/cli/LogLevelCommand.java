@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code trivet log-level}: shows the log levels of a running node, or changes one for some time. */
+/** {@code trivet log-level}: shows the log levels of a running node, or changes one temporarily. */
 @Command(
         name = "log-level",
         description = {

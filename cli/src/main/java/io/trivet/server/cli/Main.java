@@ -90,7 +90,7 @@ public final class Main extends CommandGroup {
     }
 
     /**
-     * Runs the command in the arguments. Blocks until it is done; a node runs for ever.
+     * Runs the command in the arguments. Blocks until it is done; a node runs until the process exits.
      *
      * @return the exit code of the process
      */
@@ -98,7 +98,7 @@ public final class Main extends CommandGroup {
         return run(Terminal.ofProcess(), out, err, arguments);
     }
 
-    /** @param terminal for commands that read, or write what is no text */
+    /** @param terminal the streams for commands that read input or write binary output */
     public static int run(Terminal terminal, PrintWriter out, PrintWriter err, String... arguments) {
         List<Object> withTerminal = new ArrayList<>(RecordCommands.of(terminal));
         withTerminal.add(new ExportCommand(terminal));
@@ -116,7 +116,7 @@ public final class Main extends CommandGroup {
             Decoding.check(parsed);
             return new CommandLine.RunLast().execute(parsed);
         });
-        commandLine.setPosixClusteredShortOptionsAllowed(false); // or the key -hosts would begin with -h
+        commandLine.setPosixClusteredShortOptionsAllowed(false); // or a key -hosts would parse as -h
         commandLine.registerConverter(Path.class, Decoding::path);
         if (!terminal.isInteractive()) { // picocli would look at descriptor 1
             commandLine.setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF));
@@ -125,7 +125,10 @@ public final class Main extends CommandGroup {
         return out.checkError() && code == ExitCode.OK.code() ? explainLostOutput(terminal, err) : code;
     }
 
-    /** A PrintWriter hides the cause, which the stream below it repeats. A reader such as head closes its pipe on purpose. */
+    /**
+     * Reports a failure to write the output. A PrintWriter hides the cause, but the underlying stream throws it again.
+     * A closed pipe is no error: a reader such as head closes it on purpose.
+     */
     private static int explainLostOutput(Terminal terminal, PrintWriter err) {
         try {
             terminal.out().flush();
@@ -139,7 +142,10 @@ public final class Main extends CommandGroup {
         return ExitCode.STORAGE.code();
     }
 
-    /** All commands; or the one that is named: to learn of all others takes longer than to run most of them. */
+    /**
+     * Builds picocli's model with only the named command if possible: inspecting all commands takes longer than running
+     * most of them.
+     */
     private static CommandLine commandLine(List<Object> withTerminal, String... arguments) {
         String named = arguments.length > 0 ? arguments[0] : "";
         for (Object command : withTerminal) {
@@ -166,7 +172,10 @@ public final class Main extends CommandGroup {
         return new CommandLine(CommandSpec.create().name("trivet")).addSubcommand(command);
     }
 
-    /** Says what is wrong with the command line. All that a command understands would push that off the screen. */
+    /**
+     * Prints what is wrong with the command line. A command's full usage is omitted, as it would push the message off
+     * the screen.
+     */
     private static int explain(CommandLine.ParameterException mistake) {
         CommandLine command = mistake.getCommandLine();
         for (CommandLine above = command.getParent(); above != null; above = above.getParent()) {
@@ -196,8 +205,8 @@ public final class Main extends CommandGroup {
     }
 
     /**
-     * For the tools, whose users need a node's warnings but not the rest of its log. Must be called before the first
-     * logger is created.
+     * Sets the log level for the tools, whose users need a node's warnings but not the rest of its log. Must be called
+     * before the first logger is created.
      */
     static void logOnlyWarnings() {
         System.setProperty("trivet.log", "WARN");

@@ -11,13 +11,13 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** A command's help in roff. It has no date, so that each build gives the same bytes. */
+/** A command's help in roff. It has no date, so that builds are reproducible. */
 final class ManPage {
     private final StringBuilder page = new StringBuilder();
 
     private ManPage() {}
 
-    /** Such as {@code trivet-member-add}. */
+    /** The page's name, such as {@code trivet-member-add}. */
     static String name(CommandSpec command) {
         return command.qualifiedName("-");
     }
@@ -110,7 +110,7 @@ final class ManPage {
         return "\\fB" + escape(text) + "\\fR";
     }
 
-    /** One line of ASCII that roff shows as this text, so that it can be copied into a shell. */
+    /** Escapes a text as one line of ASCII that roff shows verbatim, so that it can be copied into a shell. */
     static String escape(String text) {
         String escaped = text.codePoints().mapToObj(ManPage::escape).collect(Collectors.joining());
         return escaped.isEmpty() || escaped.startsWith(".") ? "\\&" + escaped : escaped;

@@ -189,12 +189,15 @@ final class MemberCommand extends CommandGroup {
         print("added " + id + "; start its node with an empty data directory, if it does not run yet");
     }
 
-    /** For a change of role, which {@link #caughtUp} waits to see. */
+    /** Accepts an unknown outcome of a role change, because {@link #caughtUp} then waits for the new role. */
     private static boolean isSeenLater() {
         return true;
     }
 
-    /** @param isShown asked if the outcome is unknown. If no node shows the change, it may still have happened */
+    /**
+     * @param isShown whether the change is visible; called if the outcome is unknown. If no node shows the change, it
+     *     may still have happened
+     */
     private static void change(String id, String what, Runnable call, BooleanSupplier isShown) throws ClusterException {
         try {
             call.run();

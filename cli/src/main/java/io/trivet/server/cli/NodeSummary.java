@@ -13,9 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a configuration for people.
+ * Describes a configuration in human-readable form.
  *
- * @param file null when there is none
+ * @param file the configuration file; null if there is none
  */
 record NodeSummary(@Nullable Path file, NodeConfig config) {
 
@@ -29,7 +29,7 @@ record NodeSummary(@Nullable Path file, NodeConfig config) {
                 + raft();
     }
 
-    /** @param changes settings that differ from their defaults, and their texts */
+    /** @param changes settings that differ from their defaults, with their values as text */
     void print(PrintWriter out, Map<Setting<?>, String> changes) {
         printRow(out, "configuration", source());
         printRow(out, "node", config.nodeId());

@@ -21,7 +21,7 @@ abstract class ReportCommand extends ToolCommand {
         return file;
     }
 
-    /** @param verification null when only the head of the backup was read */
+    /** @param verification null when only the header of the backup was read */
     void report(Restorable backup, @Nullable Verification verification) {
         new BackupReport(file, backup, verification).print(out(), json);
     }

@@ -105,7 +105,7 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
         }
     }
 
-    /** @param mayForm whether a new data directory may become the member of a cluster */
+    /** @param mayForm whether the node may start with an unused data directory, and so form or join a cluster */
     private static int run(NodeConfig config, NodeSummary summary, boolean mayForm) {
         NodeProperties.set();
         HeapGrowth.limit();
@@ -127,9 +127,9 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
             }
             Host host = new Host(end, systemd, new LogbackLevels(SystemScheduler.INSTANCE), 1);
             node.set(Node.start(config, host).awaitStart());
-            new CountDownLatch(1).await(); // a signal ends the process
+            new CountDownLatch(1).await(); // runs until a signal arrives
             return ExitCode.OK.code();
-            // also an Error, such as the JVM throws for a missing native library: half a node must not keep running
+            // also an Error, as for a missing native library: a half-started node must not keep running
         } catch (Throwable e) {
             return end.notStarted(e);
         }

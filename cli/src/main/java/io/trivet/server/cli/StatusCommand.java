@@ -39,7 +39,7 @@ final class StatusCommand extends ClusterCommand {
             status = client.status();
         }
         print(status);
-        if (status.leader() == null) { // without one, the node could not tell in time whether the token allows more
+        if (status.leader() == null) { // without one, the node cannot check in time what the token allows
             throw new ClusterException("the cluster has no leader; it needs a majority of its members, or "
                     + Installation.command("takeover") + " if that is lost for good");
         }
@@ -189,15 +189,17 @@ final class StatusCommand extends ClusterCommand {
         return behind == null ? "-" : String.format(Locale.ROOT, "%.2fs", behind.toMillis() / 1000.0);
     }
 
-    /** Of a member that does not answer nothing is known. */
+    /** Formats a member's figure, or a dash if the member is unreachable. */
     static String figure(Member member, long value) {
         return member.role().equals("unreachable") ? "-" : String.valueOf(value);
     }
 
     /**
-     * A node of the first release tells no level, neither its own nor that of its cluster, which both are the oldest.
+     * Formats a level. A node of the first release reports none; its own level and its cluster's are then both the
+     * oldest.
      *
-     * @param own whether it is one of these, and not that of another member, which such a node does not know
+     * @param own whether this is the level of the responding node or of its cluster, and not of another member, which
+     *     such a node does not know
      */
     private static String level(int level, boolean own) {
         if (level == 0) {
@@ -206,7 +208,7 @@ final class StatusCommand extends ClusterCommand {
         return String.valueOf(level);
     }
 
-    /** The format of a column in which a text of each member fits. */
+    /** The format string of a column that is wide enough for every member's text. */
     static String column(List<Member> members, Function<Member, String> text, int minWidth) {
         return "%-" + members.stream().map(text).mapToInt(String::length).reduce(minWidth, Math::max) + "s ";
     }

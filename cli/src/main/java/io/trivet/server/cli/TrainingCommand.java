@@ -38,15 +38,15 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code trivet training-run}: starts three nodes in this process, on free ports of the loopback interface. They form a
- * cluster, serve a {@link Load} and a few commands, and stop. The build uses this: the JVM archives the classes that were loaded
- * (JEP 350), and from JDK 25 on the profiles of their methods (JEP 515). {@code bin/trivet} starts a node from that archive. As the
- * nodes share one JVM, it learns the work of a leader and that of a follower.
+ * cluster, serve a {@link Load} and a few commands, and stop. The build uses this: the JVM archives the classes that
+ * were loaded (JEP 350), and from JDK 25 on the profiles of their methods (JEP 515). {@code bin/trivet} starts a node
+ * from that archive. As the nodes share one JVM, it profiles the work of both a leader and a follower.
  */
 @Command(name = "training-run", hidden = true, description = "For the build: runs a training workload for the JVM.")
 final class TrainingCommand implements Callable<Integer> {
     private static final List<String> NODES = List.of("node0", "node1", "node2");
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    /** Only this node requires tokens. The others ignore them, so the JVM learns both ways. */
+    /** The index of the only node that requires tokens. The others ignore them, so the JVM profiles both paths. */
     private static final int GUARDED = 2;
 
     private final String rootToken = UUID.randomUUID().toString();
@@ -105,7 +105,10 @@ final class TrainingCommand implements Callable<Integer> {
         use("GET", node, "/v1/snapshot", "");
     }
 
-    /** Commands for keys have an archive of their own, which {@code bin/trivet} makes of one. */
+    /**
+     * Runs {@code get} through {@code bin/trivet}, which creates from it the separate class archive for the key
+     * commands.
+     */
     private static void trainCommands(String node) throws IOException, InterruptedException, ClusterException {
         String program = System.getenv("TRIVET_TRAINING");
         if (program == null) {
@@ -118,7 +121,10 @@ final class TrainingCommand implements Callable<Integer> {
         }
     }
 
-    /** Repeats a request until it is served, and returns the body: on a slow machine there may be an election at any moment. */
+    /**
+     * Retries a request until it succeeds, and returns the body: on a slow machine there may be an election at any
+     * moment.
+     */
     private byte[] use(String method, URI node, String path, String body) throws Exception {
         Call call = new Call(Call.Kind.REPEATABLE_WRITE, method, path, PATIENCE)
                 .withoutTimeoutParameter()

@@ -1,4 +1,4 @@
-/** The command line, {@code bin/trivet}, and its commands. When one fails, it says why in one sentence. */
+/** The command line, {@code bin/trivet}, and its commands. When a command fails, it says why in one sentence. */
 @NullMarked
 package io.trivet.server.cli;
 

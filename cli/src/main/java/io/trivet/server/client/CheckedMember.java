@@ -5,13 +5,13 @@ import io.trivet.client.admin.Integrity;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Follows one member through a check, by its status, until it is known whether it is sound. Used by one thread. */
+/** Tracks one member's status during a check, until it is known whether the member is intact. Not thread-safe. */
 public final class CheckedMember {
     private static final Duration SILENCE = Duration.ofSeconds(3);
     private static final Duration STANDSTILL = Duration.ofSeconds(30);
     private static final int DIGEST_DIGITS = 12;
 
-    /** @param text follows the member's name */
+    /** @param text the verdict, printed after the member's name */
     public record Result(boolean isSound, String text) {}
 
     private final long index;
@@ -22,7 +22,7 @@ public final class CheckedMember {
     private @Nullable Result result;
 
     /**
-     * @param index that of the check
+     * @param index the log index of the check
      * @param before the member's status before the check
      * @param isAlone whether there is no other voter to compare it with
      */
@@ -33,14 +33,14 @@ public final class CheckedMember {
         this.last = before;
     }
 
-    /** Null until it is known. */
+    /** The verdict, or null until it is known. */
     public @Nullable Result result() {
         return result;
     }
 
     /**
-     * @param now null if it is no member any more
-     * @param elapsed since the check has begun
+     * @param now the member's current status; null if it is no longer a member
+     * @param elapsed the time since the check began
      */
     public void update(@Nullable Member now, Duration elapsed) {
         if (result != null) {
@@ -100,7 +100,7 @@ public final class CheckedMember {
         return new Result(false, "not checked: " + why);
     }
 
-    /** How far it has come, such as {@code 40 %}. */
+    /** The progress of the check, such as {@code 40 %}. */
     public String progress() {
         Integrity.Check check = last.integrity().check();
         if (result != null) {

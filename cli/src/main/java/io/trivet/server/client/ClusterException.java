@@ -1,6 +1,6 @@
 package io.trivet.server.client;
 
-/** No node answered, or the cluster refused. The message says which of them, and what to do if anything can be done. */
+/** No node responded, or the cluster refused a request. The message says which, and what to do if there is a remedy. */
 public final class ClusterException extends Exception {
     public ClusterException(String message) {
         super(message);

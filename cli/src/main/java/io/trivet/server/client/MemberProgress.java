@@ -3,12 +3,12 @@ package io.trivet.server.client;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.server.text.Sizes;
 
-/** How far a member is on its way into the cluster, in words that follow its name. */
+/** Describes how far a member is in joining the cluster, in words that follow its name. */
 public final class MemberProgress {
     public static final String VOTES = "is a member that votes";
     public static final String OBSERVES = "is an observer";
 
-    /** Under load a member is always a little behind. */
+    /** The largest lag that counts as caught up. Under load a member always lags a little. */
     private static final long SMALL_LAG = 1_000;
 
     private MemberProgress() {}
@@ -17,7 +17,7 @@ public final class MemberProgress {
         return !member.role().equals("unreachable");
     }
 
-    /** Whether it answers and has a vote. An observer that is about to lose its vote does not count. */
+    /** Whether a member responds and has a vote. An observer that is about to lose its vote does not count. */
     public static boolean votes(Member member) {
         return !member.observer() && of(member).equals(VOTES);
     }
@@ -38,7 +38,7 @@ public final class MemberProgress {
         };
     }
 
-    /** Such as {@code 37% of 3.4 GiB}. */
+    /** How much of its data a member has loaded, such as {@code 37% of 3.4 GiB}. */
     public static String loaded(Member member) {
         return member.loadedBytes() * 100 / member.totalBytes() + "% of " + Sizes.format(member.totalBytes());
     }

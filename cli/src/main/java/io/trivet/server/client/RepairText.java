@@ -4,11 +4,11 @@ import io.trivet.client.admin.Integrity;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
-/** What the tools say of a repair. Stateless. */
+/** Describes a repair for the command-line tools. Stateless. */
 public final class RepairText {
     private RepairText() {}
 
-    /** As words that follow the member's name. */
+    /** Returns a phrase that follows the member's name. */
     public static String of(Integrity.Repair repair) {
         long seconds = Math.max(
                 0,

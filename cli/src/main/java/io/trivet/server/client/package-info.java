@@ -1,4 +1,4 @@
-/** What the tools add to the Java client: advice for their users. */
+/** Additions to the Java client for the command-line tools: descriptions of member states, and errors with advice. */
 @NullMarked
 package io.trivet.server.client;
 

@@ -76,7 +76,7 @@ final class AccountCopy {
             throw refused(lockedOut.get(0));
         }
         waitingTokens = cluster.getWaitingTokens();
-        return EtcdAccounts.effective(accounts); // a node of 0.6.0 would widen what it omits
+        return EtcdAccounts.effective(accounts); // 0.6.0 would widen the empty permissions
     }
 
     private static CallException refused(String why) {

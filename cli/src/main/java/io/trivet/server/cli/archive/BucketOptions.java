@@ -20,7 +20,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Where the archive is: the first parameter of each command, and the options for S3. */
 final class BucketOptions {
-    /** Also the {@code remote:path} of rclone and the {@code user@host:path} of scp. */
+    /** A URL with a scheme. Also matches rclone's {@code remote:path} and scp's {@code user@host:path}. */
     private static final Pattern SCHEME = Pattern.compile("(?s)([A-Za-z][A-Za-z0-9+.@_-]*):(.*)");
 
     private static final Duration MAX_OUTAGE = Duration.ofMinutes(2);
@@ -64,12 +64,12 @@ final class BucketOptions {
     @Option(names = "--s3-sse-kms-key-id", paramLabel = "KEY", description = "the KMS key of uploads; implies aws:kms")
     private @Nullable String kmsKeyId;
 
-    /** For reading. A directory must exist. */
+    /** Opens the archive for reading. A directory must exist. */
     Bucket open() throws BucketException {
         return isS3() ? s3(MAX_OUTAGE) : DirectoryBucket.open(directory());
     }
 
-    /** For the archiver, which has its own backoff. A missing directory is created. */
+    /** Opens the archive for the archiver, which has its own backoff. A missing directory is created. */
     Bucket create() throws BucketException {
         return isS3() ? s3(Duration.ZERO) : DirectoryBucket.create(directory());
     }
@@ -93,7 +93,10 @@ final class BucketOptions {
                         System.getenv()));
     }
 
-    /** What was meant for a server must not become a directory. No message repeats such a URL, which may have credentials. */
+    /**
+     * Parses the URL as a directory. A URL that was meant for a server must not become a directory name. No message
+     * quotes such a URL, which may contain credentials.
+     */
     private Path directory() throws BucketException {
         String text = url.strip();
         Matcher form = SCHEME.matcher(text);

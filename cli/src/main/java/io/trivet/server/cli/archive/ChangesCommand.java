@@ -87,7 +87,7 @@ final class ChangesCommand extends ReplayCommand {
         private final byte[] start = Keys.bytes(prefix);
         private final CharsetEncoder locale = Charset.defaultCharset().newEncoder();
 
-        /** The revision of the first line, 0 before it. */
+        /** The revision of the first printed line, or 0 until there is one. */
         private long first;
 
         @Override
@@ -115,7 +115,10 @@ final class ChangesCommand extends ReplayCommand {
             }
         }
 
-        /** The output has the locale's charset, which would turn other letters into question marks. */
+        /**
+         * Escapes the characters that the locale's charset cannot encode, which would otherwise be printed as question
+         * marks.
+         */
         private String printable(String text) {
             if (locale.canEncode(text)) {
                 return text;

@@ -78,7 +78,7 @@ final class ExtractCommand extends ReplayCommand {
         Goal goal = isLatest ? new Goal.Latest() : point.goals().get(0);
         Target hidden = target.through(workDirectory(Disk.parent(file)).path());
         Extraction.Result result = new Extraction(session, goal, hidden, Version.current()).run(fork.choice(timeline));
-        session.progress().begin("").accept(0); // ends the last pass before the result is printed
+        session.progress().begin("").accept(0); // closes the last pass before the result is printed
         BackupFile backup = result.saved().backup();
         CheckpointManifest manifest = backup.manifest();
         printf(

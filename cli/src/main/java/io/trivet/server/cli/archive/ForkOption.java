@@ -6,7 +6,7 @@ import io.trivet.server.failure.ExitCode;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option of the commands that give out archived data. */
+/** The {@code --ignore-fork} option of the commands that output archived data. */
 final class ForkOption {
     @Option(
             names = "--ignore-fork",

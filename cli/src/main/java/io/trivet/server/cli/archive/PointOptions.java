@@ -35,7 +35,7 @@ final class PointOptions {
         return spec.findOption("--at").stringValues().stream().anyMatch(Times::isRelative) ? at : null;
     }
 
-    /** One for each option that is given. */
+    /** One goal for each option that is given. */
     List<Goal> goals() {
         return Stream.<Goal>concat(
                         Stream.ofNullable(at).map(Goal.At::new),

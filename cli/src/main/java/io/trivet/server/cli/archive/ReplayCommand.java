@@ -60,10 +60,10 @@ abstract class ReplayCommand extends ToolCommand {
         });
     }
 
-    /** Checks the command line, before anything is read. */
+    /** Validates the command line, before anything is read. */
     void prepare() throws BackupException, ConfigException {}
 
-    /** False ends the command before it reads a key or the archive. */
+    /** Whether there is anything to do. If not, the command exits before it reads a key or the archive. */
     boolean isNeeded() throws BackupException {
         return true;
     }
@@ -75,7 +75,7 @@ abstract class ReplayCommand extends ToolCommand {
         return WorkDirectory.defaultParent();
     }
 
-    /** Whether lines of progress would not get between those of the result. */
+    /** Whether to show progress; false if its lines would interleave with those of the result. */
     boolean showsProgress() {
         return true;
     }
@@ -102,19 +102,22 @@ abstract class ReplayCommand extends ToolCommand {
         }
     }
 
-    /** A new one, which is deleted when the command ends, also by a signal. */
+    /** Creates a work directory, which is deleted when the command exits, even on a signal. */
     final WorkDirectory workDirectory(Path parent) throws ArchiveException {
         WorkDirectory created = WorkDirectory.create(parent);
         directories.add(created);
         return created;
     }
 
-    /** One thread at a time, so that the process does not exit in the middle. */
+    /** Synchronized, so that the process does not exit while the other thread is still deleting. */
     private synchronized void deleteDirectories() {
         directories.forEach(WorkDirectory::close);
     }
 
-    /** After Ctrl-C it never returns, or the command would report its deleted files as damage. */
+    /**
+     * Removes the shutdown hook. After Ctrl-C this blocks for ever, because the command would otherwise report its
+     * deleted files as corruption.
+     */
     private static void dismiss(Thread cleaner) {
         try {
             Runtime.getRuntime().removeShutdownHook(cleaner);

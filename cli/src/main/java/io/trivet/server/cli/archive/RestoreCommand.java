@@ -94,7 +94,7 @@ final class RestoreCommand extends ReplayCommand {
         if (isNeeded()) { // a node may have run meanwhile
             Restore.Result result = options.restore(node, bump == null ? extract.roundedBump() : bump, ifEmpty)
                     .run(file, session.progress());
-            session.progress().begin("").accept(0); // ends the last pass before the result is printed
+            session.progress().begin("").accept(0); // closes the last pass before the result is printed
             RestoreOptions.report(node, result, out(), err());
         }
     }

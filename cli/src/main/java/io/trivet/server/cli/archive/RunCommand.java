@@ -87,7 +87,7 @@ final class RunCommand extends ClusterCommand {
         WorkDirectory work = WorkDirectory.create(parent == null ? WorkDirectory.defaultParent() : parent);
         Archiver archiver = new Archiver(members, bucket, work, policy);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(archiver, work), "trivet-stop"));
-        archiver.start().join(); // a signal ends the process
+        archiver.start().join(); // runs until a signal arrives
     }
 
     private Recipients recipients() {
@@ -107,7 +107,10 @@ final class RunCommand extends ClusterCommand {
         return keep.strip().equalsIgnoreCase("forever") ? null : duration(keep, "--keep must be forever, or");
     }
 
-    /** The usual advice for a bare number is to make it seconds. Here days are meant, and 6m may mean months. */
+    /**
+     * Parses a long duration. It avoids the usual advice to write a bare number as seconds, because days are meant
+     * here. It rejects 6m, which may mean months.
+     */
     private Duration duration(String text, String demand) {
         Duration duration = ValueType.duration("1s", "36500d").parse(text);
         if (duration == null || text.matches("(?i)[\\d\\s]+m\\s*")) {

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Times as people type them. It never guesses a zone, nor the order of day and month. */
+/** Parses times as people type them. It never guesses a time zone, or the order of day and month. */
 final class Times {
     private static final String CLOCK =
             "(?<hour>\\d{1,2}):(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d+))?)?(?: ?(?<half>[ap]m)\\b)?";
@@ -27,7 +27,10 @@ final class Times {
     private static final String WEEKDAY = "(?:(?<weekday>(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*),? )?";
     private static final String MONTH = "(?<month>[a-z]{3,9})";
 
-    /** ISO 8601, which systemd begins with the weekday; its compact form; {@code date}; {@code date -R}; {@code git log}. */
+    /**
+     * The formats with a date: ISO 8601, optionally after a weekday as systemd prints it; its compact form;
+     * {@code date}; {@code date -R}; {@code git log}.
+     */
     private static final List<Pattern> DATED = Stream.of(
                     WEEKDAY + "(?<year>\\d{4})[-/](?<month>\\d\\d?)[-/](?<day>\\d\\d?)(?:[t_]|,? )" + CLOCK + ZONE,
                     WEEKDAY + "(?<year>\\d{4})(?<month>\\d\\d)(?<day>\\d\\d)[t ](?<hour>\\d\\d)(?<minute>\\d\\d)"
@@ -56,7 +59,7 @@ final class Times {
             "d|days?", ChronoUnit.DAYS,
             "w|weeks?", ChronoUnit.WEEKS);
 
-    /** The abbreviations that mean one offset all over the world. CST, IST, BST and PST do not. */
+    /** The abbreviations that mean the same offset worldwide. CST, IST, BST and PST do not. */
     private static final Map<String, Integer> HOURS_EAST = Map.ofEntries(
             Map.entry("Z", 0),
             Map.entry("UT", 0),
@@ -100,7 +103,7 @@ final class Times {
         }
     }
 
-    /** Whether a valid time counts back from the moment at which it is read. */
+    /** Whether a valid time is relative to now, such as {@code 10m ago}. */
     static boolean isRelative(String typed) {
         return AGO.matcher(tidied(typed)).matches();
     }
@@ -236,7 +239,7 @@ final class Times {
         return local.toInstant(offsets.get(0));
     }
 
-    /** Such as {@code 3m 20s ago}. */
+    /** Formats how long ago a time was, such as {@code 3m 20s ago}. */
     static String age(Instant time, Instant now) {
         Duration age = Duration.between(time, now).abs();
         String amount;

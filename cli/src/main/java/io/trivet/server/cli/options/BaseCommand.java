@@ -8,7 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What every command has: {@code --help}, {@code --version}, its output, and a way to reject its command line. */
+/** The base of all commands: {@code --help}, {@code --version}, its output, and a way to reject its command line. */
 @Command(mixinStandardHelpOptions = true, versionProvider = VersionProvider.class)
 public abstract class BaseCommand {
     @Spec
@@ -25,26 +25,26 @@ public abstract class BaseCommand {
         return spec.commandLine().getErr();
     }
 
-    /** Writes a line to standard output at once. */
+    /** Writes a line to standard output, and flushes it. */
     protected final void print(String line) {
         out().println(line);
         out().flush();
     }
 
-    /** Writes to standard output at once, the same in every locale. */
+    /** Writes to standard output, independent of the locale, and flushes it. */
     @FormatMethod
     protected final void printf(String format, Object... values) {
         out().printf(Locale.ROOT, format, values).flush();
     }
 
-    /** Tells the operator something that is no part of the result, on standard error. */
+    /** Writes a message that is not part of the result to standard error. */
     protected void warn(String message) {
         out().flush();
         err().println("trivet: " + message);
         err().flush();
     }
 
-    /** To throw when the command line asks for something that cannot be. */
+    /** Returns the exception to throw for an invalid command line. */
     protected final ParameterException misuse(String message) {
         return new ParameterException(spec.commandLine(), message);
     }

@@ -30,14 +30,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The nodes that a command asks, one after the other until one answers. */
+/** The nodes that a command connects to. It tries them in order until one responds. */
 public final class Endpoints {
     private static final String VARIABLE = "TRIVET_ENDPOINT";
     static final String DEFAULT = "127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003,127.0.0.1:8080";
 
     private static final Duration ELECTION = Duration.ofSeconds(30);
 
-    /** The first one of a JVM may take so long on a busy machine. With several nodes, the next is tried sooner. */
+    /**
+     * The connect timeout for a single node: a JVM's first handshake may take this long on a busy machine. With several
+     * nodes, the next is tried sooner.
+     */
     private static final Duration HANDSHAKE = Duration.ofSeconds(10);
 
     private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
@@ -102,7 +105,7 @@ public final class Endpoints {
     /**
      * @param variable the value of the environment variable
      * @param installed the configuration of the node that was installed with this program, if any
-     * @param defaults the nodes to ask without either
+     * @param defaults the nodes to use if there is neither
      */
     Endpoints(@Nullable String variable, @Nullable String installed, String defaults) {
         this.defaults = defaults;
@@ -115,13 +118,13 @@ public final class Endpoints {
         spec.commandLine().getErr().flush();
     }
 
-    /** Whether the command line names any. */
+    /** Whether the command line names any endpoints. */
     public boolean areGiven() {
         return !given.isEmpty() || config != null;
     }
 
     /**
-     * The nodes to ask, in this order; at least one.
+     * The nodes to try, in order; at least one.
      *
      * @throws CommandLine.ParameterException when one is not the address of a node
      * @throws ConfigException when the configuration cannot be read
@@ -142,7 +145,7 @@ public final class Endpoints {
         return parse("the default", defaults);
     }
 
-    /** Says once which cluster is used, if the user may have meant another. */
+    /** Prints once which cluster is used, if the user may have meant another. */
     private void noticeOtherNode(List<URI> members) {
         if (isNoticeDue) {
             omitNotice();
@@ -153,7 +156,7 @@ public final class Endpoints {
         }
     }
 
-    /** Prevents the notice of which cluster is used. */
+    /** Suppresses the notice of which cluster is used. */
     public void omitNotice() {
         isNoticeDue = false;
     }
@@ -163,26 +166,29 @@ public final class Endpoints {
     }
 
     /**
-     * A client of these nodes, which asks them in this order.
+     * Returns a client that tries these nodes in order.
      *
-     * @param timeout how long a call may take, with all its repeats
-     * @throws CommandLine.ParameterException when a file of the options cannot be used
+     * @param timeout how long a call may take, including retries
+     * @throws CommandLine.ParameterException when a file named in the options cannot be used
      */
     public TrivetClient connect(Duration timeout) throws ConfigException {
         return client(all()).failFast().timeout(timeout).build();
     }
 
-    /** The same for changes of the cluster, which may have to wait for an election. */
+    /** Returns a client for changes to the cluster, with a timeout that allows for an election. */
     public TrivetClient connect() throws ConfigException {
         return connect(ELECTION);
     }
 
-    /** A client of one of them, which asks it once. */
+    /** Returns a client for one node, without retries. */
     public TrivetClient connectTo(URI node) {
         return client(List.of(node)).repeats(false).build();
     }
 
-    /** Asks one node once, and gives its answer as it is. Cancelling the future ends the call. */
+    /**
+     * Sends one GET request to a node, without retries, and returns the raw response. Cancelling the future aborts the
+     * call.
+     */
     public CompletableFuture<Answer> get(URI node, String path, Duration patience) {
         String token = token();
         Transport transport = new Transport(List.of(node), tls(), patience, () -> token, false, true);
@@ -193,7 +199,7 @@ public final class Endpoints {
         return answer;
     }
 
-    /** As {@link #connect()}, but asks the node of a status first, and then the other members. */
+    /** Like {@link #connect()}, but tries the node that sent a status first, and then the other members. */
     public TrivetClient connectToMembers(ClusterStatus status) {
         URI first = status.node();
         Stream<URI> members =
@@ -215,12 +221,12 @@ public final class Endpoints {
         return tls == null ? builder : builder.sslContext(tls);
     }
 
-    /** The file whose members are asked, null for none. */
+    /** The configuration file that supplies the endpoints, or null. */
     public @Nullable Path config() {
         return areOfInstalledNode() ? installed.file() : config;
     }
 
-    /** Empty where there is none. */
+    /** Reads the token from its file. Empty if no file is given. */
     public String token() {
         Path file = given(tokenFile);
         try {
@@ -231,14 +237,14 @@ public final class Endpoints {
         }
     }
 
-    /** What to accept and to show where a node speaks TLS; null for what the JVM has. */
+    /** The TLS context with the trusted CAs and the client certificate; null for the JVM's default. */
     public @Nullable SSLContext tls() {
         boolean isInstalled =
                 given(authorities) == null && given.isEmpty() && Objects.equals(config(), installed.file());
         return tls(isInstalled ? installed.authorities() : null, null, null);
     }
 
-    /** The same for another server, with those files in place of ours that are not null. */
+    /** The TLS context for another server. Each non-null file replaces the one in these options. */
     public @Nullable SSLContext tls(
             @Nullable Path otherAuthorities, @Nullable Path otherCertificate, @Nullable Path otherKey) {
         Path trusted = otherAuthorities != null ? otherAuthorities : given(authorities);
@@ -256,7 +262,7 @@ public final class Endpoints {
         }
     }
 
-    /** An environment variable may be set and empty. */
+    /** Returns null for a blank path: an environment variable may be set but empty. */
     public static @Nullable Path given(@Nullable Path path) {
         return path == null || path.toString().isBlank() ? null : path;
     }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a flag as the configuration reads its values: {@code 2m}, {@code 90 s}, {@code 1_000}. */
+/** Parses a flag in the syntax of configuration values: {@code 2m}, {@code 90 s}, {@code 1_000}. */
 public abstract class FlagConverter<T> implements ITypeConverter<T> {
     private final ValueType<T> type;
 
@@ -29,28 +29,28 @@ public abstract class FlagConverter<T> implements ITypeConverter<T> {
         }
     }
 
-    /** A time that is not 0. */
+    /** A positive duration. */
     public static final class Time extends FlagConverter<Duration> {
         Time() {
             super(ValueType.duration("1ms", "87600h"));
         }
     }
 
-    /** How long a lock stays, which has to be renewed in time. */
+    /** A lock's TTL, which must be long enough to renew it in time. */
     public static final class LockTime extends FlagConverter<Duration> {
         LockTime() {
             super(ValueType.duration("1s", "87600h"));
         }
     }
 
-    /** How long a node may send nothing. */
+    /** A timeout of at least a second, such as how long a node may send nothing. */
     public static final class Patience extends FlagConverter<Duration> {
         Patience() {
             super(ValueType.seconds("1s", "24h"));
         }
     }
 
-    /** How many of something, at most. */
+    /** A maximum count, at least 1. */
     public static final class Limit extends FlagConverter<Long> {
         Limit() {
             super(ValueType.count(1, 1_000_000_000_000_000L));

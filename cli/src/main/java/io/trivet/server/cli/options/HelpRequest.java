@@ -6,18 +6,21 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * Tells a request for help or the version from a key or value that looks like one. Picocli ignores the rest of such a command line, and
- * exits with 0.
+ * Distinguishes a request for help or the version from a key or value that looks like one. Picocli ignores the rest of
+ * such a command line, and exits with 0.
  */
 public final class HelpRequest {
-    /** The cure for an argument that was taken for an option. */
+    /** The advice for an argument that was mistaken for an option. */
     public static final String DASH_ADVICE = "put -- before an argument that starts with a dash";
 
     private static final List<String> FLAGS = List.of("-h", "--help", "-V", "--version");
 
     private HelpRequest() {}
 
-    /** Refuses such a request unless it is one exact flag, beside nothing but commands and their options. */
+    /**
+     * Rejects a request for help or the version, unless it is exactly one such flag, accompanied only by commands and
+     * their options.
+     */
     public static void check(ParseResult parsed) {
         boolean isRequested = false;
         for (ParseResult level = parsed; level != null; level = level.subcommand()) {

@@ -32,13 +32,16 @@ final class InstalledNode {
         return !endpoints().isEmpty();
     }
 
-    /** Its own first. */
+    /** The URLs of the members, this node's first. */
     List<String> endpoints() {
         LocalEndpoints found = local();
         return found == null ? List.of() : found.urls();
     }
 
-    /** The CA file in its configuration that has issued its certificate. Null without one: the JVM's trust store may have the issuer. */
+    /**
+     * The CA file in the node's configuration that issued its certificate. Null if there is none: the JVM's trust store
+     * may have the issuer.
+     */
     @Nullable Path authorities() {
         LocalEndpoints found = local();
         return found == null

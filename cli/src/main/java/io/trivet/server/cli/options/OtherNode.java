@@ -11,7 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds a node on this machine that is no member of the installed cluster. Any program may have the port, so no token is sent. */
+/**
+ * Finds a node on this machine that is not a member of the installed cluster. Any program may be listening on the port,
+ * so no token is sent.
+ */
 final class OtherNode {
     private static final int TIMEOUT_MILLIS = 1000;
     private static final int TITLE_WITHIN_BYTES = 128;

@@ -2,7 +2,7 @@ package io.trivet.server.cli.options;
 
 import java.time.Duration;
 
-/** How long a command goes on asking. */
+/** The timeout of a polling loop. */
 public final class Patience {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -12,7 +12,7 @@ public final class Patience {
         end = System.nanoTime() + time.toNanos();
     }
 
-    /** Pauses before the next question; returns false, at once, when the time is over. */
+    /** Sleeps until the next poll. Returns false immediately if the timeout has passed. */
     public boolean pause() throws InterruptedException {
         if (System.nanoTime() - end >= 0) {
             return false;

@@ -8,13 +8,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * Shows the progress of something that takes long: a line every two seconds, and one at the end. Without a terminal it
- * shows nothing, as cron sends a mail for each run that prints.
+ * Shows the progress of a long operation: a line every two seconds, and one at the end. Without a terminal it shows
+ * nothing, as cron sends a mail for each run that prints.
  */
 public final class ProgressLine implements Progress, AutoCloseable {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** {@code bin/trivet} knows whether standard error is a terminal, which Java cannot tell. */
+    /** Whether standard error is a terminal. {@code bin/trivet} passes that in, because Java cannot detect it. */
     public static final boolean IS_SEEN = !"false".equals(System.getProperty("trivet.progress"));
 
     private final PrintWriter err;

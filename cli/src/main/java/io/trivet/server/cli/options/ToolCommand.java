@@ -3,7 +3,7 @@ package io.trivet.server.cli.options;
 import io.trivet.server.failure.ExitCode;
 import java.util.concurrent.Callable;
 
-/** A command that has succeeded unless it throws. The failure decides the exit code. */
+/** A command that succeeds unless it throws. The exception determines the exit code. */
 public abstract class ToolCommand extends BaseCommand implements Callable<Integer> {
     /** Does the work. */
     protected abstract void run() throws Exception;

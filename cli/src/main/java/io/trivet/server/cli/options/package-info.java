@@ -1,4 +1,7 @@
-/** What several commands share: their output, whom to ask, and how numbers and times are written. */
+/**
+ * Code that several commands share: their output, the endpoints to connect to, and the parsing of numbers and
+ * durations.
+ */
 @NullMarked
 package io.trivet.server.cli.options;
 

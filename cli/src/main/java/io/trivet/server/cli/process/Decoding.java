@@ -15,8 +15,8 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Refuses text that the JVM has changed. It decodes arguments, variables and file names in the locale's charset, and puts U+FFFD in
- * place of invalid bytes: a command would use another key, value or file.
+ * Rejects text that the JVM has altered. It decodes arguments, variables and file names in the locale's charset, and
+ * replaces invalid bytes with U+FFFD, so a command would use a different key, value or file.
  */
 public final class Decoding {
     private static final char REPLACEMENT = '\uFFFD';
@@ -57,7 +57,10 @@ public final class Decoding {
         }
     }
 
-    /** A file on the command line. Java resolves it against the name that it has decoded for the working directory. */
+    /**
+     * Converts a path on the command line. Java resolves a relative one against the decoded name of the working
+     * directory, so that must be intact too.
+     */
     public static Path path(String name) {
         String directory = System.getProperty("user.dir");
         if (!name.startsWith("/") && directory.indexOf(REPLACEMENT) >= 0 && !new File(directory).isDirectory()) {
@@ -74,7 +77,10 @@ public final class Decoding {
         return Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
     }
 
-    /** U+FFFD may also be meant. Only Linux shows the original bytes, in this file of the process. */
+    /**
+     * Whether decoding has altered a text. A U+FFFD may also be intended. Only Linux exposes the original bytes, in the
+     * given file of {@code /proc/self}.
+     */
     private static boolean isChanged(String text, String file) {
         if (text.indexOf(REPLACEMENT) < 0) {
             return false;

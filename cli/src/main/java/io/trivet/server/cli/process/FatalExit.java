@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends a node's process. Whatever the cause, the exit code is logged.
+ * Terminates a node's process. Whatever the cause, the exit code is logged.
  *
- * <p>When the storage or the log fails, this logs the cause, gives pending requests a moment to be answered, and does
- * not stop in order: what has failed must not be written to again.
+ * <p>When the storage or the log fails, this logs the cause, gives pending requests a moment to get their responses,
+ * and halts without a graceful shutdown: what has failed must not be written to again.
  */
 public final class FatalExit implements FatalErrorHandler {
     private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.FatalExit");
@@ -35,14 +35,14 @@ public final class FatalExit implements FatalErrorHandler {
     private final Runnable drainLog;
     private final Consumer<String> exits;
 
-    /** For a process whose threads write their own log lines. */
+    /** Creates one for a process that logs synchronously, and so has no log queue to drain. */
     public FatalExit() {
         this(() -> {}, why -> {});
     }
 
     /**
      * @param drainLog waits until the last log lines are written
-     * @param exits receives why the process exits, maybe several times; the first is the cause
+     * @param exits receives the reason for the exit, possibly several times; the first is the cause
      */
     public FatalExit(Runnable drainLog, Consumer<String> exits) {
         this.exits = exits;
@@ -61,7 +61,10 @@ public final class FatalExit implements FatalErrorHandler {
         end.start();
     }
 
-    /** A node that is too old for its data, or has diverged, is not to be restarted: see the exit codes in docs/exit-codes.md. */
+    /**
+     * The exit code for a storage failure. A node that is too old for its data, or has diverged, must not be restarted:
+     * see docs/exit-codes.md.
+     */
     static ExitCode code(@Nullable Throwable storageFailure) {
         boolean hasDiverged = storageFailure instanceof Refusal refusal && refusal.reason() == Refusal.Reason.DIVERGED;
         return hasDiverged || storageFailure instanceof NewerFormatException ? ExitCode.DATA_FOLDER : ExitCode.STORAGE;
@@ -96,8 +99,8 @@ public final class FatalExit implements FatalErrorHandler {
     }
 
     /**
-     * Called when a thread ends with an unforeseen exception. If it is out of memory the process ends too, as the JVM
-     * itself would end it.
+     * Handles an uncaught exception of a thread. An {@code OutOfMemoryError} also halts the process, as the JVM itself
+     * would.
      */
     public void uncaught(Thread thread, Throwable cause) {
         if (cause instanceof OutOfMemoryError) {
@@ -108,7 +111,7 @@ public final class FatalExit implements FatalErrorHandler {
     }
 
     /**
-     * Stops in order, within ten seconds. To be called by the JVM's shutdown hook.
+     * Shuts down gracefully, within ten seconds. Called by the JVM's shutdown hook.
      *
      * @param node null when it has not started yet
      */
@@ -127,8 +130,8 @@ public final class FatalExit implements FatalErrorHandler {
     }
 
     /**
-     * The exit code for the signal that ends this process: 128 plus the signal's number. The JVM names a thread after
-     * the signal.
+     * The exit code for the signal that is terminating this process: 128 plus the signal's number. The JVM names a
+     * thread after the signal.
      */
     private static int signal() {
         Set<String> threads = Thread.getAllStackTraces().keySet().stream()

@@ -12,19 +12,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * This process's side of {@code bin/jvm.sh}. A JVM that was started in another way has none of its properties, and runs as usual.
+ * This process's side of {@code bin/jvm.sh}. A JVM that was started in another way has none of the script's properties,
+ * and runs as usual.
  *
  * <p>Java has no API for an inherited descriptor, so the script opens two packages for reflection. Opening {@code /dev/fd/N} is no
  * substitute: Linux refuses that for sockets and for another user's pipes, and gives a file a position of its own.
  */
 public final class Launcher {
-    /** The number of the descriptor that is the user's standard output. Descriptor 1 is for what the JVM prints. */
+    /**
+     * The property with the number of the descriptor that is the user's standard output. Descriptor 1 is for what the
+     * JVM prints.
+     */
     private static final String OUTPUT = "trivet.output";
 
-    /** The number of a pipe with one byte. */
+    /** The property with the descriptor of a pipe that holds one byte, which {@link #confirmExitCode} consumes. */
     private static final String RECEIPT = "trivet.receipt";
 
-    /** The script's process, if it waits for this one and this one is not to outlive it. */
+    /** The property with the script's PID. Set if the script waits for this process, which must not outlive it. */
     private static final String PID = "trivet.launcher";
 
     private static final long PAUSE_MILLIS = 100;
@@ -38,7 +42,10 @@ public final class Launcher {
         return number == null ? FileDescriptor.out : numbered(new FileDescriptor(), number);
     }
 
-    /** Gives the user's standard output to one process, as {@link ProcessBuilder#startPipeline} gives it a pipe. */
+    /**
+     * Passes the user's standard output to one child process, in the way that {@link ProcessBuilder#startPipeline}
+     * passes a pipe.
+     */
     public static Redirect outputForChild() {
         Integer number = Integer.getInteger(OUTPUT);
         if (number == null) {
@@ -70,7 +77,7 @@ public final class Launcher {
         }
     }
 
-    /** Tells the script that the exit code is the command's, and not that of a JVM that has failed. */
+    /** Confirms to the script that the exit code is the command's, and not that of a JVM that has failed. */
     public static void confirmExitCode() throws IOException {
         Integer number = Integer.getInteger(RECEIPT);
         if (number != null) {
@@ -80,7 +87,7 @@ public final class Launcher {
         }
     }
 
-    /** Halts this process soon after the script was killed. SIGKILL is the signal that the script cannot pass on. */
+    /** Halts this process soon after the script was killed. SIGKILL is the signal that the script cannot forward. */
     public static void exitWithScript() {
         Long pid = Long.getLong(PID);
         if (pid != null) {
@@ -102,8 +109,9 @@ public final class Launcher {
     }
 
     /**
-     * A killed process counts as alive until its parent asks for the exit code, but it loses its children at once. A parent that cannot be
-     * seen proves nothing, as when descriptors are short.
+     * Whether the script is no longer an ancestor of this process. A killed process counts as alive until it is reaped,
+     * but its children are reparented at once. A parent that cannot be seen proves nothing, as when file descriptors
+     * are exhausted.
      */
     private static boolean hasLost(long pid) {
         Optional<ProcessHandle> parent = ProcessHandle.current().parent();

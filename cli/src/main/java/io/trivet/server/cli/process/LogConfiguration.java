@@ -7,7 +7,10 @@ import ch.qos.logback.core.status.Status;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
-/** With a configuration that it cannot read, Logback logs nothing at all: not even why a node exits. */
+/**
+ * A fallback for Logback. With a configuration that it cannot read, Logback logs nothing at all: not even why a node
+ * exits.
+ */
 public final class LogConfiguration {
     private LogConfiguration() {}
 

@@ -14,8 +14,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A node's standard error, written by a thread of its own. It may go to the disk that hangs, or to a pipe that is not read, and no thread
- * that logs may wait for that. What does not fit into the queue meanwhile is dropped, and counted. Thread-safe.
+ * A node's standard error, buffered and written by a dedicated thread. It may go to a disk that hangs, or to a pipe
+ * that is not read, and no thread that logs may block on that. Output that does not fit into the queue is dropped, and
+ * counted. Thread-safe.
  */
 public final class LogOutput extends OutputStream {
 
@@ -26,7 +27,7 @@ public final class LogOutput extends OutputStream {
     private ByteArrayOutputStream queued = new ByteArrayOutputStream();
     private long droppedBytes;
 
-    /** Open while nothing waits to be written. */
+    /** A latch that is open while no output is pending. */
     private CountDownLatch written = new CountDownLatch(0);
 
     LogOutput(OutputStream target) {
@@ -34,7 +35,7 @@ public final class LogOutput extends OutputStream {
         Threads.named("trivet-log-output").newThread(this::copy).start();
     }
 
-    /** Puts it in the place of this process's standard error. Logback's console appenders look that up for each line. */
+    /** Replaces this process's standard error. Logback's console appenders look that up for each line. */
     public static LogOutput install() {
         LogOutput output = new LogOutput(System.err);
         System.setErr(new PrintStream(output, false, Charset.defaultCharset()));
@@ -59,7 +60,7 @@ public final class LogOutput extends OutputStream {
         notifyAll();
     }
 
-    /** Waits until all is written, for two seconds at most. To be called before the process exits. */
+    /** Waits up to two seconds until all output is written. Call it before the process exits. */
     public void drain() {
         try {
             written().await(LAST_LINES.toMillis(), TimeUnit.MILLISECONDS);

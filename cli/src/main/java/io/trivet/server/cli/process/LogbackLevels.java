@@ -16,13 +16,19 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Changes the levels of this process's Logback. */
+/** Changes Logback's log levels in this process. */
 public final class LogbackLevels implements LogLevels {
 
-    /** Those that can be changed. Other libraries, such as Undertow, log headers and bodies of requests at their lowest levels. */
+    /**
+     * The packages whose levels can be changed. Other libraries, such as Undertow, log request headers and bodies at
+     * their most verbose levels.
+     */
     private static final List<String> PARENTS = List.of(TRIVET, "com.alipay");
 
-    /** When a request between members fails, JRaft logs all of it, with the values that it has. So these log nothing. */
+    /**
+     * Loggers that are always off. When a request between members fails, they would log all of it, including the values
+     * in it.
+     */
     private static final List<String> SILENT = List.of(
             "com.alipay.sofa.jraft.rpc.RpcRequestProcessor",
             "com.alipay.sofa.jraft.rpc.impl.AbstractClientService",
@@ -38,7 +44,7 @@ public final class LogbackLevels implements LogLevels {
     private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     private final Map<Logger, Change> changes = new HashMap<>();
 
-    /** @param own the configured level; null for a logger that has the level of its parent */
+    /** @param own the configured level; null for a logger that inherits its level */
     private record Change(@Nullable Level own, long end, Scheduler.Timeout timeout) {}
 
     public LogbackLevels(Scheduler scheduler) {
@@ -67,7 +73,10 @@ public final class LogbackLevels implements LogLevels {
                         Duration.ofNanos(Math.max(0, change.end() - scheduler.nanoTime())));
     }
 
-    /** The level that a logger has once a change has ended: its own, or that of the next parent, which may be changed too. */
+    /**
+     * The level that a logger will have after a change expires: its own, or that of the nearest parent, which may be
+     * changed too.
+     */
     private Level levelAfter(Logger logger, Change ended) {
         Level level = ended.own();
         String name = logger.getName();
@@ -81,7 +90,7 @@ public final class LogbackLevels implements LogLevels {
         return level;
     }
 
-    /** The configured level of a logger; null if it has that of its parent. */
+    /** The configured level of a logger; null if it inherits its level. */
     private @Nullable Level own(Logger logger) {
         Change change = changes.get(logger);
         return change == null ? logger.getLevel() : change.own();
@@ -95,7 +104,7 @@ public final class LogbackLevels implements LogLevels {
                 .findFirst()
                 .orElseThrow(() -> invalid("a log level is one of " + LEVELS + ", or configured"));
         long end = scheduler.nanoTime() + ttl.toNanos();
-        // The log may hang, and the timer must not.
+        // Logging may block, and the timer thread must not.
         Scheduler.Timeout timeout = scheduler.at(end, () -> thread.execute(() -> expire(logger, end)));
         Change before = changes.put(logger, new Change(own(logger), end, timeout));
         if (before != null) {
@@ -115,7 +124,7 @@ public final class LogbackLevels implements LogLevels {
         List.copyOf(changes.keySet()).forEach(this::end);
     }
 
-    /** Ends a change, unless another one came after it. */
+    /** Reverts a change, unless a later one has replaced it. */
     private synchronized void expire(Logger logger, long end) {
         Change change = changes.get(logger);
         if (change != null && change.end() == end) {

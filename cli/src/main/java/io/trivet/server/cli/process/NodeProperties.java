@@ -11,12 +11,12 @@ public final class NodeProperties {
     /** Must be called before a name is resolved or TLS is used. */
     public static void set() {
         // A restarted container has another address, and the JVM would cache the old one for 30 s. An operator's
-        // setting stays.
+        // setting is kept.
         if (Security.getProperty(TTL) == null && System.getProperty("sun.net.inetaddr.ttl") == null) {
             Security.setProperty(TTL, "1");
             Security.setProperty("networkaddress.cache.negative.ttl", "1");
         }
-        // No client needs a second handshake, and only the first is prepared for.
+        // No client needs TLS renegotiation, and the server is built only for the first handshake.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     }
 }

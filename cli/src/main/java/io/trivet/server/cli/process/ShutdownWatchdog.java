@@ -5,17 +5,19 @@ import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends a process whose orderly stop hangs. No more is lost than with kill -9, and nothing that was acknowledged. */
+/**
+ * Halts a process whose graceful shutdown hangs. No more is lost than with kill -9, and nothing that was acknowledged.
+ */
 public final class ShutdownWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.ShutdownWatchdog");
 
     private ShutdownWatchdog() {}
 
     /**
-     * Ends the process after some time if it is still running then. Returns at once.
+     * Halts the process if it is still running after a timeout. Returns immediately.
      *
-     * @param exitCode of the process in that case
-     * @param halt ends the process
+     * @param exitCode the exit code in that case
+     * @param halt halts the process
      */
     public static void after(Duration longest, int exitCode, IntConsumer halt) {
         Thread thread = new Thread(

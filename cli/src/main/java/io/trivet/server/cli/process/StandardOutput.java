@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The user's standard output. After one failure all calls fail, so the output has no gap, and the cause survives a PrintWriter. */
 public final class StandardOutput extends OutputStream {
-    /** How the message of a failure begins. */
+    /** The start of every failure's message. */
     public static final String UNWRITABLE = "cannot write to standard output";
 
     private final OutputStream out;

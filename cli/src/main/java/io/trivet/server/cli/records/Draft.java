@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** A value in a file that the user edits. It has a folder of its own, where editors leave their copies, and no other user can read it. */
+/**
+ * A temporary file in which the user edits a value. It has its own directory, where editors leave their backup copies,
+ * and no other user can read it.
+ */
 final class Draft {
     private static final int MAX_NAME = 100;
 
@@ -18,7 +21,7 @@ final class Draft {
         this.file = file;
     }
 
-    /** Writes one. Its name ends like the key, by which editors know the format. */
+    /** Creates the file. Its name ends like the key, so that editors recognize the format. */
     static Draft of(String key, byte[] value) throws IOException {
         String temporary = System.getenv("TMPDIR");
         Path parent =

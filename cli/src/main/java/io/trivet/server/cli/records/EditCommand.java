@@ -87,7 +87,7 @@ final class EditCommand extends RecordCommand {
                 .orElse("vi");
     }
 
-    /** Most editors end the last line, also where the value does not. */
+    /** Removes the final newline that most editors add, if the original value had none. */
     private static byte[] withoutNewLineOfEditor(byte[] after, byte[] before) {
         return endsLine(after) && !endsLine(before) ? Arrays.copyOf(after, after.length - 1) : after;
     }

@@ -9,7 +9,7 @@ import io.trivet.server.http.message.RecordJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** Records as the HTTP API writes them. */
+/** Converts records to and from the JSON of the HTTP API. */
 public final class KeyValueJson {
     private KeyValueJson() {}
 
@@ -33,12 +33,12 @@ public final class KeyValueJson {
         return json;
     }
 
-    /** A key, whether it stands as text or in base64; empty when it is missing. */
+    /** Reads a key that is given as text or in base64; empty if it is missing. */
     static String text(JsonNode json, String name) {
         return Keys.of(bytes(json, name));
     }
 
-    /** The same of a value. */
+    /** Reads a value that is given as text or in base64; empty if it is missing. */
     static byte[] bytes(JsonNode json, String name) {
         return json.path(name).isTextual()
                 ? json.path(name).asText().getBytes(StandardCharsets.UTF_8)

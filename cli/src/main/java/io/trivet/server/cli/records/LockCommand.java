@@ -36,10 +36,16 @@ final class LockCommand extends RecordCommand {
     private static final int CANNOT_RUN = 126;
     private static final int NOT_FOUND = 127;
 
-    /** A lock counts as lost when a tenth of its ttl is left. So half of that is for the command to end, and half for who ends it. */
+    /**
+     * The TTL is divided by this to get the command's grace period. A lock counts as lost when a tenth of its TTL is
+     * left. Half of that is for the command to exit, and half for killing it.
+     */
     private static final int GRACE = 20;
 
-    /** How long processes that the command has left may take to end before a person is told what is waited for. */
+    /**
+     * How long the command's remaining child processes may run before the user is warned that the lock is kept for
+     * them.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     @Parameters(index = "0", paramLabel = "NAME", description = "the key of the lock, such as jobs/nightly")
@@ -106,7 +112,7 @@ final class LockCommand extends RecordCommand {
             return client.get(name)
                     .map(record -> ", by " + terminal.shortLine(record.value()))
                     .orElse("");
-        } catch (TrivetException e) { // such as for who may lock, and not read
+        } catch (TrivetException e) { // as when the token may lock but not read
             return "";
         }
     }

@@ -12,18 +12,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A program of the user's that runs in place of this one: on the same terminal, in the same environment, and with the signals that come. */
+/**
+ * A user's program that runs in the foreground for this process: it has the same terminal and environment, and signals
+ * are forwarded to it.
+ */
 final class Program implements AutoCloseable {
-    /** These ask to end, so that all which the program has started gets them. The others are for itself. */
+    /** Termination signals, which go to the program and all its descendants. Other signals go only to the program. */
     private static final Set<String> ENDING = Set.of("HUP", "INT", "QUIT", "TERM");
 
-    /** A terminal sends these to all that run in its foreground. */
+    /** The signals that a terminal itself sends to all processes in its foreground. */
     private static final Set<String> OF_TERMINAL = Set.of("INT", "QUIT", "WINCH");
 
-    /** A JVM keeps SIGQUIT for itself: {@code bin/trivet} sends another in its place. */
+    /** The JVM reserves SIGQUIT, so {@code bin/trivet} sends this signal in its place. */
     private static final String FOR_QUIT = "VTALRM";
 
-    /** A JVM also blocks SIGQUIT, and what it starts would inherit that. GNU's env takes it back, from version 8.31 on. */
+    /** The JVM blocks SIGQUIT, and a child process would inherit that. GNU env undoes it, from version 8.31 on. */
     private static final List<String> UNBLOCKING = List.of("env", "--default-signal=QUIT");
 
     private static final List<String> FORWARDED =
@@ -40,9 +43,9 @@ final class Program implements AutoCloseable {
     }
 
     /**
-     * Starts it. Until it is closed, signals go to it instead of ending this process.
+     * Starts a program. Until it is closed, signals are forwarded to it instead of terminating this process.
      *
-     * @param environment what to add
+     * @param environment the variables to add
      * @throws IOException when it cannot be started
      */
     static Program start(List<String> command, Map<String, String> environment) throws IOException {
@@ -78,8 +81,8 @@ final class Program implements AutoCloseable {
         } catch (IOException e) { // there is no env
             return command;
         }
-        // env takes such a first word for a variable or an option. Only then the shell, which may drop variables such
-        // as a.b.
+        // env would read such a first word as a variable or an option. The shell is used only then, because it may drop
+        // variables such as a.b.
         boolean needsShell = command.get(0).contains("=") || command.get(0).startsWith("-");
         return concat(UNBLOCKING, needsShell ? concat(List.of("sh", "-c", "exec \"$@\"", "sh"), command) : command);
     }
@@ -88,7 +91,10 @@ final class Program implements AutoCloseable {
         return Stream.concat(first.stream(), second.stream()).toList();
     }
 
-    /** {@code bin/trivet} may have chosen another locale for Java, and tells what the user had. */
+    /**
+     * Restores the user's locale. {@code bin/trivet} may have set another for Java, and passes the original in
+     * properties.
+     */
     private static void restore(Map<String, String> environment) {
         for (String variable : List.of("LC_ALL", "LANGUAGE")) {
             String value = System.getProperty("trivet." + variable.toLowerCase(Locale.ROOT));
@@ -100,7 +106,7 @@ final class Program implements AutoCloseable {
         }
     }
 
-    /** Java itself can send no more than SIGTERM and SIGKILL. */
+    /** Forwards a signal with {@code kill}, because Java itself can send only SIGTERM and SIGKILL. */
     private void forward(String signal) {
         if (OF_TERMINAL.contains(signal) && isInForeground()) {
             return;
@@ -115,7 +121,7 @@ final class Program implements AutoCloseable {
         }
         try {
             new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pids)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD) // one may have ended meanwhile
+                    .redirectError(ProcessBuilder.Redirect.DISCARD) // one may have exited meanwhile
                     .start();
         } catch (IOException e) {
             receivers.forEach(ProcessHandle::destroy);
@@ -124,22 +130,22 @@ final class Program implements AutoCloseable {
 
     private static boolean isInForeground() {
         String group = StartedProcesses.stat("self", 2);
-        return group.isEmpty() // this is no Linux
+        return group.isEmpty() // not Linux
                 ? Boolean.getBoolean("trivet.terminal")
                 : group.equals(StartedProcesses.stat("self", 5));
     }
 
-    /** Waits for the program itself, and returns its exit code; 128 and the number of the signal that has ended it. */
+    /** Waits for the program itself, and returns its exit code, or 128 plus the number of the signal that killed it. */
     int waitFor() throws InterruptedException {
         return process.waitFor();
     }
 
-    /** Waits until everything that it has started has ended too. False when that takes longer. */
+    /** Waits until the program and all its descendants have exited. Returns false on timeout. */
     boolean awaitAll(Duration limit) throws InterruptedException {
         return all.awaitEnd(limit);
     }
 
-    /** Asks it and everything that it has started to end, and kills what has not after this time. */
+    /** Sends SIGTERM to the program and all its descendants, and kills those that remain after the grace period. */
     void end(Duration grace) throws InterruptedException {
         all.running().forEach(ProcessHandle::destroy);
         if (all.awaitEnd(grace)) {

@@ -25,12 +25,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What the commands for records have in common. */
+/** The base of the commands for records. */
 public abstract class RecordCommand extends BaseCommand implements Callable<Integer> {
-    /** The content type of text, unless it is known better. */
+    /** The default content type for text. */
     public static final String TEXT_TYPE = "text/plain; charset=utf-8";
 
-    /** No node accepts more, whatever its configuration. */
+    /** No node accepts a larger value, whatever its configuration. */
     private static final int MAX_INPUT_BYTES = 16 << 20;
 
     protected final Terminal terminal;
@@ -82,7 +82,10 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
         }
     }
 
-    /** A closed pipe ends the command at any write. So a result other than OK must be recorded here before it is printed. */
+    /**
+     * Records the result. A closed pipe aborts the command at any write, so a result other than OK must be recorded
+     * here before it is printed.
+     */
     protected final ExitCode decide(ExitCode code) {
         result = code;
         return code;
@@ -98,7 +101,7 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
         return true;
     }
 
-    /** What the process ends with. */
+    /** The process's exit code for a result. */
     int number(ExitCode code) {
         return code.code();
     }
@@ -111,11 +114,11 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
     @Override
     protected final void warn(String message) {
         PrintWriter err = err();
-        err.println("trivet: " + Text.visible(message, "\n\t")); // which may quote a file
+        err.println("trivet: " + Text.visible(message, "\n\t")); // it may quote a file
         err.flush();
     }
 
-    /** What an argument stands for: itself, or standard input for -, or a file for @FILE. */
+    /** The bytes for an argument: standard input for -, a file's content for @FILE, or else the argument itself. */
     final byte[] input(String argument) {
         if (argument.equals("-")) {
             try {

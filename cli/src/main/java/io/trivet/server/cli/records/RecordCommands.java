@@ -6,7 +6,7 @@ import java.util.List;
 public final class RecordCommands {
     private RecordCommands() {}
 
-    /** To add to the command line, in this order. */
+    /** Creates the commands, in the order in which they are added to the command line. */
     public static List<Object> of(Terminal terminal) {
         return List.of(
                 new GetCommand(terminal),

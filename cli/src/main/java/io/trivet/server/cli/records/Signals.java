@@ -8,20 +8,21 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Does something else than to end this process when a signal comes, until it is closed. Java's only way to this is {@code sun.misc.Signal}
- * in its module jdk.unsupported. It is called by reflection, as javac has a warning for it that cannot be turned off.
+ * Handles signals instead of letting them terminate this process, until it is closed. Java's only API for this is
+ * {@code sun.misc.Signal} in the module jdk.unsupported. It is called by reflection, because javac's warning about it
+ * cannot be suppressed.
  */
 final class Signals implements AutoCloseable {
-    /** By signal. */
+    /** The previous handlers, by signal. */
     private final Map<Object, Object> handlersBefore = new LinkedHashMap<>();
 
     private Signals() {}
 
     /**
-     * Waits for signals. Those that this process was started to ignore, as by nohup, stay ignored.
+     * Installs handlers. Signals that were ignored when this process started, as under nohup, stay ignored.
      *
-     * @param names such as TERM
-     * @param action gets the name, in a thread of its own
+     * @param names signal names, such as TERM
+     * @param action receives the signal's name, on a separate thread
      */
     static Signals handle(List<String> names, Consumer<String> action) {
         Signals signals = new Signals();
@@ -48,7 +49,7 @@ final class Signals implements AutoCloseable {
         }
     }
 
-    /** Returns the handler before it. */
+    /** Installs a handler, and returns the previous one. */
     private static Object set(Object signal, Object handler) throws ReflectiveOperationException {
         return signal.getClass()
                 .getMethod("handle", signal.getClass(), Class.forName("sun.misc.SignalHandler"))

@@ -13,8 +13,9 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program and all processes that it has started, however deep. Linux also shows those whose parents have ended: they have a mark in their
- * environment. What has begun a session of its own, as daemons do, does not belong to it any more once its parent has ended. Thread-safe.
+ * A program and all its descendants. On Linux this includes orphans, which are recognized by a marker in their
+ * environment. A process that has started its own session, as daemons do, no longer counts once its parent has exited.
+ * Thread-safe.
  */
 final class StartedProcesses {
     private static final String VARIABLE = "TRIVET_JOB";
@@ -24,23 +25,25 @@ final class StartedProcesses {
 
     private final String mark;
 
-    /** Parents before their children, so that none of them starts another when its child gets a signal. */
+    /**
+     * The known processes, parents before children, so that no parent starts a new child when its child gets a signal.
+     */
     private final Set<ProcessHandle> known = new LinkedHashSet<>();
 
-    /** @param mark what {@link #mark} has returned for its environment */
+    /** @param mark what {@link #mark} returned for the program's environment */
     StartedProcesses(ProcessHandle program, String mark) {
         this.mark = mark;
         known.add(program);
     }
 
-    /** Marks the environment in which a program is to be started. */
+    /** Adds the marker to the environment of a program that is about to start, and returns it. */
     static String mark(Map<String, String> environment) {
         String id = System.getProperty("trivet.job", UUID.randomUUID().toString());
         environment.put(VARIABLE, id);
         return VARIABLE + "=" + id;
     }
 
-    /** Those that run at this moment. */
+    /** The processes that are currently running. */
     synchronized Set<ProcessHandle> running() {
         String session = session("self");
         if (!session.isEmpty()) {
@@ -55,7 +58,7 @@ final class StartedProcesses {
         return new LinkedHashSet<>(known);
     }
 
-    /** Waits until none runs. False when that takes longer. */
+    /** Waits until all processes have exited. Returns false on timeout. */
     boolean awaitEnd(Duration limit) throws InterruptedException {
         long start = System.nanoTime();
         long pause = FIRST_PAUSE_MILLIS;
@@ -74,7 +77,9 @@ final class StartedProcesses {
         return read(String.valueOf(process.pid()), "environ").contains(mark);
     }
 
-    /** A process that has ended stays visible until its parent asks for its exit code, and some never do. */
+    /**
+     * Excludes zombies: a process that has exited stays visible until its parent reaps it, and some parents never do.
+     */
     private static boolean isRunning(ProcessHandle process) {
         return process.isAlive() && !stat(String.valueOf(process.pid()), 0).equals("Z");
     }
@@ -84,8 +89,8 @@ final class StartedProcesses {
     }
 
     /**
-     * A field after the name: state, parent, group, session, terminal, and the group in the terminal's foreground. Empty when there is no
-     * such process, or this is no Linux.
+     * A field of {@code /proc/PID/stat}, counted after the name: state, parent, group, session, terminal, and the
+     * terminal's foreground group. Empty if there is no such process, or this is not Linux.
      */
     static String stat(String process, int field) {
         String all = read(process, "stat");
@@ -95,7 +100,7 @@ final class StartedProcesses {
     private static String read(String process, String file) {
         try {
             return Files.readString(PROC.resolve(process).resolve(file), StandardCharsets.ISO_8859_1);
-        } catch (IOException e) { // it has ended, or is another user's
+        } catch (IOException e) { // it has exited, or is another user's
             return "";
         }
     }

@@ -15,12 +15,15 @@ import java.nio.charset.StandardCharsets;
  * The standard streams of a command.
  *
  * @param out buffered; must be flushed to be seen
- * @param isInteractive whether a person looks at what is written, and not a program
+ * @param isInteractive whether the output goes to a terminal, and not to a program or file
  */
 public record Terminal(InputStream in, OutputStream out, boolean isInteractive) {
     private static final int MAX_WIDTH = 100;
 
-    /** Those of this process. {@code bin/trivet} knows whether there is a terminal, as Java cannot tell for one stream alone. */
+    /**
+     * The streams of this process. {@code bin/trivet} reports whether there is a terminal, because Java cannot detect
+     * that for a single stream.
+     */
     public static Terminal ofProcess() {
         return new Terminal(
                 System.in,
@@ -33,12 +36,12 @@ public record Terminal(InputStream in, OutputStream out, boolean isInteractive) 
         out.write('\n');
     }
 
-    /** Writes a line of JSON: to a program as it is, to a person such that it does nothing to the terminal. */
+    /** Writes a line of JSON. Control characters are escaped on a terminal; other output is unchanged. */
     public void printJson(Object json) throws IOException {
         println(isInteractive ? Text.json(json.toString()) : json.toString());
     }
 
-    /** Writes a value: to a program as it is, to a person such that it does nothing to the terminal. */
+    /** Writes a value. Control characters are escaped on a terminal; other output gets the raw bytes. */
     void writeValue(byte[] value) throws IOException {
         if (!isInteractive) {
             out.write(value);
@@ -51,7 +54,7 @@ public record Terminal(InputStream in, OutputStream out, boolean isInteractive) 
         }
     }
 
-    /** A value as a part of a line; for a person a long one is cut off. */
+    /** Formats a value as part of a line. On a terminal, a long one is truncated. */
     String shortLine(byte[] value) {
         String text = Text.line(Keys.of(value));
         return isInteractive && text.length() > MAX_WIDTH

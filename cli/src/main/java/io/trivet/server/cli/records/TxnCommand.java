@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code trivet txn}. The cluster alone looks at the JSON, so that what is wrong with it is said in one way. */
+/** {@code trivet txn}. Only the cluster validates the JSON, so that errors are always reported in the same way. */
 @Command(
         name = "txn",
         description = {
@@ -37,7 +37,7 @@ final class TxnCommand extends RecordCommand {
         byte[] request = input(transaction);
         String answer = client.transact(request);
         ObjectMapper mapper =
-                new ObjectMapper(); // not a constant: all commands are made, to find the one that is meant
+                new ObjectMapper(); // not a constant: every run instantiates all commands
         JsonNode json = mapper.readTree(answer);
         boolean hasSucceeded = json.path("succeeded").asBoolean();
         ExitCode code = decide(hasSucceeded ? ExitCode.OK : ExitCode.NEGATIVE);

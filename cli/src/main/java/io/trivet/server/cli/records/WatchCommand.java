@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code trivet watch}. The client calls {@link #tell} in one thread at a time. */
+/** {@code trivet watch}. The client calls {@link #tell} on one thread at a time. */
 @Command(
         name = "watch",
         description = {
@@ -68,7 +68,7 @@ final class WatchCommand extends RecordCommand {
 
     private static final long OLDEST = 0;
 
-    /** A revision, or the oldest that is known. */
+    /** Parses a revision, or the word {@code oldest}. */
     private static final class FirstRevision implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
@@ -194,7 +194,10 @@ final class WatchCommand extends RecordCommand {
         return current == null ? start : start + "\t" + terminal.shortLine(current.value());
     }
 
-    /** The cluster remembers when a record was written, and not when it was deleted: that is now, unless it was in the past. */
+    /**
+     * The time of a change. The cluster records when a record was written, but not when it was deleted. So a deletion
+     * shows the current time, or none if the watch began in the past.
+     */
     private String time(@Nullable KeyValue current) {
         Instant time = current != null ? current.modified() : from == null ? Instant.now() : null;
         return time == null ? "-" : time.truncatedTo(ChronoUnit.MILLIS).toString();

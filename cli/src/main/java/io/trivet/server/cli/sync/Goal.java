@@ -7,20 +7,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a cluster is to become.
+ * The desired membership of a cluster.
  *
  * @param voters the members in the configuration
  * @param previous the members in the configuration that it replaces; empty if that is unknown
  */
 record Goal(String clusterId, List<Member> voters, List<Member> previous, Scope scope) {
 
-    /** Which changes may lead there. */
+    /** Which kinds of changes are allowed. */
     enum Scope {
         /** Every change. */
         ALL,
         /** Members are only added as observers and demoted, so that their nodes can then start and stop. */
         PREPARATION,
-        /** All members stay, and only their votes move. */
+        /** No member is added or removed; only the set of voters changes. */
         VOTES
     }
 
@@ -32,7 +32,9 @@ record Goal(String clusterId, List<Member> voters, List<Member> previous, Scope 
         return voters.stream().filter(voter -> voter.id().equals(id)).findAny();
     }
 
-    /** Whether both configurations list the same members. A preparation changes no address for clients, so it ignores these. */
+    /**
+     * Whether both configurations list the same members. A preparation changes no HTTP addresses, so it ignores them.
+     */
     boolean isUnchanged() {
         return isPreparation()
                 ? identities(voters).equals(identities(previous))
@@ -44,14 +46,18 @@ record Goal(String clusterId, List<Member> voters, List<Member> previous, Scope 
     }
 
     /**
-     * Whether an unlisted observer is to be removed. The cluster does not record whether a preparation has made it one, or an operator,
-     * whose observers no configuration has to list. So it stays, unless the previous configuration has it or it is a surplus pod.
+     * Whether an unlisted observer is to be removed. The cluster does not record whether it became an observer through
+     * a preparation or through an operator, whose observers need not be in any configuration. So it stays, unless the
+     * previous configuration has it or it is a surplus pod.
      */
     boolean drops(String id, String raft) {
         return identities(previous).contains(id + "=" + raft) || isPod(id, raft);
     }
 
-    /** The pods of a StatefulSet are {@code NAME-N} at {@code NAME-N.SERVICE}, and the last to go is {@code NAME-0}. */
+    /**
+     * Whether a member is a pod of the voters' StatefulSet. Its pods are {@code NAME-N} at {@code NAME-N.SERVICE}, and
+     * the last to be removed is {@code NAME-0}.
+     */
     private boolean isPod(String id, String raft) {
         String first = id.replaceFirst("-[0-9]+$", "-0");
         return raft.startsWith(id + ".")

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Finds the leader and talks to it, because a follower's list of members may be out of date. One thread. */
+/** Finds the leader and talks to it, because a follower's list of members may be out of date. Not thread-safe. */
 final class LeaderClient implements MemberSync.Nodes, AutoCloseable {
     private static final Duration SEARCH = Duration.ofSeconds(10);
 
@@ -26,7 +26,9 @@ final class LeaderClient implements MemberSync.Nodes, AutoCloseable {
         this.anyNode = endpoints.connect(SEARCH);
     }
 
-    /** The leader's own status, or any status of another cluster. Empty while no leader is known. */
+    /**
+     * The leader's own status, or that of any node if it belongs to another cluster. Empty while no leader is known.
+     */
     @Override
     public Optional<ClusterStatus> status() {
         ClusterStatus hint = anyNode.status();
@@ -44,7 +46,7 @@ final class LeaderClient implements MemberSync.Nodes, AutoCloseable {
                 .filter(own -> Objects.equals(own.leader(), hint.leader()));
     }
 
-    /** A client that sends each request once. */
+    /** Returns a client for one node, without retries. */
     @Override
     public TrivetClient at(URI node) {
         return nodes.computeIfAbsent(node, endpoints::connectTo);

@@ -20,19 +20,22 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Takes the steps of a {@link SyncPlan}. It plans anew before each one, so an unknown outcome needs no care. One thread, once. */
+/**
+ * Executes the steps of a {@link SyncPlan}. It plans again before each step, so an unknown outcome needs no special
+ * handling. Single use, not thread-safe.
+ */
 final class MemberSync {
-    /** The nodes that are asked. */
+    /** Access to the cluster's nodes. */
     interface Nodes {
 
-        /** Empty while no leader is known. */
+        /** The cluster's status; empty while no leader is known. */
         Optional<ClusterStatus> status();
 
-        /** A client for the changes that follow from the status of a node. */
+        /** A client for the changes that were planned from this node's status. */
         TrivetClient at(URI node);
     }
 
-    /** Tells the operator what happens, in the words of one command. */
+    /** Reports progress to the operator, in the wording of one command. */
     interface Report {
 
         /** Called once for each step. */
@@ -43,14 +46,14 @@ final class MemberSync {
 
         default void waits(String reason) {}
 
-        /** @param mayPass whether it is worth running the command again */
+        /** @param mayPass whether the cause may be transient, so that it is worth running the command again */
         ClusterException stopped(String reason, boolean mayPass);
     }
 
     /**
-     * When a command gives up.
+     * The limits at which a command gives up.
      *
-     * @param isExtended whether the time begins again after each progress
+     * @param isExtended whether the timeout restarts whenever there is progress
      */
     record Limit(Duration time, boolean isExtended, int failedTransfers) {
 
@@ -62,16 +65,16 @@ final class MemberSync {
         }
     }
 
-    /** Each status makes a node probe all members. */
+    /** The pause between polls. Each status request makes a node probe all members. */
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    /** Writes may wait during each transfer of leadership that fails. */
+    /** The pause after a failed leadership transfer, because writes may stall during each attempt. */
     private static final Duration PAUSE_AFTER_TRANSFER = Duration.ofSeconds(3);
 
-    /** The statuses after which it is worth asking again; 0 is no response. */
+    /** The HTTP statuses that are worth a retry; 0 means no response. */
     private static final Set<Integer> TRANSIENT = Set.of(0, 429, 502, 503, 504);
 
-    /** The refusals that end by themselves, or after which the next status leads to another step. */
+    /** The error codes that clear by themselves, or after which the next status leads to a different step. */
     private static final Set<String> TRANSIENT_CODES =
             Set.of("change_under_way", "quorum_at_risk", "member_exists", "unknown_member");
 
@@ -82,12 +85,18 @@ final class MemberSync {
     private final Set<Step> begun = new HashSet<>();
     private final Set<Step> taken = new HashSet<>();
 
-    /** The highest figures of the members that catch up. One that starts over and over makes no progress. */
+    /**
+     * The highest progress seen for each member that is catching up, so that one that keeps restarting does not count
+     * as making progress.
+     */
     private final Map<String, Long> loaded = new HashMap<>();
 
     private final Map<String, Long> applied = new HashMap<>();
 
-    /** The reasons for waiting since the last step began. Nodes are asked in turn, so their reasons alternate. */
+    /**
+     * The reasons for waiting that were shown since the last step began. Nodes are tried in turn, so their reasons
+     * alternate.
+     */
     private final Set<String> shown = new HashSet<>();
 
     private Patience patience;
@@ -121,7 +130,7 @@ final class MemberSync {
         }
     }
 
-    /** Returns the last plan, which has no steps. */
+    /** Executes all steps, and returns the final plan, which has none left. */
     SyncPlan run() throws ClusterException, InterruptedException {
         boolean isSettled = false;
         while (true) {
@@ -149,8 +158,9 @@ final class MemberSync {
     }
 
     /**
-     * No status shows that a member is still losing its vote, and stopping its node then could cost the quorum. Promoting the leader changes
-     * nothing, but is refused meanwhile, and also until a new leader has applied all earlier changes.
+     * Fails while a membership change is still in progress. No status shows that a member is still losing its vote, and
+     * stopping its node then could cost the quorum. Promoting the leader is a no-op, but it is refused during such a
+     * change, and until a new leader has applied all earlier changes.
      */
     private void requireSettled(ClusterStatus status) {
         if (status.level() >= Level.THIRD_RELEASE) {

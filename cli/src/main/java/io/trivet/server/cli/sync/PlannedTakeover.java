@@ -16,10 +16,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** {@code trivet takeover --planned}: a {@link MemberSync} that makes some members the voters, and all others observers. One thread, once. */
+/**
+ * {@code trivet takeover --planned}: a {@link MemberSync} that makes some members the voters, and all others observers.
+ * Single use, not thread-safe.
+ */
 public final class PlannedTakeover {
 
-    /** A member of a busy cluster may miss one probe, and another command may just move the leadership. */
+    /**
+     * How long to retry the first check. A member of a busy cluster may miss one probe, and another command may be
+     * transferring leadership.
+     */
     private static final Duration CHECK = Duration.ofSeconds(2);
 
     private static final MemberSync.Limit WITHOUT_PROGRESS = new MemberSync.Limit(Duration.ofSeconds(60), true, 5);
@@ -42,7 +48,10 @@ public final class PlannedTakeover {
                 + String.join(", ", wanted) + ", and " + last.status().leader() + " leads");
     }
 
-    /** Refuses before the first change if the last could not be made now. Without the permission, the cluster refuses the first. */
+    /**
+     * Returns the first plan. Refuses before the first change if the last could not be made now. If the permission is
+     * missing, the cluster refuses the first change.
+     */
     private SyncPlan checked() throws ClusterException, InterruptedException {
         Patience patience = new Patience(CHECK);
         while (true) {
@@ -72,7 +81,7 @@ public final class PlannedTakeover {
         return new Goal(status.clusterId(), voters, List.of(), Goal.Scope.VOTES);
     }
 
-    /** Uses only the operator's endpoints, as the members' own addresses may be out of reach. */
+    /** Uses only the operator's endpoints, as the members' own addresses may be unreachable. */
     private record AnyNode(TrivetClient client) implements MemberSync.Nodes {
 
         @Override

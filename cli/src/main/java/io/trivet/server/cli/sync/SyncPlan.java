@@ -21,16 +21,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The way from one status of a cluster to a goal. It follows from that status alone, so a command can continue or reverse what another has
- * begun. Pure functions.
+ * The steps from a cluster's status to a goal. They follow from that status alone, so a command can continue or reverse
+ * what another has begun. Pure functions.
  *
  * <ol>
  *   <li>Surplus voters that are down or still joining leave. The former only enlarge the quorum, and the latter block all other changes.
  *   <li>New members are added as observers, which count for no quorum even if they never start.
  *   <li>They are promoted once all of them have caught up.
- *   <li>The other surplus voters leave while all voters that stay are fit. A leader hands over first.
+ *   <li>The other surplus voters leave while all remaining voters are healthy. A leader transfers leadership first.
  *   <li>Surplus observers are removed.
- *   <li>Members get their listed addresses for clients.
+ *   <li>Members get their listed HTTP addresses.
  * </ol>
  *
  * <p>With a narrower {@link Scope}, voters leave by becoming observers, and steps 5 and 6 are omitted. A preparation also omits step 3.
@@ -71,7 +71,7 @@ record SyncPlan(Goal goal, ClusterStatus status) {
         return Optional.empty();
     }
 
-    /** All that remains, in its order. */
+    /** The remaining steps, in order. */
     List<Step> steps() {
         List<Step> steps = new ArrayList<>();
         List<Member> idle = idle();
@@ -108,20 +108,26 @@ record SyncPlan(Goal goal, ClusterStatus status) {
         return steps;
     }
 
-    /** The listed members that have another address for clients. */
+    /** The listed members whose HTTP address differs from the configured one. */
     List<Member> outdated() {
         return members(member -> goal.voter(member.id())
                 .filter(listed -> !listed.http().toString().equals(member.http()))
                 .isPresent());
     }
 
-    /** Whether these addresses can be changed. The level follows a moment after the last member's upgrade. */
+    /**
+     * Whether all members support changing HTTP addresses. The cluster's level rises a moment after the last member's
+     * upgrade.
+     */
     boolean isUpgraded() {
         return status.level() >= Level.NINTH_RELEASE
                 || members(member -> member.level() < Level.NINTH_RELEASE).isEmpty();
     }
 
-    /** The surplus voters that leave first: those that are joining, and then those that are down. An observer's place may be needed. */
+    /**
+     * The surplus voters that leave first: those that are joining, and then those that are down. If they are demoted,
+     * only as many as the limit on observers allows.
+     */
     private List<Member> idle() {
         int room = goal.scope() == Scope.ALL
                 ? Integer.MAX_VALUE
@@ -213,12 +219,12 @@ record SyncPlan(Goal goal, ClusterStatus status) {
         return member.observer() || isActive(member) ? Optional.empty() : Optional.of("has no vote yet");
     }
 
-    /** The listed members that have not caught up. */
+    /** The listed members that have not caught up yet. */
     List<Member> catchingUp() {
         return members(member -> isListed(member) && !MemberProgress.hasCaughtUp(member));
     }
 
-    /** The observers that the goal does not concern. */
+    /** The unlisted observers that stay. */
     List<Member> otherObservers() {
         return members(member -> isUnlistedObserver(member) && !goal.drops(member.id(), member.raft()));
     }

@@ -14,8 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Begins each line for systemd's journal with its priority, as sd-daemon(3) describes. Logback writes an event in one call, and the first
- * level that it names holds for all its lines. So this works with an operator's own pattern too, and no text in a message sets a priority.
+ * Prefixes each line for systemd's journal with its priority, as sd-daemon(3) describes. Logback writes an event in one
+ * call, and the first level that it names applies to all its lines. So this works with an operator's own pattern too,
+ * and no text in a message sets a priority.
  */
 public final class Journal extends FilterOutputStream {
     private static final String ERROR = "<3>";
@@ -29,7 +30,7 @@ public final class Journal extends FilterOutputStream {
         super(out);
     }
 
-    /** Replaces this process's standard output and standard error, where they are the journal. */
+    /** Wraps this process's standard output and standard error, if they go to the journal. */
     public static void install() {
         if (is(1)) {
             System.setOut(new PrintStream(new Journal(System.out), false, Charset.defaultCharset()));
@@ -39,12 +40,15 @@ public final class Journal extends FilterOutputStream {
         }
     }
 
-    /** Returns a command's error message as standard error needs it. */
+    /** Prefixes a command's error message with the error priority, if standard error goes to the journal. */
     public static String error(String message) {
         return is(2) ? ERROR + message.replace("\n", "\n" + ERROR) : message;
     }
 
-    /** Processes inherit the variable, also if their output is redirected. */
+    /**
+     * Whether a descriptor goes to the journal. The variable alone is no proof: processes inherit it even if their
+     * output is redirected.
+     */
     private static boolean is(int descriptor) {
         String stream = System.getenv("JOURNAL_STREAM");
         if (stream == null) {
@@ -63,7 +67,10 @@ public final class Journal extends FilterOutputStream {
         write(new byte[] {(byte) b}, 0, 1);
     }
 
-    /** Text without a level is no log event, but something unexpected, such as a stack trace. */
+    /**
+     * Text without a level gets the error priority: it is not a log event but something unexpected, such as a stack
+     * trace.
+     */
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
         Matcher level = LEVEL.matcher(new String(bytes, offset, length, StandardCharsets.ISO_8859_1));

@@ -14,18 +14,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a frozen node from a slow one. A node is frozen while an I/O thread is blocked or loops endlessly, or while a deadlock keeps it from
- * being ready. No wall-clock time counts: a thread that is short of CPU lives if it gets any. Used by one thread.
+ * Distinguishes a frozen node from a slow one. A node is frozen while an I/O thread is blocked or loops endlessly, or
+ * while a deadlock keeps it from being ready. Wall-clock time is ignored: a thread that is starved of CPU counts as
+ * alive as long as it gets any. Not thread-safe.
  */
 final class Liveness {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    /** CPU time. An I/O thread that takes more to get to its next task is in an endless loop. */
+    /** An I/O thread that uses more CPU time than this to reach its next task is in an endless loop. */
     private static final Duration LONGEST_TURN = Duration.ofSeconds(30);
 
-    /** @param threads the IDs of those that are stuck */
+    /** @param threads the IDs of the stuck threads */
     record Freeze(String cause, List<Long> threads) {
-        /** Begins with a line break. */
+        /** The stack traces of the stuck threads, beginning with a line break. */
         String stacks() {
             return threads.stream()
                     .filter(id -> id > 0)
@@ -77,7 +78,7 @@ final class Liveness {
         private final Executor executor;
         private final AtomicBoolean hasRun = new AtomicBoolean(true);
 
-        /** Negative until the first task has run. */
+        /** The thread's ID; negative until the first task has run. */
         private volatile long id = -1;
 
         private boolean hasProgressed;

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd, once a second, whether the node's start has ended, what {@code /readyz} says, and that the node is not frozen. Each
- * message has the whole state, so one may be lost. Thread-safe.
+ * Notifies systemd, once a second, whether the node's startup has completed, what {@code /readyz} says, and that the
+ * node is not frozen. Each message has the whole state, so losing one is harmless. Thread-safe.
  */
 public final class Notifier implements Supervisor {
     private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
@@ -25,10 +25,13 @@ public final class Notifier implements Supervisor {
     /** A message has at most 4,096 bytes. */
     private static final int MAX_STATUS_CHARS = 1000;
 
-    /** A start that reads much data ends for systemd after so many intervals, because the node listens. */
+    /**
+     * After this many intervals, startup is reported as complete even if it is still reading much data, because the
+     * node is already listening.
+     */
     static final int LONGEST_START = 30;
 
-    /** After so many intervals without a sign of life, the status and the log say why. */
+    /** After this many intervals without a sign of life, the status and the log report the cause. */
     static final int LONGEST_SILENCE = 30;
 
     private record Followed(Supplier<Health> readiness, Liveness liveness) {}
@@ -38,7 +41,7 @@ public final class Notifier implements Supervisor {
     private volatile boolean isUp;
     private boolean hasExited;
 
-    // of the timer's thread
+    // used only by the timer thread
     private int listened;
     private int silent;
 
@@ -71,7 +74,7 @@ public final class Notifier implements Supervisor {
         }
     }
 
-    /** Called by one thread. */
+    /** Sends the current state. Must always be called by the same thread. */
     void report() {
         Followed followed = node;
         if (followed == null) {

@@ -47,7 +47,7 @@ final class NotifySocket implements Consumer<String> {
         address = address(name);
     }
 
-    /** A {@code struct sockaddr_un}. */
+    /** Encodes a name as a {@code struct sockaddr_un}. */
     static byte[] address(String name) {
         byte[] path = name.replaceFirst("^@", "\0").getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(Short.BYTES + path.length)

@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** The file systems as a service sees them: whether its sandbox lets it keep files in a directory, and whether that directory's disk is there. */
+/**
+ * The file systems as a service sees them: whether its sandbox lets it keep files in a directory, and whether that
+ * directory's disk is mounted.
+ */
 public final class ServiceMounts {
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
     private static final Pattern BLANKS = Pattern.compile("\\s+");
@@ -26,7 +29,7 @@ public final class ServiceMounts {
      * A line of proc_pid_mountinfo(5).
      *
      * @param root the directory of the file system that is mounted
-     * @param options of the file system, which name the subvolume of Btrfs
+     * @param options the file system's options, which name the subvolume on Btrfs
      * @param isMadeReadOnly whether this mount is read-only, and its file system is not
      */
     private record Mount(String device, Path root, Path point, String options, boolean isMadeReadOnly) {
@@ -94,7 +97,10 @@ public final class ServiceMounts {
         return file.toAbsolutePath().resolveSibling(".").normalize();
     }
 
-    /** Children inherit both variables. The first is set since systemd 248. */
+    /**
+     * Whether this process is a systemd service. Child processes inherit both variables. {@code SYSTEMD_EXEC_PID} is
+     * set since systemd 248.
+     */
     private static boolean isService() {
         String main = System.getenv("SYSTEMD_EXEC_PID");
         return main == null
@@ -133,7 +139,10 @@ public final class ServiceMounts {
         }
     }
 
-    /** The sandbox mounts each writable directory on itself, so a disk's mount point may be one without the disk. */
+    /**
+     * Whether a disk is mounted at a point. The sandbox bind-mounts each writable directory on itself, so a mount may
+     * exist there without the disk.
+     */
     private boolean isMounted(Path point) {
         Mount above = point.getParent() == null ? null : mountOf(point.getParent());
         return above == null
@@ -164,7 +173,7 @@ public final class ServiceMounts {
         return word.contains(" ") ? '"' + word + '"' : word;
     }
 
-    /** Of several mounts at one point, the last is on top. */
+    /** The mount that contains a path. If several are at one point, the last is on top. */
     private @Nullable Mount mountOf(Path path) {
         Mount found = null;
         for (Mount mount : mounts) {

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The two questions before a takeover. Each is a whole line, so that it also reads well when the answers come from a pipe. */
+/**
+ * The two questions before a takeover. Each is a whole line, so that it also reads well when the input comes from a
+ * pipe.
+ */
 final class Confirmation {
     private final BufferedReader in;
     private final Consumer<String> out;
@@ -23,9 +26,9 @@ final class Confirmation {
     }
 
     /**
-     * Returns if the operator names exactly the lost members, and agrees.
+     * Returns only if the operator names exactly the lost members, and confirms.
      *
-     * @param named by the command line; null to ask for them
+     * @param named the lost members from the command line; null to prompt for them
      */
     void require(Takeover plan, @Nullable List<String> named) throws ClusterException {
         List<String> lost = named != null

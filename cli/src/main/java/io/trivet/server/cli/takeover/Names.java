@@ -10,7 +10,7 @@ final class Names {
 
     private Names() {}
 
-    /** The names between commas and blanks. */
+    /** Splits a text at commas and whitespace. */
     static List<String> parse(String text) {
         return SEPARATOR.splitAsStream(text).filter(name -> !name.isEmpty()).toList();
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Waits, after the decision, until the cluster of a takeover serves. */
+/** Waits, after a takeover is decided, until the new cluster serves requests. */
 final class NewCluster {
     private static final Duration SERVES = Duration.ofSeconds(60);
     private static final Duration ALL_VOTE = Duration.ofSeconds(3);
@@ -27,19 +27,19 @@ final class NewCluster {
     private final TrivetClient client;
     private final Takeover takeover;
 
-    /** The last status that had this takeover. */
+    /** The last status that showed this takeover. */
     private @Nullable ClusterStatus seen;
 
     private String trouble = "";
 
-    /** @param client of the node that was asked for the takeover */
+    /** @param client a client for the node that was asked for the takeover */
     NewCluster(Endpoints endpoints, TrivetClient client, Takeover takeover) {
         this.endpoints = endpoints;
         this.client = client;
         this.takeover = takeover;
     }
 
-    /** Returns the members once the cluster serves, and all of them vote or have had a moment for it. */
+    /** Returns the members once the cluster serves, and all of them vote or a short timeout has passed. */
     List<Member> await() throws ClusterException, InterruptedException {
         Patience patience = new Patience(SERVES);
         while (!serves(look())) {
@@ -56,7 +56,7 @@ final class NewCluster {
         return members();
     }
 
-    /** Null while the node restarts, or has not heard of the takeover. */
+    /** Fetches the status. Returns null while the node restarts, or does not know of the takeover yet. */
     private @Nullable ClusterStatus look() {
         try {
             ClusterStatus status = client.status();
@@ -73,7 +73,10 @@ final class NewCluster {
         return null;
     }
 
-    /** The asked node may be the one that loads its data. Then the leader tells. */
+    /**
+     * Whether the cluster is ready. The node that was asked may still be loading its data; then the leader's readiness
+     * counts.
+     */
     private boolean serves(@Nullable ClusterStatus status) {
         if (status == null || status.leader() == null) {
             return false;
@@ -94,7 +97,7 @@ final class NewCluster {
         return member.totalBytes() > 0;
     }
 
-    /** A node lists the lost members too, until it has applied the takeover. */
+    /** The members of the new cluster. A node lists the lost members too, until it has applied the takeover. */
     private List<Member> members() {
         return seen == null
                 ? List.of()

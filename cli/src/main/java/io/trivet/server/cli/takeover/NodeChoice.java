@@ -19,12 +19,15 @@ import java.util.function.Predicate;
 final class NodeChoice {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** How long a node that has refused waits for a better one. A status takes half a second while members are silent. */
+    /**
+     * After one node has refused, how long to wait for a status from another. A status takes half a second while
+     * members do not respond.
+     */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     private NodeChoice() {}
 
-    /** The first node that tells the state of its cluster, or else one that says why it does not. */
+    /** The first node that returns its cluster's status, or else one that returns an error. */
     static URI of(Endpoints endpoints) throws ClusterException, ConfigException, InterruptedException {
         List<URI> nodes = endpoints.all();
         if (nodes.size() == 1) {

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks one node for the plan and for the takeover. Repeats a call while the members settle or the node restarts. */
+/** Asks one node for the plan and for the takeover. Retries a call while the members settle or the node restarts. */
 final class TakeoverCalls {
     private static final Duration PATIENCE = Duration.ofSeconds(45);
     private static final String MAJORITY_ANSWERS = "majority_answers";
@@ -32,14 +32,14 @@ final class TakeoverCalls {
     private boolean hasWaited;
     private boolean mayBeDone;
 
-    /** @param client of that node alone, without repeats of its own */
+    /** @param client a client for that node alone, without retries of its own */
     TakeoverCalls(URI node, TrivetClient client, Consumer<String> out) {
         this.node = node;
         this.client = client;
         this.out = out;
     }
 
-    /** Asks once. Fails if a majority answers, and with nothing else. */
+    /** Sends one request, and fails only if a quorum responds. */
     void requireNoMajority() throws ClusterException {
         try {
             client.takeoverPlan();
@@ -51,9 +51,9 @@ final class TakeoverCalls {
     }
 
     /**
-     * What a takeover would do; or, with its id, the takeover that another operator has just made.
+     * Returns what a takeover would do. If another operator has just made one, returns that takeover, with its ID.
      *
-     * @param lost as the command line names them; null if it does not
+     * @param lost the lost members from the command line; null if it names none
      */
     Takeover plan(@Nullable List<String> lost) throws ClusterException, InterruptedException {
         Instant earliest = Instant.now().minus(PATIENCE);
@@ -70,7 +70,7 @@ final class TakeoverCalls {
         });
     }
 
-    /** Null if there was none, or if a member that it left out has been added again. */
+    /** The cluster's last takeover. Null if there was none, or if a member that it left out has been added again. */
     private @Nullable Takeover lastTakeover() {
         ClusterStatus status = client.status();
         Takeover last = status.takeover();

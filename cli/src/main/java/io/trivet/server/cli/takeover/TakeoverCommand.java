@@ -75,7 +75,10 @@ public final class TakeoverCommand extends ClusterCommand {
         }
     }
 
-    /** That a majority answers is the more useful sentence, so the cluster is asked first. */
+    /**
+     * Rejects {@code --yes} without {@code --lost}. The cluster is asked first, because the error that a quorum still
+     * responds is more useful.
+     */
     private void refuseWithoutNames() throws ClusterException, ConfigException, InterruptedException {
         ParameterException mistake = misuse("--yes needs --lost with the names of the lost members");
         URI node;

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** What the tools say about a takeover. */
+/** The texts that the tools print about a takeover. */
 public final class TakeoverText {
-    /** Fewer members do not survive the loss of one. */
+    /** A cluster with fewer members does not survive the loss of one. */
     private static final int ENOUGH_MEMBERS = 3;
 
     private TakeoverText() {}
@@ -40,7 +40,7 @@ public final class TakeoverText {
         return lines;
     }
 
-    /** The time shows whether an earlier command has made it. */
+    /** Includes the time, which shows whether an earlier command made the decision. */
     static String decided(Takeover takeover) {
         return "The takeover was decided" + at(takeover) + ".";
     }
@@ -57,7 +57,7 @@ public final class TakeoverText {
         return age.toHours() < 2 ? age.toMinutes() + " minutes" : age.toHours() + " hours";
     }
 
-    /** @param members of the new cluster, which serves */
+    /** @param members the members of the new cluster, which is serving */
     static List<String> result(Takeover takeover, List<Member> members) {
         List<String> lines = new ArrayList<>();
         members.stream()

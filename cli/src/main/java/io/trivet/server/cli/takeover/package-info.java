@@ -1,4 +1,4 @@
-/** {@code trivet takeover}: other members take over, after the loss of the majority or as planned. */
+/** {@code trivet takeover}: other members take over, after the loss of the quorum or as planned. */
 @NullMarked
 package io.trivet.server.cli.takeover;
 

@@ -26,7 +26,7 @@ public final class Certificates {
         issuer.issue("training", List.of("127.0.0.1"), VALID).write(certificate, key);
     }
 
-    /** A node's settings. Its clients may choose, so that the JVM learns both ways. */
+    /** A node's TLS settings. TLS is optional for clients, so that the JVM profiles both paths. */
     public List<String> settings() {
         return List.of(
                 "http.tls.certificate=" + certificate,
@@ -38,7 +38,7 @@ public final class Certificates {
                 "raft.tls.ca=" + authority);
     }
 
-    /** Opens a client's connections. */
+    /** The factory for a client's TLS connections. */
     public SocketFactory sockets() throws TlsException {
         return KeyMaterial.read(certificate, key, authority).context().getSocketFactory();
     }

@@ -29,8 +29,9 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * A blocking client of gRPC that sends the frames (RFC 9113) that etcd's client in Go sends. A library would add megabytes to the packages,
- * and the JVM would learn its code in place of the node's. It ignores the node's windows, which its few short requests never fill. Not thread-safe.
+ * A blocking gRPC client that sends the same frames (RFC 9113) as etcd's Go client. A library would add megabytes to
+ * the packages, and the JVM would profile its code in place of the node's. It ignores the node's flow-control windows,
+ * which its few short requests never fill. Not thread-safe.
  */
 final class GrpcConnection implements Closeable {
     /** A request is sent in one frame. */
@@ -49,7 +50,7 @@ final class GrpcConnection implements Closeable {
     private static final int END_HEADERS = 0x4;
     private static final short INITIAL_WINDOW_SIZE = 0x4;
 
-    /** Shorter than a page of objects, so that some answers have to wait. */
+    /** The flow-control window. Smaller than a page of objects, so that some responses have to wait. */
     private static final int WINDOW_BYTES = 256 << 10;
 
     private static final int HEADER_TABLE_BYTES = 4096;
@@ -61,7 +62,7 @@ final class GrpcConnection implements Closeable {
     private final DataOutputStream out;
     private final HpackEncoder encoder = new HpackEncoder(HEADER_TABLE_BYTES);
 
-    /** For each stream, and as 0 for the connection: the bytes that were read since its window was opened. */
+    /** The bytes read since the last window update, by stream ID; 0 stands for the connection. */
     private final Map<Integer, Integer> consumed = new HashMap<>();
 
     private int lastStream = -1;
@@ -92,7 +93,10 @@ final class GrpcConnection implements Closeable {
         openWindow(0, WINDOW_BYTES);
     }
 
-    /** Begins a call that lasts as long as the connection, such as a watch. Later calls read its answers, and drop them. */
+    /**
+     * Begins a call that lasts as long as the connection, such as a watch. Later calls read its responses, and drop
+     * them.
+     */
     void stream(String method, Message request) throws IOException {
         begin(method, request, 0);
         out.flush();
@@ -103,7 +107,7 @@ final class GrpcConnection implements Closeable {
         return call(method, List.of(request), type).get(0);
     }
 
-    /** Makes several calls at once, and returns their answers in the same order. */
+    /** Makes several calls concurrently, and returns their responses in the same order. */
     <M> List<M> call(String method, List<? extends Message> requests, Parser<M> type) throws IOException {
         Map<Integer, ByteArrayOutputStream> bodies = new LinkedHashMap<>();
         for (Message request : requests) {
@@ -153,7 +157,7 @@ final class GrpcConnection implements Closeable {
         return lastStream;
     }
 
-    /** Returns whether the frame has ended one of these calls. */
+    /** Reads one frame, and returns whether it completed one of these calls. */
     private boolean readFrame(Map<Integer, ByteArrayOutputStream> bodies) throws IOException {
         int length = (in.readUnsignedShort() << Byte.SIZE) | in.readUnsignedByte();
         int type = in.readUnsignedByte();
@@ -187,7 +191,7 @@ final class GrpcConnection implements Closeable {
         }
     }
 
-    /** Go's client measures the connection with a ping when data comes, unless one is under way. */
+    /** Go's client estimates the bandwidth with a ping when data arrives, unless one is in flight. */
     private void ping() throws IOException {
         if (!awaitsPing) {
             awaitsPing = true;

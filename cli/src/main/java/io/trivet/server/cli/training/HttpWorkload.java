@@ -72,7 +72,7 @@ final class HttpWorkload implements Workload {
         return "v".repeat(ThreadLocalRandom.current().nextInt(1, 600));
     }
 
-    /** @param headers names and values, in turn */
+    /** @param headers alternating names and values */
     private HttpURLConnection ask(int expected, String method, String path, String body, String... headers)
             throws IOException {
         HttpURLConnection request = send(method, path, body, headers);

@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import javax.net.SocketFactory;
 
-/** The calls of an API server of Kubernetes, over etcd's API: see {@code store.go} in {@code k8s.io/apiserver/pkg/storage/etcd3}. */
+/**
+ * The calls of a Kubernetes API server, over etcd's API: see {@code store.go} in
+ * {@code k8s.io/apiserver/pkg/storage/etcd3}.
+ */
 final class KubernetesWorkload implements Workload {
     private static final int OBJECTS = 60;
     private static final int PAGE = 500;
@@ -82,7 +85,7 @@ final class KubernetesWorkload implements Workload {
         next().call("Maintenance/Status", StatusRequest.getDefaultInstance(), StatusResponse.parser());
     }
 
-    /** etcd's client takes its connections in turn. */
+    /** Picks connections round-robin, as etcd's client does. */
     private GrpcConnection next() {
         return connections.get(calls++ % connections.size());
     }
@@ -99,7 +102,7 @@ final class KubernetesWorkload implements Workload {
                 "Watch/Watch", WatchRequest.newBuilder().setCreateRequest(watch).build());
     }
 
-    /** The first pass writes them, several in each transaction. */
+    /** Creates the missing pods, several in each transaction. Only the first pass finds any missing. */
     private void createPods() throws IOException {
         for (long have = range(all(POD_PREFIX).setLimit(1)).getCount(); have < PODS; ) {
             TxnRequest.Builder pods = TxnRequest.newBuilder();
@@ -110,7 +113,7 @@ final class KubernetesWorkload implements Workload {
         }
     }
 
-    /** Some objects come at the same time, and some expire, as events do. */
+    /** Creates objects. Some are created concurrently, and some have a lease, as Kubernetes events do. */
     private void create(String prefix) throws IOException {
         LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(3_660).build();
         long lease = next().call("Lease/LeaseGrant", grant, LeaseGrantResponse.parser())

@@ -13,13 +13,19 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.SocketFactory;
 
-/** Runs the workloads on a cluster: in turn one client alone and several at once, as a node takes other branches when it batches requests. */
+/**
+ * Runs the workloads on a cluster. It alternates between a single client and several concurrent ones, because a node
+ * takes other branches when it batches requests.
+ */
 public final class Load {
     private static final int MAX_ATTEMPTS = 10;
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final int CLIENTS_PER_WORKLOAD = 3;
 
-    /** A lone client mostly waits, so it gets the smaller part of the time. */
+    /**
+     * The concurrent rounds for each round with a single client. A single client mostly waits, so it gets the smaller
+     * share of the time.
+     */
     private static final int ROUNDS_AT_ONCE = 3;
 
     private final List<URI> nodes;
@@ -29,7 +35,7 @@ public final class Load {
 
     /**
      * @param tls opens connections with TLS
-     * @param token may write all keys
+     * @param token a token that may write all keys
      */
     public Load(List<URI> nodes, SocketFactory tls, String token) {
         this.nodes = nodes;
@@ -83,7 +89,7 @@ public final class Load {
         }
     }
 
-    /** Begins again when a pass fails: on a slow machine there may be an election at any moment. */
+    /** Runs a pass, and retries it if it fails: on a slow machine there may be an election at any moment. */
     private void pass(Workload workload) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {

@@ -4,14 +4,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record in a file.
+ * A record in an import file.
  *
- * @param key as {@link io.trivet.client.Keys} has it
- * @param contentType null where the file does not say
- * @param ttl what was left of its time when the file was made; null if it stays
- * @param hasLease whether it ended with a lease of the cluster that it comes from
+ * @param key in the form that {@link io.trivet.client.Keys} uses
+ * @param contentType null if the file has none
+ * @param ttl the remaining TTL when the file was written; null if the record does not expire
+ * @param hasLease whether it was attached to a lease in the source cluster
  * @param isLock whether the file marks it as a lock, as exports do from 0.8.0 on
- * @param hasFlags whether it has Consul's flags, for which there is no place here
+ * @param hasFlags whether it has Consul's flags, which Trivet cannot store
  */
 record FileRecord(
         String key,

@@ -28,12 +28,12 @@ import picocli.CommandLine.Parameters;
                     + "retry, even after an interruption."
         })
 public final class ImportCommand extends RecordCommand {
-    /** So many records are named; then it is only told how many more there are. */
+    /** The maximum number of records that are named in warnings. Further ones are only counted. */
     private static final int MAX_NAMED = 10;
 
     private static final int BUFFER_BYTES = 1 << 16;
 
-    /** What nodes accept unless limits.max_value says otherwise. */
+    /** The largest value that nodes accept with the default {@code limits.max_value}. */
     private static final int USUAL_VALUE_BYTES = 1 << 20;
 
     @Parameters(paramLabel = "FILE", description = "the file, or - for standard input")
@@ -79,7 +79,7 @@ public final class ImportCommand extends RecordCommand {
     protected ExitCode run(TrivetClient client) throws IOException {
         Progress progress = new Progress(err(), terminal.isInteractive());
         try {
-            // A file is read twice, so that nothing is written when there is a mistake in it.
+            // A regular file is read twice, so that nothing is written if it has an error.
             long total = isStream() ? 0 : read(progress, 0, record -> {});
             Importer importer = new Importer(client, onlyAbsent, isDryRun, tally, (record, refusal) -> {
                 progress.clear();
@@ -163,7 +163,7 @@ public final class ImportCommand extends RecordCommand {
         }
     }
 
-    /** Returns how many records there are. */
+    /** Passes each record of the file to a consumer, and returns their number. */
     private long read(Progress progress, long total, Consumer<FileRecord> step) throws IOException, BadFileException {
         long count = 0;
         try (InputStream in = new BufferedInputStream(open(), BUFFER_BYTES)) {

@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Makes records of a cluster as those of a file. Many are compared and written at a time, and only those that differ are written: so it
- * can be repeated after whatever interrupted it.
+ * Writes a file's records to a cluster, in batches. It compares them first and writes only those that differ, so an
+ * import can be run again after any interruption.
  */
 final class Importer {
     /** A transaction has up to 1000 comparisons and operations, unless the cluster's configuration allows less. */
@@ -44,8 +44,8 @@ final class Importer {
     private int bytes;
 
     /**
-     * @param onlyAbsent whether keys that exist stay as they are
-     * @param refusals learns of records that the cluster does not take; the others are written
+     * @param onlyAbsent whether existing keys are left unchanged
+     * @param refusals receives the records that the cluster rejects; the others are still written
      */
     Importer(
             TrivetClient client,
@@ -60,7 +60,7 @@ final class Importer {
         this.refusals = refusals;
     }
 
-    /** Writes it now or later. */
+    /** Adds a record to the batch, after flushing the batch if the record does not fit or repeats a key. */
     void add(FileRecord record) {
         int size = record.key().length() + record.value().length;
         int most = onlyAbsent ? MAX_OPERATIONS / 2 : MAX_OPERATIONS;
@@ -72,7 +72,7 @@ final class Importer {
         bytes += size;
     }
 
-    /** Writes all that was added. */
+    /** Writes the current batch. */
     void flush() {
         if (!batch.isEmpty()) {
             write(batch);
@@ -82,11 +82,14 @@ final class Importer {
         bytes = 0;
     }
 
-    /** What is too much at once is halved, until it is known which records the cluster does not take. */
+    /**
+     * Writes a batch. A rejected batch is split in half recursively, until the records that the cluster rejects are
+     * isolated.
+     */
     private void write(List<FileRecord> records) {
         try {
             while (!tryToWrite(records)) {
-                // another client has written one of the keys meanwhile: look again
+                // another client has written one of the keys meanwhile: compare again
             }
         } catch (TrivetException e) {
             boolean isTooMuch = e.status() == 400 || e.status() == 413 || e.status() == 414;
@@ -103,7 +106,7 @@ final class Importer {
         }
     }
 
-    /** Returns false when nothing was written, as keys that were absent exist by now. */
+    /** Returns false if nothing was written, because keys that were absent now exist. */
     private boolean tryToWrite(List<FileRecord> records) {
         List<Optional<KeyValue>> present = read(records);
         List<FileRecord> different = new ArrayList<>();
@@ -135,7 +138,7 @@ final class Importer {
         return true;
     }
 
-    /** A time goes by, so the same record has another one left by now. */
+    /** Compares only whether there is a TTL, because the remaining time changes. */
     private static boolean isSame(FileRecord record, KeyValue current) {
         return Arrays.equals(record.value(), current.value())
                 && (record.contentType() == null || record.contentType().equals(current.contentType()))
@@ -144,7 +147,7 @@ final class Importer {
     }
 
     private List<Optional<KeyValue>> read(List<FileRecord> records) {
-        if (records.size() == 1) { // alone, a value may be larger than a transaction
+        if (records.size() == 1) { // a single value may exceed a transaction's limit
             return List.of(client.get(records.get(0).key()));
         }
         List<Operation<Optional<KeyValue>>> gets =

@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** One line of a terminal, which changes while something goes on. */
+/** A progress line on a terminal, which is updated in place. */
 final class Progress {
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final String ERASE = "\r\u001b[K";
@@ -14,13 +14,13 @@ final class Progress {
     private long shownNanos = System.nanoTime();
     private boolean isShown;
 
-    /** @param isSeen whether a person looks at it; otherwise nothing is written */
+    /** @param isSeen whether the output is a terminal; otherwise nothing is written */
     Progress(PrintWriter err, boolean isSeen) {
         this.err = err;
         this.isSeen = isSeen;
     }
 
-    /** @param total 0 if that is not known */
+    /** @param total 0 if unknown */
     void show(long done, long total) {
         if (isSeen && System.nanoTime() - shownNanos > PERIOD_NANOS) {
             shownNanos = System.nanoTime();
@@ -30,7 +30,7 @@ final class Progress {
         }
     }
 
-    /** Makes room for another line. */
+    /** Erases the line, so that other output can be printed. */
     void clear() {
         if (isShown) {
             isShown = false;

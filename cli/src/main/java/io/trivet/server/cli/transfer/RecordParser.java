@@ -23,13 +23,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records of a file, one after the other, and holds one at a time. What stands around a record tells its {@link Form}. Jackson
- * recognises UTF-8, UTF-16 and UTF-32, with a byte-order mark or without.
+ * Streams the records of a file, with only one in memory at a time. The JSON around a record determines its
+ * {@link Form}. Jackson recognises UTF-8, UTF-16 and UTF-32, with a byte-order mark or without.
  */
 final class RecordParser {
     static final int MAX_KEY_BYTES = Limits.HIGHEST_KEY_BYTES;
 
-    /** No node accepts more, whatever its configuration. */
+    /** No node accepts a larger value, whatever its configuration. */
     private static final int MAX_VALUE_BYTES = 16 << 20;
 
     private static final ValueType<Duration> TTL = ValueType.duration("0ms", "87600h");
@@ -41,7 +41,7 @@ final class RecordParser {
             .build();
 
     private enum Form {
-        /** Objects one after the other, in which text stands as it is: an export, or a list of the HTTP API. */
+        /** A sequence of objects with plain text values: an export, or a list from the HTTP API. */
         TRIVET,
         /** An array of objects with values in base64: {@code consul kv export}, or {@code GET /v1/kv/?recurse} of Consul. */
         CONSUL,
@@ -53,22 +53,22 @@ final class RecordParser {
     private final String name;
     private final boolean isPart;
 
-    /** Null until something of the file is recognised. */
+    /** The file's format; null until it is recognized. */
     private @Nullable Form form;
 
     private long records;
 
-    /** Behind the last line of an export; another export may follow. */
+    /** The records since the last end line of an export; another export may follow one. */
     private long sinceEnd;
 
     private boolean hasEnd;
     private boolean hasValues;
 
-    /** Of the record that is being read, for messages. */
+    /** The key of the record that is being read, for messages. */
     private @Nullable String key;
 
     /**
-     * @param name of the file, for messages
+     * @param name the file's name, for messages
      * @param isPart whether records, or their values, may be missing
      */
     RecordParser(InputStream in, String name, boolean isPart) throws IOException {
@@ -77,7 +77,7 @@ final class RecordParser {
         this.isPart = isPart;
     }
 
-    /** The next record; null when the file ends, and is whole. */
+    /** Returns the next record, or null at the end of a complete file. */
     @Nullable FileRecord next() throws IOException, BadFileException {
         key = null;
         try {
@@ -95,7 +95,7 @@ final class RecordParser {
                     }
                 } else if (token == JsonToken.START_ARRAY) {
                     form = Form.CONSUL;
-                } else if (token == JsonToken.FIELD_NAME) { // what follows the records of etcd
+                } else if (token == JsonToken.FIELD_NAME) { // the fields after etcd's records
                     parser.nextToken();
                     skipField();
                 } else if (token.isScalarValue()) {
@@ -114,12 +114,14 @@ final class RecordParser {
     private Form formHere() {
         JsonStreamContext around = parser.getParsingContext().getParent();
         if (around.inRoot()) {
-            return Form.TRIVET; // or the object around the records of etcd
+            return Form.TRIVET; // or the object around etcd's records
         }
         return around.getParent().inRoot() ? Form.CONSUL : Form.ETCD;
     }
 
-    /** Returns null for an object that is no record; in that of etcd, the records are next. */
+    /**
+     * Parses an object. Returns null if it is not a record; in etcd's outer object, it stops just before the records.
+     */
     private @Nullable FileRecord object(Form here) throws IOException, BadFileException {
         key = null;
         byte[] value = null;
@@ -180,7 +182,7 @@ final class RecordParser {
                 flags > 0);
     }
 
-    /** A list that has a limit says so, in etcd and here. */
+    /** Skips a field, but rejects a truncated list, which both etcd and Trivet flag with {@code more}. */
     private void skipField() throws IOException, BadFileException {
         if ("more".equals(parser.currentName()) && parser.getValueAsBoolean() && !isPart) {
             throw new BadFileException(
@@ -195,7 +197,7 @@ final class RecordParser {
             throw wrong("there is no key");
         } else if (Keys.bytes(key).length > MAX_KEY_BYTES) {
             throw wrong("the key has more than " + MAX_KEY_BYTES + " bytes");
-        } else if (here == Form.CONSUL && flags < 0) { // text as it is may look like base64
+        } else if (here == Form.CONSUL && flags < 0) { // plain text may look like base64
             throw wrong("there are no flags, so this is not what consul kv export writes");
         } else if (here == Form.TRIVET && value == null && !isPart) {
             throw wrong("there is no value, as in a list of keys only. --partial takes it as empty");
@@ -278,7 +280,10 @@ final class RecordParser {
                 name + " is neither an export of Trivet nor JSON from consul kv export or" + " etcdctl get -w json");
     }
 
-    /** A line tells little where all records may stand in one. */
+    /**
+     * Returns an error with its location. That is the record's number for formats that may have all records on one
+     * line.
+     */
     private BadFileException wrong(String message) {
         String place = form == null || form == Form.TRIVET
                 ? "line " + parser.currentLocation().getLineNr()

@@ -1,21 +1,21 @@
 package io.trivet.server.cli.transfer;
 
-/** What became of the records of a file. One thread. */
+/** Counts the outcomes for a file's records. Not thread-safe. */
 final class Tally {
     long added;
     long changed;
     long same;
 
-    /** They exist with another value, and are to stay. */
+    /** Records whose key exists with another value, which is kept. */
     long kept;
 
-    /** They were not to be written. */
+    /** Records that were deliberately skipped. */
     long leftOut;
 
-    /** The cluster does not take them. */
+    /** Records that the cluster rejected. */
     long refused;
 
-    /** For people. */
+    /** A human-readable summary. */
     @Override
     public String toString() {
         return added + " new, " + changed + " changed, " + same + " the same" + also(kept, "kept")

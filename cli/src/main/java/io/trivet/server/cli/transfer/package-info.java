@@ -1,4 +1,4 @@
-/** Commands that move records in files: {@code bin/trivet export} and {@code bin/trivet import}. */
+/** Commands that move records to and from files: {@code bin/trivet export} and {@code bin/trivet import}. */
 @NullMarked
 package io.trivet.server.cli.transfer;
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A {@link UsageReport} for people. */
+/** Formats a {@link UsageReport} in human-readable form. */
 final class UsageText {
     private static final String COLUMNS = "%10s %10s %10s %10s  %s";
     private static final String INDENT = "  ";
