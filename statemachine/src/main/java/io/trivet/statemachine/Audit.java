@@ -3,6 +3,7 @@ package io.trivet.statemachine;
 import io.trivet.statemachine.command.CopiedRecord;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.disk.Worker;
 import io.trivet.statemachine.expiry.ExpiryAudit;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Change.Kind;
@@ -17,6 +18,7 @@ import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.StoreState;
 import io.trivet.statemachine.storage.SupersededValues;
 import io.trivet.statemachine.storage.Version;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -61,6 +63,9 @@ final class Audit {
     /** The sum of the fingerprints of the long values that records refer to. */
     private long longValues;
 
+    /** The sum of the fingerprints of the values that are stored apart. A second thread computes it. */
+    private long storedValues;
+
     private long supersededValues;
 
     /** @param progress receives the number of bytes of records and values read so far */
@@ -76,11 +81,17 @@ final class Audit {
         require(
                 state.compactedRevision() <= state.revision(),
                 "it is compacted to revision " + state.compactedRevision() + ", beyond revision " + state.revision());
-        auditLatest();
-        require(keys == state.keys(), "it has " + keys + " keys and counts " + state.keys());
-        auditChanges();
-        auditHistory();
-        auditValues();
+        try (Worker values = new Worker("trivet-audit")) {
+            values.submit(this::readValues);
+            auditLatest();
+            require(keys == state.keys(), "it has " + keys + " keys and counts " + state.keys());
+            auditChanges();
+            auditHistory();
+            values.await();
+        } catch (IOException e) {
+            throw new StoreException("the audit was interrupted", e);
+        }
+        require(storedValues == longValues, "its long values are not those of its records");
         return new AuditReport(state.revision(), state.compactedRevision(), keys, superseded, changes);
     }
 
@@ -210,16 +221,14 @@ final class Audit {
      * Reads the long values sequentially and compares two sums, because a lookup per record would cause random disk
      * reads.
      */
-    private void auditValues() {
-        long there = 0;
+    private void readValues() {
         try (Cursor rows = view.rows(Family.VALUES)) {
             for (; rows.hasRow(); rows.next()) {
                 byte[] value = rows.value();
-                there += fingerprint(rows.key(), value.length);
+                storedValues += fingerprint(rows.key(), value.length);
                 read(value);
             }
         }
-        require(there == longValues, "its long values are not those of its records");
     }
 
     private static long fingerprint(long revision, int ordinal) {
@@ -234,7 +243,7 @@ final class Audit {
         return hash;
     }
 
-    private void read(byte[] bytes) {
+    private synchronized void read(byte[] bytes) {
         readBytes += bytes.length;
         progress.accept(readBytes);
     }
