@@ -2,14 +2,24 @@ package io.trivet.statemachine.command;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes big-endian fields into an array that grows; the counterpart of {@link ByteReader}. One thread. */
+/**
+ * Writes big-endian fields; the counterpart of {@link ByteReader}. An array that does not fit into the buffer is copied only once, by {@link
+ * #toBytes}, and must not change until then. One thread.
+ */
 public final class ByteWriter {
+    /** An array that belongs before a position of the buffer. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Deferred(int position, byte[] bytes) {}
+
+    private final List<Deferred> deferred = new ArrayList<>();
+    private int deferredBytes;
     private ByteBuffer data;
 
     /** @param expectedBytes the initial capacity, not a limit */
@@ -68,15 +78,20 @@ public final class ByteWriter {
 
     /** Writes a function's output, prefixed with its length. */
     public ByteWriter part(Consumer<ByteWriter> write) {
-        count(0);
-        int start = data.position();
+        int lengthAt = data.position();
+        int start = count(0).size();
         write.accept(this);
-        data.putInt(start - Integer.BYTES, data.position() - start);
+        data.putInt(lengthAt, size() - start);
         return this;
     }
 
     public ByteWriter raw(byte[] value) {
-        room(value.length).put(value);
+        if (value.length <= data.remaining()) {
+            data.put(value);
+        } else {
+            deferred.add(new Deferred(data.position(), value));
+            deferredBytes = Math.addExact(deferredBytes, value.length);
+        }
         return this;
     }
 
@@ -86,11 +101,20 @@ public final class ByteWriter {
 
     /** How many bytes were written. */
     public int size() {
-        return data.position();
+        return Math.addExact(data.position(), deferredBytes);
     }
 
     public byte[] toBytes() {
-        return data.hasRemaining() ? Arrays.copyOf(data.array(), data.position()) : data.array();
+        if (deferred.isEmpty() && !data.hasRemaining()) {
+            return data.array();
+        }
+        ByteBuffer all = ByteBuffer.allocate(size());
+        int copied = 0;
+        for (Deferred array : deferred) {
+            all.put(data.array(), copied, array.position() - copied).put(array.bytes());
+            copied = array.position();
+        }
+        return all.put(data.array(), copied, data.position() - copied).array();
     }
 
     private ByteBuffer room(int bytes) {

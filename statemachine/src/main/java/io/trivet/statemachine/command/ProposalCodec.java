@@ -63,8 +63,7 @@ public final class ProposalCodec {
         if (!isAllowed(writes)) {
             throw new IllegalArgumentException("no commands, or such that cannot share an entry");
         }
-        ByteWriter out =
-                new ByteWriter(writes.stream().mapToInt(Write::expectedBytes).sum());
+        ByteWriter out = new ByteWriter((writes.size() + 1) * Write.FIXED_BYTES); // values need no room
         int version = level >= Level.THIRD_RELEASE ? VERSION : version(writes);
         out.unsignedByte(version).counter(proposal.wallMillis());
         if (version >= TIMED) {
