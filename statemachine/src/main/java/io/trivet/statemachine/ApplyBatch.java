@@ -1,6 +1,5 @@
 package io.trivet.statemachine;
 
-import io.trivet.statemachine.TransactionRun.KeyDraft;
 import io.trivet.statemachine.accounts.Tokens;
 import io.trivet.statemachine.cache.ValueRef;
 import io.trivet.statemachine.changes.KeyChange;
@@ -26,7 +25,6 @@ import io.trivet.statemachine.outcome.KeptOutcomes;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
 import io.trivet.statemachine.storage.Change;
-import io.trivet.statemachine.storage.Change.Kind;
 import io.trivet.statemachine.storage.CompactedDeletions;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.CurrentRecords.Row;
@@ -213,9 +211,10 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     /** Writes the key's record at a new revision. */
     void put(byte[] key, String contentType, byte[] value) {
         byte[] previous = currentRow(key);
+        KeyDraft draft = new KeyDraft(key, previous, previous);
         long revision = nextRevision(previous == null ? 1 : 0);
-        byte[] row = next(previous, revision, contentType, value, Lifetime.FOREVER, previous);
-        write(Kind.PUT, key, previous, row, revision, 0);
+        putInto(draft, revision, contentType, value, Lifetime.FOREVER);
+        write(draft, revision, 0);
     }
 
     /** Deletes the key's record, which must exist, at a new revision. */
@@ -242,11 +241,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         long revision = nextRevision(keysMore);
         int ordinal = 0;
         for (KeyDraft change : changes) {
-            byte[] row = change.row;
-            if (row != null && ordinal > 0) {
-                row = RecordCodec.withOrdinal(row, ordinal);
-            }
-            write(change.kind(), change.key, change.before, row, revision, ordinal++);
+            write(change, revision, ordinal++);
         }
     }
 
@@ -301,33 +296,35 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     /**
-     * Builds the row of the version after {@code previous}, or of a first version if that is null.
-     *
-     * @param replaced the record whose lifetime may be inherited, null when there is none
+     * Gives a draft the next version of its record, or a first version if it creates the record. That may inherit the lifetime of the draft's
+     * current row. A long value is not copied into the row, as it will be stored apart.
      */
-    byte[] next(
-            byte @Nullable [] previous,
-            long revision,
-            String contentType,
-            byte[] value,
-            Lifetime lifetime,
-            byte @Nullable [] replaced) {
-        KeyRecord record = previous == null
-                ? created(revision, contentType, value)
-                : following(Version.of(previous), revision, contentType, value);
-        return RecordCodec.encode(leases.withLifetime(
-                record,
+    void putInto(KeyDraft draft, long revision, String contentType, byte[] value, Lifetime lifetime) {
+        byte[] previous = draft.recreated ? null : draft.before;
+        byte[] replaced = draft.row;
+        KeyRecord record = leases.withLifetime(
+                previous == null
+                        ? created(revision, contentType, value)
+                        : following(Version.of(previous), revision, contentType, value),
                 lifetime,
-                replaced != null && RecordCodec.expires(replaced) ? RecordCodec.decodeWithoutValue(replaced) : null));
+                replaced != null && RecordCodec.expires(replaced) ? RecordCodec.decodeWithoutValue(replaced) : null);
+        boolean isApart = level >= Level.SIXTH_RELEASE && value.length >= LongValues.MIN_BYTES;
+        draft.row = isApart ? RecordCodec.encodeWithValueApart(record) : RecordCodec.encode(record);
+        draft.valueApart = isApart ? value : null;
     }
 
-    private void write(
-            Kind kind, byte[] key, byte @Nullable [] previous, byte @Nullable [] whole, long revision, int ordinal) {
-        Change change = new Change(kind, key, previous);
+    private void write(KeyDraft draft, long revision, int ordinal) {
+        Change change = new Change(draft.kind(), draft.key, draft.before);
         change.write(batch, revision, ordinal);
-        supersededBytes += RecordCodec.bytesApart(previous);
-        changes.add(new KeyChange(revision, ordinal, change, whole));
-        setRow(key, previous, whole != null && level >= Level.SIXTH_RELEASE ? values.put(batch, whole) : whole);
+        supersededBytes += RecordCodec.bytesApart(draft.before);
+        byte[] row = draft.row != null && ordinal > 0 ? RecordCodec.withOrdinal(draft.row, ordinal) : draft.row;
+        if (row != null && draft.valueApart != null) {
+            values.put(batch, row, draft.valueApart);
+        } else if (row != null && level >= Level.SIXTH_RELEASE) {
+            row = values.put(batch, row);
+        }
+        changes.add(new KeyChange(revision, ordinal, change, row));
+        setRow(draft.key, draft.before, row);
     }
 
     private void setRow(byte[] key, byte @Nullable [] previous, byte @Nullable [] row) {

@@ -1,6 +1,5 @@
 package io.trivet.statemachine;
 
-import io.trivet.statemachine.TransactionRun.KeyDraft;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.LockRequest;

@@ -70,17 +70,24 @@ final class PublishedState {
      */
     void publish(StoreState state, List<KeyChange> changes, LongValues values) {
         this.state = state;
+        List<KeyChange> withValues = null;
         List<KeyChange> whole = null;
         for (ChangeListener listener : listeners) {
             if (changes.isEmpty() || !listener.isAwaiting()) {
                 continue;
             }
+            if (withValues == null) {
+                withValues =
+                        changes.stream().map(change -> change.withValue(values)).toList();
+            }
             if (!listener.needsPrevious(KeyChange.totalBytes(changes))) {
-                listener.changed(changes);
+                listener.changed(withValues);
             } else {
                 whole = whole != null
                         ? whole
-                        : changes.stream().map(change -> change.whole(values)).toList();
+                        : withValues.stream()
+                                .map(change -> change.whole(values))
+                                .toList();
                 listener.changed(whole);
             }
         }

@@ -17,7 +17,6 @@ import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.OperationResult.Item;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
-import io.trivet.statemachine.storage.Change.Kind;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.RecordCodec;
@@ -64,31 +63,6 @@ final class TransactionRun {
     private static final long MAX_NUMBER = (1L << 53) - 1;
 
     private static final String NUMBER_TYPE = "text/plain; charset=utf-8";
-
-    /** A key that the transaction has changed. */
-    static final class KeyDraft {
-        final byte[] key;
-        final byte @Nullable [] before;
-        byte @Nullable [] row;
-        boolean recreated;
-        boolean expired;
-
-        /** The sequence number, within the transaction, of the last change to this key. */
-        int step;
-
-        KeyDraft(byte[] key, byte @Nullable [] before, byte @Nullable [] row) {
-            this.key = key;
-            this.before = before;
-            this.row = row;
-        }
-
-        Kind kind() {
-            if (row == null) {
-                return expired ? Kind.EXPIRE : Kind.DELETE;
-            }
-            return recreated ? Kind.RECREATE : Kind.PUT;
-        }
-    }
 
     /** The records that a transaction reads. */
     interface Records {
@@ -268,7 +242,7 @@ final class TransactionRun {
 
     private byte @Nullable [] row(byte[] key) {
         KeyDraft draft = changed.get(key);
-        return draft == null ? records.currentRow(key) : draft.row;
+        return draft == null ? records.currentRow(key) : draft.readRow();
     }
 
     private KeyDraft draft(byte[] key) {
@@ -282,8 +256,9 @@ final class TransactionRun {
         return draft;
     }
 
-    private void set(KeyDraft draft, byte @Nullable [] row) {
-        draft.row = row;
+    private void markDeleted(KeyDraft draft) {
+        draft.row = null;
+        draft.valueApart = null;
         draft.step = ++steps;
     }
 
@@ -328,9 +303,8 @@ final class TransactionRun {
         KeyDraft draft = draft(key);
         boolean created = draft.row == null;
         draft.recreated |= created && draft.before != null;
-        set(
-                draft,
-                target.next(draft.recreated ? null : draft.before, revision, contentType, value, lifetime, draft.row));
+        target.putInto(draft, revision, contentType, value, lifetime);
+        draft.step = ++steps;
         needsCapacity |= RecordCodec.expires(draft.row);
         return created;
     }
@@ -380,7 +354,7 @@ final class TransactionRun {
             return new OperationResult.Deleted(0);
         }
         List<Item> records = delete.returnsRecords() ? List.of(new Item(key, addToAnswer(key, row))) : List.of();
-        set(draft(key), null);
+        markDeleted(draft(key));
         return new OperationResult.Deleted(1, records);
     }
 
@@ -404,7 +378,7 @@ final class TransactionRun {
             return true;
         });
         for (KeyDraft draft : deleted) {
-            set(draft, null);
+            markDeleted(draft);
             changed.put(draft.key, draft);
         }
         return new OperationResult.Deleted(deleted.size(), records);
@@ -555,8 +529,9 @@ final class TransactionRun {
     }
 
     private boolean visit(KeyDraft mine, Visitor visitor) {
-        if (mine.row != null) {
-            return visitor.visit(mine.key, mine.row);
+        byte[] row = mine.readRow();
+        if (row != null) {
+            return visitor.visit(mine.key, row);
         } else if (++passed > MAX_PASSED) {
             throw new RejectedException(Reason.TOO_LARGE);
         }

@@ -47,7 +47,9 @@ public final class TransactionInHalves {
     private static void postpone(Object working) throws ReflectiveOperationException {
         Field row = working.getClass().getDeclaredField("row");
         row.setAccessible(true);
-        byte[] bytes = (byte[]) row.get(working);
+        Method read = working.getClass().getDeclaredMethod("readRow");
+        read.setAccessible(true);
+        byte[] bytes = (byte[]) read.invoke(working);
         if (bytes != null) {
             KeyRecord record = RecordCodec.decode(bytes);
             boolean isNew = record.createRevision() == record.modRevision();

@@ -29,6 +29,11 @@ public record KeyChange(long revision, int ordinal, Change change, byte @Nullabl
         return new KeyChange(revision, ordinal, values.whole(change), values.whole(row));
     }
 
+    /** Returns a copy whose new row has its long value inlined. */
+    public KeyChange withValue(LongValues values) {
+        return new KeyChange(revision, ordinal, change, values.whole(row));
+    }
+
     public byte[] key() {
         return change.key();
     }

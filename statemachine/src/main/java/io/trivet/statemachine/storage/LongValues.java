@@ -137,10 +137,14 @@ public final class LongValues {
             return whole;
         }
         byte[] row = RecordCodec.withValueApart(whole, valueStart);
-        byte[] value = Arrays.copyOfRange(whole, valueStart, whole.length);
+        put(batch, row, Arrays.copyOfRange(whole, valueStart, whole.length));
+        return row;
+    }
+
+    /** Puts the value of a new row that has it apart into a batch. */
+    public void put(Batch batch, byte[] row, byte[] value) {
         batch.put(Family.VALUES, key(row), value);
         unwritten.put(ref(row), value);
-        return row;
     }
 
     /** The row to store for a whole row that replaces a stored row of the same change and value. */

@@ -38,12 +38,20 @@ public final class RecordCodec {
     private RecordCodec() {}
 
     public static byte[] encode(KeyRecord record) {
+        return head(record).raw(record.value()).toBytes();
+    }
+
+    /** Encodes the row of a record whose value is stored apart. */
+    public static byte[] encodeWithValueApart(KeyRecord record) {
+        byte[] row = head(record).toBytes();
+        row[FLAGS_AT] |= (byte) VALUE_APART;
+        return row;
+    }
+
+    private static ByteWriter head(KeyRecord record) {
         ByteWriter out = new ByteWriter(FIXED_BYTES + record.contentType().length());
         writeHead(record, out);
-        byte[] head = out.toBytes(); // separately, so that a long value is copied only once
-        byte[] row = Arrays.copyOf(head, head.length + record.value().length);
-        System.arraycopy(record.value(), 0, row, head.length, record.value().length);
-        return row;
+        return out;
     }
 
     /** Returns a copy of a row with another ordinal, which must be above 0. */
@@ -204,7 +212,7 @@ public final class RecordCodec {
     }
 
     /** The reverse of {@link #withValueApart}. */
-    static byte[] whole(byte[] row, byte[] value) {
+    public static byte[] whole(byte[] row, byte[] value) {
         byte[] whole = Arrays.copyOf(row, row.length + value.length);
         System.arraycopy(value, 0, whole, row.length, value.length);
         whole[FLAGS_AT] &= (byte) ~VALUE_APART;
