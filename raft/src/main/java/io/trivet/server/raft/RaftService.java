@@ -395,7 +395,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         context.behind().start(reads::staleness);
         timer.every(MemberMonitor.INTERVAL, new BehindMetrics(context, local.metrics()));
         LagMonitor lag = new LagMonitor(config.raft().lagWarning(), network.transport());
-        CheckSchedule checks = new CheckSchedule(scheduler, check::cost, sender);
+        CheckSchedule checks = new CheckSchedule(scheduler, check::cost, storage.space()::storeBytes, sender);
         Duration timeout = config.raft().electionTimeout();
         LeaderAccess access = new LeaderAccess(scheduler, config.nodeId(), timeout);
         Consumer<ClusterStatus> tasks = status -> {

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.check;
 
+import com.google.common.collect.Comparators;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.raft.membership.Proposer;
@@ -10,13 +11,16 @@ import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * Decides on the leader when the replicas are compared: after a member has started or loaded a snapshot, and otherwise
  * as often as a budget of 1% of the time allows, if anything was applied since. Thread-safe; nothing blocks.
+ *
+ * <p>The last digest tells what the next will cost, plus what the store has grown by since. So a store that fills quickly is not compared
+ * until the load is over, or {@link #LONGEST_DELAY} has passed.
  */
 public final class CheckSchedule {
     private static final int PART_OF_TIME = 100;
@@ -25,13 +29,27 @@ public final class CheckSchedule {
     /** After the last digest is done, the members have this long to fetch it. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
+    /** A digest reads about a hundred times this much in a second, so this much growth delays it by a second. */
+    private static final long GROWTH_PER_SECOND = 1 << 20;
+
+    /** The most that growth delays a comparison. */
+    private static final Duration LONGEST_DELAY = Duration.ofMinutes(10);
+
     private final Scheduler scheduler;
+    private final LongSupplier storeBytes;
     private final Supplier<Duration> cost;
     private final Proposer proposer;
     private long busyAt;
 
-    /** @param cost how long this node's last digest has taken */
-    public CheckSchedule(Scheduler scheduler, Supplier<Duration> cost, Proposer proposer) {
+    /** The size of the store when this node last started a check. */
+    private long bytesAtStart;
+
+    /**
+     * @param cost how long this node's last digest has taken
+     * @param storeBytes the size of this node's store
+     */
+    public CheckSchedule(Scheduler scheduler, Supplier<Duration> cost, LongSupplier storeBytes, Proposer proposer) {
+        this.storeBytes = storeBytes;
         this.scheduler = scheduler;
         this.cost = cost;
         this.proposer = proposer;
@@ -52,6 +70,7 @@ public final class CheckSchedule {
                 && members.size() > 1
                 && isDue(members, Duration.ofNanos(now - busyAt))) {
             busyAt = now;
+            bytesAtStart = storeBytes.getAsLong();
             proposer.proposeHere(new Command.Check(false), Deadline.after(SHORTEST_INTERVAL, scheduler));
         }
     }
@@ -65,8 +84,10 @@ public final class CheckSchedule {
         boolean hasMissed =
                 members.stream().anyMatch(member -> member.check().index() == 0 && member.appliedIndex() >= last);
         boolean hasChanged = members.stream().anyMatch(member -> member.appliedIndex() > last);
-        Duration interval =
-                Collections.max(List.of(SHORTEST_INTERVAL, cost.get().multipliedBy(PART_OF_TIME)));
+        long growth = Math.max(0, storeBytes.getAsLong() - bytesAtStart);
+        Duration delay = Comparators.min(LONGEST_DELAY, Duration.ofSeconds(growth / GROWTH_PER_SECOND));
+        Duration interval = Comparators.max(
+                SHORTEST_INTERVAL, cost.get().multipliedBy(PART_OF_TIME).plus(delay));
         return (hasMissed && idle.compareTo(GRACE) >= 0) || (hasChanged && idle.compareTo(interval) >= 0);
     }
 }

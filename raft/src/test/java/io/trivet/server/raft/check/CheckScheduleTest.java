@@ -25,10 +25,13 @@ class CheckScheduleTest {
     private Duration cost = Duration.ofMillis(1);
     private int level = Level.SIXTH_RELEASE;
     private int proposed;
-    private final CheckSchedule schedule = new CheckSchedule(clock, () -> cost, (command, deadline) -> {
-        proposed++;
-        return new CompletableFuture<>();
-    });
+    private long storeBytes;
+    private long bytesPerSecond;
+    private final CheckSchedule schedule =
+            new CheckSchedule(clock, () -> cost, () -> storeBytes, (command, deadline) -> {
+                proposed++;
+                return new CompletableFuture<>();
+            });
 
     private static MemberView member(long applied, long checked, String digest) {
         Check check = new Check(
@@ -43,6 +46,7 @@ class CheckScheduleTest {
         int before = proposed;
         for (int second = 1; second <= 3600; second++) {
             clock.advance(Duration.ofSeconds(1));
+            storeBytes += bytesPerSecond;
             schedule.update(new ClusterStatus("a", 1, 0, level, List.of(members)));
             if (proposed > before) {
                 return second;
@@ -61,6 +65,19 @@ class CheckScheduleTest {
         assertEquals(10, secondsToCheck(member(20, 9, "d"), member(20, 9, "d")));
         cost = Duration.ofSeconds(3);
         assertEquals(300, secondsToCheck(member(20, 9, "d"), member(20, 9, "d")));
+    }
+
+    @Test
+    void when_theStoreFillsQuickly_then_checksWaitButAtMostTenMinutes() {
+        bytesPerSecond = 20 << 20;
+        assertEquals(601, secondsToCheck(member(20, 9, "d"), member(20, 9, "d")));
+        assertEquals(1, secondsToCheck(member(20, 9, "d"), member(20, 0, "")));
+        bytesPerSecond = 500 << 10;
+        assertEquals(10, secondsToCheck(member(20, 9, "d"), member(20, 9, "d")));
+        bytesPerSecond = 0;
+        storeBytes += 100 << 20;
+        assertEquals(101, secondsToCheck(member(20, 9, "d"), member(20, 9, "d")));
+        assertEquals(10, secondsToCheck(member(20, 9, "d"), member(20, 9, "d")));
     }
 
     @Test
