@@ -189,15 +189,16 @@ final class FrameConnection {
      */
     void send(long call, Message message) throws IOException {
         threads.requireConnected();
-        ByteBuffer bytes = frame(call, message);
+        ByteBuffer head = frame(call, message);
+        ByteBuffer tail = message.tail().duplicate();
         synchronized (waiting) {
             if (!connection.isOpen()) {
                 throw new ClosedChannelException();
             }
             if (waiting.isEmpty()) {
-                write(bytes);
+                write(head, tail);
             }
-            if (!bytes.hasRemaining()) {
+            if (!head.hasRemaining() && !tail.hasRemaining()) {
                 if (!sink.flush()) {
                     sink.resumeWrites();
                 }
@@ -206,8 +207,9 @@ final class FrameConnection {
             if (waitingBytes > MAX_WAITING_BYTES) {
                 throw new IOException("the other side takes nothing");
             }
-            waiting.add(bytes);
-            waitingBytes += bytes.remaining();
+            waiting.add(head);
+            waiting.add(tail);
+            waitingBytes += (long) head.remaining() + tail.remaining();
             sink.resumeWrites();
         }
     }
@@ -222,14 +224,30 @@ final class FrameConnection {
                 .array();
     }
 
+    /** Returns a message's frame without its tail. */
     private static ByteBuffer frame(long call, Message message) {
         byte[] body = message.body();
+        ByteBuffer tail = message.tail();
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + body.length);
-        bytes.putLong(call).put((byte) message.type()).putInt(body.length);
+        bytes.putLong(call).put((byte) message.type()).putInt(body.length + tail.remaining());
         CRC32C sum = new CRC32C();
         sum.update(bytes.array(), 0, SUMMED_BYTES);
         sum.update(body, 0, body.length);
+        sum.update(tail.duplicate());
         return bytes.putInt((int) sum.getValue()).put(body).flip();
+    }
+
+    /** Writes as much of a frame as the socket accepts. One call writes the head and the start of the tail, so they share a packet. */
+    private void write(ByteBuffer head, ByteBuffer tail) throws IOException {
+        if (tail.hasRemaining()) {
+            int end = tail.limit();
+            sink.write(new ByteBuffer[] {head, tail.limit(Math.min(end, tail.position() + WRITE_BYTES))});
+            tail.limit(end);
+        }
+        write(head);
+        if (!head.hasRemaining()) {
+            write(tail);
+        }
     }
 
     private void write(ByteBuffer bytes) throws IOException {

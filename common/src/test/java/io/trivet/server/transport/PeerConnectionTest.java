@@ -20,9 +20,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
@@ -119,6 +121,28 @@ class PeerConnectionTest {
                 return false;
             }
         });
+    }
+
+    /** The socket takes only a part of the long ones, so the rest and all later messages wait. */
+    @Test
+    void when_messagesHaveTails_then_eachArrivesAsOneBodyAndItsTailIsUnchanged() throws Exception {
+        connect();
+        byte[] bytes = new byte[longest()];
+        new Random(7).nextBytes(bytes);
+        int[][] headAndAll = {{0, 1}, {5, 5}, {3, 300}, {20, longest()}, {0, 7}, {9, 300 << 10}, {300 << 10, 301 << 10}
+        };
+        List<CompletableFuture<Message>> responses = new ArrayList<>();
+        for (int[] sizes : headAndAll) {
+            ByteBuffer tail =
+                    ByteBuffer.wrap(bytes, sizes[0], sizes[1] - sizes[0]).asReadOnlyBuffer();
+            responses.add(ask(new Message(1, Arrays.copyOf(bytes, sizes[0]), tail), LONG));
+            assertEquals(sizes[1] - sizes[0], tail.remaining());
+        }
+        for (int i = 0; i < headAndAll.length; i++) {
+            assertArrayEquals(
+                    Arrays.copyOf(bytes, headAndAll[i][1]),
+                    responses.get(i).get(60, TimeUnit.SECONDS).body());
+        }
     }
 
     @Test

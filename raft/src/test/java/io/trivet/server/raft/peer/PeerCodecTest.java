@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.common.primitives.Bytes;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.Damage;
@@ -31,7 +32,7 @@ class PeerCodecTest {
     void when_requestIsEncoded_then_bytesAreTheAgreedOnes() throws IOException {
         PeerRequest request = new PeerRequest(PeerRequest.Kind.PROPOSE, "c1", 2000, new byte[] {9, 8});
 
-        byte[] bytes = PeerCodec.encode(request);
+        byte[] bytes = Bytes.concat(PeerCodec.encodeHead(request), request.body());
 
         assertEquals("01" + "000750524f504f5345" + "00026331" + "00000000000007d0" + "0908", hex(bytes));
         PeerRequest decoded = PeerCodec.decodeRequest(bytes);
@@ -179,7 +180,7 @@ class PeerCodecTest {
 
     @Test
     void when_bytesAreCutOrOfAnotherFormat_then_decodingFails() {
-        byte[] bytes = PeerCodec.encode(new PeerRequest(PeerRequest.Kind.STATUS, "c1", 1, new byte[0]));
+        byte[] bytes = PeerCodec.encodeHead(new PeerRequest(PeerRequest.Kind.STATUS, "c1", 1, new byte[0]));
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
             assertThrows(IOException.class, () -> PeerCodec.decodeRequest(cut));
