@@ -50,8 +50,7 @@ final class SlowRequests {
             second = now;
             lines = 0;
         }
-        if (lines++ < LINES
-                && write(keep(request.get()).line())) { // a line that the log rejects has its cost too
+        if (lines++ < LINES && write(keep(request.get()).line())) { // a line that the log rejects has its cost too
             return;
         }
         if (others++ == 0) {

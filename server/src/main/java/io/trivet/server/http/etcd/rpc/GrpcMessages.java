@@ -1,8 +1,10 @@
 package io.trivet.server.http.etcd.rpc;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import io.trivet.server.http.answer.Responder;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import io.trivet.server.http.message.PercentEncoding;
@@ -86,6 +88,7 @@ public final class GrpcMessages {
     /**
      * Reads the single message of a body.
      *
+     * @param body must not change afterwards, as the message shares its bytes
      * @param encoding the value of {@code grpc-encoding}; null without that header
      * @param maxBytes the maximum size after decompression
      */
@@ -96,12 +99,16 @@ public final class GrpcMessages {
         return decode(body[0] != 0, ByteBuffer.wrap(body).position(HEADER_BYTES), prototype, encoding, maxBytes);
     }
 
+    /** Reads a message without its header. It shares the buffer's bytes, which must not change afterwards. */
     public static <M extends Message> M decode(
             boolean isCompressed, ByteBuffer message, M prototype, @Nullable String encoding, long maxBytes) {
         ByteBuffer plain = isCompressed ? unpacked(message, encoding, maxBytes) : message;
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(plain).newCodedInput();
+        in.enableAliasing(true);
         try {
             @SuppressWarnings("unchecked")
-            M parsed = (M) prototype.getParserForType().parseFrom(plain);
+            M parsed = (M) prototype.getParserForType().parseFrom(in);
+            in.checkLastTagWas(0);
             return parsed;
         } catch (InvalidProtocolBufferException e) {
             throw new GrpcStatus(Code.INTERNAL, "the message cannot be read: " + e.getMessage()).exception();
