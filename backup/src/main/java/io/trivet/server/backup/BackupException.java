@@ -8,17 +8,17 @@ import org.jspecify.annotations.Nullable;
 /** A backup could not be made, verified or restored. The message is all that the operator sees. */
 public final class BackupException extends Exception {
 
-    /** The cause. */
+    /** The cause, which determines the exit code. */
     public enum Kind {
         /** The command would overwrite something. */
         IN_THE_WAY(ExitCode.CONFIGURATION),
-        /** The file is damaged, of a newer format, or no backup at all. */
+        /** The file is corrupt, of a newer format, or not a backup at all. */
         NOT_A_BACKUP(ExitCode.BACKUP),
-        /** The disk: there is no space or no permission, or it has failed. */
+        /** The disk is full or has failed, or a permission is missing. */
         DISK(ExitCode.STORAGE),
-        /** The running node that the backup comes from. */
+        /** The running node that was asked for the backup has failed. */
         NODE(ExitCode.CLUSTER),
-        /** The data folder of a stopped node. */
+        /** The data directory of a stopped node cannot be used. */
         DATA_FOLDER(ExitCode.DATA_FOLDER);
 
         private final ExitCode exitCode;
@@ -35,12 +35,12 @@ public final class BackupException extends Exception {
             return new BackupException(this, message, cause);
         }
 
-        /** With the message of the cause. */
+        /** Creates an exception with the message of its cause. */
         BackupException because(Exception cause) {
             return because(String.valueOf(cause.getMessage()), cause);
         }
 
-        /** Says what has failed, and after a colon the reason that the cause gives. */
+        /** Creates an exception whose message is what has failed, a colon, and the cause's reason. */
         BackupException failed(String what, Exception cause) {
             return because(
                     what + ": " + (cause instanceof IOException io ? Disk.reason(io) : cause.getMessage()), cause);

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file that a command line names. A backup is read more than once, so what comes through a pipe is kept in a temporary file. */
+/**
+ * The backup file named on a command line. A backup is read more than once, so input from a pipe is copied to a
+ * temporary file.
+ */
 public final class BackupInput implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupInput.class);
 
@@ -29,8 +32,9 @@ public final class BackupInput implements AutoCloseable {
     }
 
     /**
-     * @param named {@code -} for standard input
-     * @param temporary null for the directory of the file, or for a pipe that of the system
+     * @param named the file, or {@code -} for standard input
+     * @param temporary the directory for temporary files; null for the file's own directory, or the system's in case of
+     *     a pipe
      */
     public static BackupInput open(Path named, @Nullable Path temporary, InputStream standardInput)
             throws BackupException {
@@ -56,7 +60,10 @@ public final class BackupInput implements AutoCloseable {
         }
     }
 
-    /** What is no backup may have no end, and its beginning is enough to say so. */
+    /**
+     * Copies the input. Unless it is a backup, only its head is copied: it may be endless, and the head is enough to
+     * reject it.
+     */
     private void fill(InputStream in) throws IOException {
         try (OutputStream out = Files.newOutputStream(file)) {
             byte[] head = in.readNBytes(FileKind.HEAD_BYTES);
@@ -71,7 +78,7 @@ public final class BackupInput implements AutoCloseable {
         return file;
     }
 
-    /** An existing directory for the store of the backup. */
+    /** An existing directory to which the backup's store can be extracted. */
     public Path temporary() {
         return temporary;
     }

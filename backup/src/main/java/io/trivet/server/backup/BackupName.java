@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names of backups in a folder, such as {@code production-20261220T170421.123Z-4711.trivet}: cluster, time in UTC and
- * revision. Those of one cluster sort by time. Every file system accepts them.
+ * Names of backups in a directory, such as {@code production-20261220T170421.123Z-4711.trivet}: cluster, time in UTC
+ * and revision. The names of one cluster sort by time. Every file system accepts them.
  */
 final class BackupName {
     private static final DateTimeFormatter TIME =
@@ -23,7 +23,7 @@ final class BackupName {
 
     private BackupName() {}
 
-    /** @throws BackupException when the cluster's id cannot be part of a name: it comes from the network */
+    /** @throws BackupException when the cluster ID, which comes from the network, cannot be part of a file name */
     static String of(CheckpointManifest manifest, Instant time) throws BackupException {
         String name = manifest.clusterId() + "-" + TIME.format(time) + "-" + manifest.revision() + ".trivet";
         if (!isOf(manifest.clusterId(), name)) {
@@ -32,7 +32,7 @@ final class BackupName {
         return name;
     }
 
-    /** Whether a backup of this cluster has such a name. */
+    /** Whether a file name is that of a backup of this cluster. */
     static boolean isOf(String clusterId, String name) {
         Matcher form = FORM.matcher(name);
         return form.matches() && form.group(1).equals(clusterId);

@@ -7,21 +7,24 @@ import java.net.URI;
 import java.util.Map;
 import javax.net.ssl.SSLException;
 
-/** What the tools say when a call of the Java client fails. Of TLS they know more than the client: which option would help. */
+/**
+ * The tools' messages for a failed call of the Java client. Unlike the client's own, those for TLS failures name the
+ * option that would help.
+ */
 public final class ClientFailure {
     private ClientFailure() {}
 
-    /** What is wrong, and who says so. */
+    /** Describes the failure, and names the node that reported it. */
     public static String sentence(TrivetException failure) {
         return failure.silentNodes().isEmpty() ? String.valueOf(failure.getMessage()) : noAnswer(failure.silentNodes());
     }
 
-    /** What is wrong. */
+    /** Describes the failure without naming the node that reported it. */
     public static String detail(TrivetException failure) {
         return failure.silentNodes().isEmpty() ? failure.detail() : noAnswer(failure.silentNodes());
     }
 
-    /** Names the nodes that did not answer, each with its reason. */
+    /** Names the nodes that did not respond, each with its reason. */
     public static String noAnswer(Map<URI, Throwable> nodes) {
         return Answer.noAnswer(nodes, ClientFailure::reason);
     }

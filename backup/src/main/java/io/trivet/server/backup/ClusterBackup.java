@@ -17,9 +17,9 @@ import java.util.function.Function;
 /**
  * A backup from the first node that provides one.
  *
- * @param connect makes a client of one node alone
+ * @param connect creates a client that uses only the given node
  * @param patience how long a node may send nothing, and how long all may be busy
- * @param isStale whether a node needs no quorum
+ * @param isStale whether a node may provide the backup without a quorum
  */
 public record ClusterBackup(
         List<URI> nodes,
@@ -38,7 +38,7 @@ public record ClusterBackup(
         return fromFirstNode(attempt, () -> false);
     }
 
-    /** Asks no other node once the stream has begun. */
+    /** Writes the backup to a pipe. No other node is tried once the first bytes are written. */
     public void writeTo(StreamTarget pipe) throws BackupException, InterruptedException {
         fromFirstNode(
                 node -> {
@@ -80,7 +80,7 @@ public record ClusterBackup(
         }
     }
 
-    /** Whether the node makes another backup at the moment; it makes one at a time. */
+    /** Whether the node refused because it is making another backup; it makes one at a time. */
     private static boolean isBusy(BackupException failure) {
         return failure.getCause() instanceof TrivetException refusal
                 && refusal.code().equals("backup_running");

@@ -38,7 +38,7 @@ final class Destination implements AutoCloseable {
         }
     }
 
-    /** The node that the directory holds; null if there is none, or only an interrupted restore. */
+    /** The identity of the node in the directory; null if there is none, or only an interrupted restore. */
     @Nullable NodeIdentity node() {
         return old == null || old.identity().state() == State.RESTORING ? null : old.identity();
     }
@@ -63,7 +63,7 @@ final class Destination implements AutoCloseable {
         }
     }
 
-    /** Deletes what an interrupted restore has written, whose space the next one needs. */
+    /** Deletes what an interrupted restore has written, because the next one needs the space. */
     void clearInterrupted() throws BackupException {
         try {
             if (old != null && node() == null) {
@@ -77,7 +77,7 @@ final class Destination implements AutoCloseable {
     /**
      * Moves the node aside, and unlocks the directory.
      *
-     * @param staged stays where it is, even if that is inside the directory
+     * @param staged the staged store, which stays where it is, even if that is inside the directory
      * @return where the node is now; null if there was none
      */
     @Nullable Path vacate(Path staged) throws BackupException {
@@ -90,7 +90,10 @@ final class Destination implements AutoCloseable {
         }
     }
 
-    /** Refuses a path that is no directory, or that contains the backup: a repeated restore would delete that, or no longer find it. */
+    /**
+     * Refuses a path that is not a directory, or that contains the backup: a repeated restore would delete the backup,
+     * or no longer find it.
+     */
     static void requireUsable(Path root, Path backup) throws BackupException {
         if (Files.exists(root) && !Files.isDirectory(root)) {
             throw Kind.DATA_FOLDER.because(root + " is a file, and no data directory");

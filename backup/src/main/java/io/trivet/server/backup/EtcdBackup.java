@@ -20,8 +20,8 @@ import java.util.function.LongConsumer;
  * A snapshot of etcd, or the file {@code member/snap/db} of a member. Its store has no history.
  *
  * @param state see {@link RunningEtcd#state}
- * @param hasDigest whether the file has its digest at its end, as a snapshot has
- * @param limits for its current records
+ * @param hasDigest whether the file ends with its digest, as a snapshot does
+ * @param limits the limits that its current records must meet
  */
 public record EtcdBackup(
         Path path,
@@ -58,7 +58,10 @@ public record EtcdBackup(
         }
     }
 
-    /** The file of a running member may look corrupt, or intact and lack writes. So that is checked before, and after any outcome. */
+    /**
+     * Reads the file, unless an etcd is using it. The file of a running member may look corrupt, or look intact and
+     * lack writes, so this checks for a running etcd both before the read and after it, whatever its outcome.
+     */
     private static <T> T read(Path path, long state, Reading<T> reading) throws IOException, BackupException {
         try (FileChannel channel = FileChannel.open(path)) {
             boolean mayBeCopy = !EtcdFile.hasDigest(channel);

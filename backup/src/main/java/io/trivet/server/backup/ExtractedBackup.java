@@ -21,7 +21,10 @@ import org.slf4j.LoggerFactory;
 public final class ExtractedBackup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ExtractedBackup.class);
 
-    /** The system caches the files, which were just written. The archiver verifies its bases in little memory. */
+    /**
+     * Small caches suffice, as the page cache has the files that were just written. The archiver has little memory to
+     * verify its bases in.
+     */
     private static final StoreOptions STORE = new StoreOptions(24 << 20, 1 << 20, 32 << 20);
 
     private final Restorable file;
@@ -51,7 +54,7 @@ public final class ExtractedBackup implements AutoCloseable {
     /**
      * Extracts an inspected file to a temporary directory, which is deleted on close.
      *
-     * @param temporary what an interrupted process has left there is deleted first
+     * @param temporary the directory; whatever an interrupted process has left there is deleted first
      */
     static ExtractedBackup open(Restorable backup, Path temporary, Progress progress) throws BackupException {
         try {
@@ -74,7 +77,10 @@ public final class ExtractedBackup implements AutoCloseable {
         return extract(directory, backup, progress, extracted, null);
     }
 
-    /** RocksDB's checksums of each file are verified in the background, while the page cache still has it. */
+    /**
+     * Extracts and opens the store. RocksDB's checksums of each file are verified in the background, while the file is
+     * still in the page cache.
+     */
     private static ExtractedBackup extract(
             Path directory, Restorable backup, Progress progress, Consumer<Path> extracted, @Nullable Path temporary)
             throws BackupException {
@@ -123,12 +129,12 @@ public final class ExtractedBackup implements AutoCloseable {
         }
     }
 
-    /** What the store lacks, or may have wrong. */
+    /** Warnings about what is missing from the store, or may be wrong in it. */
     List<String> warnings() {
         return warnings;
     }
 
-    /** What the file says of itself. */
+    /** The backup file's description. */
     public Restorable file() {
         return file;
     }

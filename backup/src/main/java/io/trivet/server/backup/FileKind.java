@@ -5,7 +5,7 @@ import io.trivet.statemachine.checkpoint.BackupFile;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/** What people take for a backup, by its first bytes. */
+/** The kinds of files that users pass as a backup, recognized by their first bytes. */
 public enum FileKind {
     TRIVET(""),
     ETCD(""),
@@ -15,18 +15,20 @@ public enum FileKind {
     ENCRYPTED("is encrypted; decrypt it first with age -d"),
     OTHER("");
 
-    /** So many tell the kind. */
+    /** The number of leading bytes that determine the kind. */
     public static final int HEAD_BYTES = 8 << 10;
 
-    /** gzip, zip, zstd, xz and bzip2. */
+    /** The magic numbers of gzip, zip, zstd, xz and bzip2. */
     private static final Pattern PACKED =
             Pattern.compile("\\x1F\\x8B|PK\\x03\\x04|\\x28\\xB5\\x2F\\xFD|\\xFD7zXZ|BZh[1-9]");
 
-    /** A file {@code .snap}: two lengths and a checksum, then the JSON of the v2 store. Or a response of that API. */
+    /**
+     * A {@code .snap} file of etcd v2: two lengths and a checksum, then the store's JSON. Or a response of the v2 API.
+     */
     private static final Pattern V2 =
             Pattern.compile("\\x08.{3,20}\\{\"Root\":|\\{\"action\":\"get\",\"node\":", Pattern.DOTALL);
 
-    /** The length of its first record, and that record's type. */
+    /** An etcd log begins with the length of its first record, and that record's type. */
     private static final Pattern LOG = Pattern.compile(".\\x00{6}.\\x08\\x04\\x10", Pattern.DOTALL);
 
     private final String refusal;
@@ -51,7 +53,7 @@ public enum FileKind {
         return LOG.matcher(text).lookingAt() ? ETCD_LOG : OTHER;
     }
 
-    /** Why no command reads it, to follow its name; empty if one may. */
+    /** Why such a file is refused, as words that follow the file's name; empty if a command may try to read it. */
     public String refusal() {
         return refusal;
     }

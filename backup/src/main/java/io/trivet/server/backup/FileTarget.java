@@ -13,7 +13,7 @@ public final class FileTarget implements Target {
 
     /**
      * @param force whether an existing file may be replaced
-     * @throws BackupException when there is one and it may not
+     * @throws BackupException when the file exists and may not be replaced
      */
     public FileTarget(Path file, boolean force) throws BackupException {
         this.given = file;
@@ -38,7 +38,7 @@ public final class FileTarget implements Target {
         return save(file, source, progress);
     }
 
-    /** The same target, whose part is in another directory of the same file system. */
+    /** Returns a target for the same file that writes its part file in another directory of the same file system. */
     public Target through(Path directory) {
         return (source, progress) -> save(directory.resolve("backup"), source, progress);
     }

@@ -13,13 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A folder in which each backup gets a {@link BackupName name of its own}. Several processes may save backups there at the
- * same time, also of different clusters.
+ * A directory in which each backup gets a {@link BackupName name of its own}. Several processes may save backups there
+ * at the same time, also of different clusters.
  */
 public final class FolderTarget implements Target {
     private static final Logger LOG = LoggerFactory.getLogger(FolderTarget.class);
 
-    /** The cluster is unknown until its backup is there, so the part has a random name. */
+    /** The cluster is unknown until its backup has arrived, so the part file has a random name. */
     private static final String UNNAMED = "trivet-";
 
     private static final Pattern PART = Pattern.compile(UNNAMED + "[0-9a-f-]{36}" + Pattern.quote(PartFile.SUFFIX));
@@ -28,9 +28,9 @@ public final class FolderTarget implements Target {
     private final Clock clock;
 
     /**
-     * Makes the folder if there is none, and deletes what interrupted processes have left in it.
+     * Creates the directory if it is missing, and deletes what interrupted processes have left in it.
      *
-     * @param clock for the names
+     * @param clock provides the time in the backups' names
      */
     public FolderTarget(Path folder, Clock clock) throws BackupException {
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
@@ -50,7 +50,7 @@ public final class FolderTarget implements Target {
         }
     }
 
-    /** The part may belong to another user. That is no reason to save no backup. */
+    /** Only logs a failure: the part file may belong to another user, which must not prevent a backup. */
     private static void deleteAbandoned(Path part) {
         try {
             PartFile.deleteAbandoned(part);
@@ -59,7 +59,7 @@ public final class FolderTarget implements Target {
         }
     }
 
-    /** The time in the name is that of the call: the backup has everything that was acknowledged before. */
+    /** The name has the time at which this call began: the backup contains every write acknowledged before then. */
     @Override
     public Saved save(Source source, Progress progress) throws BackupException {
         Instant begun = clock.instant();
@@ -71,7 +71,7 @@ public final class FolderTarget implements Target {
         }
     }
 
-    /** A part that the next save in the directory deletes if this process is interrupted. */
+    /** Creates a part file. If this process is interrupted, the next save in the directory deletes it. */
     static PartFile newPart(Path directory) throws BackupException {
         return PartFile.create(directory.resolve(UNNAMED + UUID.randomUUID()));
     }

@@ -16,18 +16,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a backup tells of the cluster incarnation that it is from. No backup has the incarnation's ID, but the store in it lists the random
- * instance of every data directory that is or was a member. That list only grows, and a cluster that is formed anew or restored begins
- * with other instances. A takeover keeps the list; it removes members and raises the revision.
+ * The evidence in a backup of which cluster incarnation it is from. No backup has the incarnation's ID, but the store
+ * in it lists the random instance of every data directory that is or was a member. That list only grows, and a cluster
+ * that is formed anew or restored begins with other instances. A takeover keeps the list; it removes members and raises
+ * the revision.
  *
  * @param members empty in the first moments of a cluster, before its leader has written them
- * @param revision of the backup
+ * @param revision the backup's revision
  */
 public record Incarnation(Membership members, long revision) {
-    /** Extracts a backup beside itself, and thereby verifies its digests. */
+    /** Reads a backup by extracting it in its own directory, which also verifies its digests. */
     static Incarnation read(Path backup) throws BackupException {
         try (PartFile part = FolderTarget.newPart(Disk.parent(backup))) {
-            Disk.makeFolders(part.work()); // closed to other users
+            Disk.makeFolders(part.work()); // inaccessible to other users
             Path extracted = part.work().resolve("store");
             BackupFile file = BackupFile.extract(backup, extracted, bytes -> {});
             try (Database store = Database.openToRead(extracted, StoppedNode.STORE)) {

@@ -21,9 +21,10 @@ public final class NodeBackup implements Source {
     private final @Nullable Consumer<Optional<Duration>> stale;
 
     /**
-     * @param client of this node alone
+     * @param client a client that uses only this node
      * @param patience how long the node may send nothing
-     * @param stale unless null the node needs no quorum, and this learns how old its data may be
+     * @param stale receives how old the node's data may be; the node then needs no quorum. Null for a linearizable
+     *     backup
      */
     public NodeBackup(URI node, TrivetClient client, Duration patience, @Nullable Consumer<Optional<Duration>> stale) {
         this.stale = stale;
@@ -63,7 +64,7 @@ public final class NodeBackup implements Source {
         return node.toString();
     }
 
-    /** Knows whether it was the stream that failed, and not the node. */
+    /** Records a failure of the output stream, so that it is not blamed on the node. */
     private static final class Watched extends FilterOutputStream {
         private volatile @Nullable IOException failure;
 

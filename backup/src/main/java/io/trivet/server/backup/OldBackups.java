@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class OldBackups {
     private static final Logger LOG = LoggerFactory.getLogger(OldBackups.class);
 
-    /** Receives what becomes of each backup beyond those to keep. */
+    /** Receives the outcome for each backup beyond the number to keep. */
     public interface Report {
         void deleted(Path file);
 
@@ -33,7 +33,7 @@ public final class OldBackups {
     private final Saved saved;
     private final Report report;
 
-    /** Reading one takes as long as copying its file. */
+    /** A cache: reading a backup's incarnation takes as long as copying its file. */
     private final Map<Path, Incarnation> incarnations = new HashMap<>();
 
     private OldBackups(Saved saved, Report report) {
@@ -43,11 +43,11 @@ public final class OldBackups {
     }
 
     /**
-     * Deletes the oldest. Backups with a later time than the new one stay, and do not count: another process has just saved
-     * them, or the clock was set back. So several processes that delete at the same time leave the latest, which was verified
-     * a moment ago.
+     * Deletes the oldest backups. Backups with a later time than the new one stay, and do not count: another process
+     * has just saved them, or the clock was set back. So several processes that delete at the same time leave the
+     * latest, which was verified a moment ago.
      *
-     * @param keep how many backups to keep, with the new one; those that are visibly corrupt do not count
+     * @param keep how many backups to keep, including the new one; those that are visibly corrupt do not count
      */
     public static void delete(Saved saved, long keep, Report report) throws BackupException {
         try {
@@ -72,7 +72,7 @@ public final class OldBackups {
         }
     }
 
-    /** @param newer the next backup in time; if it is deleted by now, one that continues it stays */
+    /** @param newer the next backup in time; if it has been deleted already, another one that continues it is kept */
     private void deleteIfContinued(Path file, Path newer) throws IOException {
         String reason = reasonToKeep(file, newer);
         if (reason == null) {
@@ -83,7 +83,7 @@ public final class OldBackups {
         }
     }
 
-    /** Null when the file may be deleted. */
+    /** Returns why a backup must be kept, or null if it may be deleted. */
     private @Nullable String reasonToKeep(Path file, Path newer) {
         try {
             long revision = TrivetBackup.inspect(file).revision();
@@ -133,7 +133,10 @@ public final class OldBackups {
                 .toList();
     }
 
-    /** Reads only the head and the last line: that finds files that were cut short, without reading all backups each time. */
+    /**
+     * Whether a backup looks complete. Reads only its head and trailer, which detects truncation without reading all
+     * backups each time.
+     */
     private static boolean isWhole(Path file) {
         try {
             TrivetBackup.inspect(file);

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A backup that is being saved, as {@code NAME.part}. It gets its name only when it is complete, verified and on disk. A
- * crash leaves the part there; it is not locked any more, and the next attempt deletes it. No process writes into a file
- * that another has created, so a file that was verified stays as it is. Only its owner may read it.
+ * A backup that is being saved, as {@code NAME.part}. It gets its final name only when it is complete, verified and on
+ * disk. A crash leaves the part file behind unlocked, and the next attempt deletes it. No process writes into a file
+ * that another has created, so a verified file stays unchanged. Only its owner may read it.
  */
 final class PartFile implements AutoCloseable {
     static final String SUFFIX = ".part";
@@ -41,9 +41,9 @@ final class PartFile implements AutoCloseable {
     }
 
     /**
-     * Creates the part, and locks it until it is closed.
+     * Creates the part file, and locks it until it is closed.
      *
-     * @param file what the backup is to be named
+     * @param file the backup's final name
      * @throws BackupException also when another process is saving the same file
      */
     static PartFile create(Path file) throws BackupException {
@@ -53,7 +53,7 @@ final class PartFile implements AutoCloseable {
                 try {
                     FileChannel channel =
                             Disk.createFile(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-                    // Before it was locked, another process may have taken it for abandoned.
+                    // Before the file was locked, another process may have deleted it as abandoned.
                     if (isFree(channel) && Files.exists(path)) {
                         return new PartFile(path, channel);
                     }
@@ -120,7 +120,7 @@ final class PartFile implements AutoCloseable {
         }
     }
 
-    /** Where a store may be extracted while the part is open. */
+    /** A directory to which a store may be extracted while the part file is open. */
     Path work() {
         return work(path);
     }
@@ -129,7 +129,7 @@ final class PartFile implements AutoCloseable {
         return part.resolveSibling(part.getFileName() + ".store");
     }
 
-    /** Gives the backup its name. A file that has it is replaced. */
+    /** Gives the backup its final name, replacing any file of that name. */
     void rename(Path file) throws BackupException {
         try {
             Disk.rename(path, file);
@@ -139,7 +139,7 @@ final class PartFile implements AutoCloseable {
         }
     }
 
-    /** Deletes the part and its {@link #work}, unless it has got its name. */
+    /** Deletes the part file and its {@link #work} directory, unless it was renamed. */
     @Override
     public void close() throws BackupException {
         try (channel) {

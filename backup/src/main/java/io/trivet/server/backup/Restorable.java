@@ -19,7 +19,7 @@ public sealed interface Restorable permits TrivetBackup, EtcdBackup {
      * Reads as little as is needed to describe a file: the head and trailer of a backup, or all of a file of etcd. {@link #extract} compares
      * the digests.
      *
-     * @param limits for the records of etcd
+     * @param limits the limits that etcd's records must meet
      */
     static Restorable inspect(Path file, RecordLimits limits, Progress progress) throws BackupException {
         return isOfEtcd(file) ? EtcdBackup.verify(file, limits, progress) : TrivetBackup.inspect(file);
@@ -59,17 +59,21 @@ public sealed interface Restorable permits TrivetBackup, EtcdBackup {
 
     Path path();
 
-    /** A SHA-256 in hex, which tells it from every other. */
+    /** A SHA-256 in hex that identifies the file. */
     String digest();
 
-    /** Equal for two members only if {@link #extract} makes the same store on both. */
+    /**
+     * Identifies the store that the file yields: two members get equal origins only if {@link #extract} makes the same
+     * store on both.
+     */
     default String origin() {
         return digest();
     }
 
     /**
-     * Whether its origin is the digest of its content instead, because two extracts of one point differ in their bytes. All other files keep
-     * the origin that earlier releases give them, so that members of different releases can restore one backup.
+     * Whether the file is an extract of an archive. Its origin is then the digest of its store's content, because two
+     * extracts of one point differ in their bytes. All other files keep the origin that earlier releases give them, so
+     * that members of different releases can restore one backup.
      */
     default boolean isExtract() {
         return false;
@@ -77,13 +81,13 @@ public sealed interface Restorable permits TrivetBackup, EtcdBackup {
 
     long revision();
 
-    /** About what its store takes. */
+    /** The approximate size of its store. */
     long storeBytes();
 
-    /** That of the store which {@link #extract} makes. */
+    /** The cluster ID of the store that {@link #extract} makes. */
     String clusterId();
 
-    /** What it has, and from where. */
+    /** Describes its content and source, for the operator. */
     String description();
 
     /**
@@ -91,11 +95,11 @@ public sealed interface Restorable permits TrivetBackup, EtcdBackup {
      *
      * @param directory must not exist; its parent must
      * @param extracted receives each file that is copied from the backup, once it is complete
-     * @return warnings of what the store lacks, or may have wrong
+     * @return warnings about what is missing from the store, or may be wrong in it
      * @throws StoreException when the disk fails
      */
     List<String> extract(Path directory, LongConsumer progress, Consumer<Path> extracted) throws BackupException;
 
-    /** Whether that store has what the file says. */
+    /** Whether the audit of the extracted store matches the file's description. */
     boolean describes(AuditReport store);
 }

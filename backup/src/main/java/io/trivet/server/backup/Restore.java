@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link StagedBackup} extracts and verifies the whole file. Until then, a node's data is unchanged.
  *   <li>The old node is moved aside, and the directory is marked as being restored. No node starts on it in that state.
  *   <li>The staged store is renamed into place and rebased, and gets a Raft snapshot and an empty log.
- *   <li>When all of that is on disk, the mark is removed.
+ *   <li>When all of that is on disk, the directory is no longer marked as being restored.
  * </ol>
  *
  * <p>An interrupted restore is repeated from the beginning.
@@ -62,12 +62,12 @@ public final class Restore {
      * The result of a restore.
      *
      * @param backup what was restored
-     * @param revision of the new cluster
+     * @param revision the new cluster's first revision
      * @param used the revision of the node that was here, 0 if there was none or it cannot be read
      * @param again whether the same backup had been restored here before, so that nothing was done
      * @param movedAside where the node that was there is now; null when there was none
-     * @param tokens how many tokens work again that worked when the backup was made
-     * @param warnings of what is omitted, or may not work
+     * @param tokens the number of the backup's tokens that are valid again
+     * @param warnings about what is omitted, or may not work
      */
     public record Result(
             Restorable backup,
@@ -90,11 +90,11 @@ public final class Restore {
     private final Observer observer;
 
     /**
-     * @param bump how far above the backup's revisions the new cluster's begin, at least 0; null for a million, if that is
-     *     above the revision of the folder that is moved aside
-     * @param moveAside whether a folder that holds a node is moved aside; otherwise it is refused
+     * @param bump how far above the backup's revision the new cluster begins, at least 0; null for a million, provided
+     *     that the result is above the revision of the directory that is moved aside
+     * @param moveAside whether a directory that holds a node is moved aside; otherwise it is refused
      * @param dropTokens whether the backup's tokens are left out
-     * @param version of this software
+     * @param version the version of this software
      */
     public Restore(NodeConfig config, @Nullable Long bump, boolean moveAside, boolean dropTokens, String version) {
         this(config, bump, moveAside, dropTokens, version, step -> {});
@@ -171,11 +171,11 @@ public final class Restore {
      */
     public static boolean hasData(NodeConfig config) throws BackupException {
         Path root = config.dataDir().toAbsolutePath().normalize();
-        DataFolder.finishMoveAside(root); // a failure of this is no reason to say that there is data
+        DataFolder.finishMoveAside(root); // outside the try: a failure here does not mean that there is data
         try (Destination destination = Destination.open(root)) {
             NodeIdentity node = destination.node();
             return node != null && !(node.state() == State.NEW && node.origin().equals(NodeIdentity.EMPTY));
-        } catch (Refusal e) { // the node repairs that, or explains it
+        } catch (Refusal e) { // the node repairs or reports the problem when it starts
             return true;
         }
     }
@@ -254,7 +254,7 @@ public final class Restore {
         return Origin.restored(staged.origin(root), bump, dropTokens, config.members());
     }
 
-    /** Or the node could not use what root has restored. */
+    /** Gives the directory to the node's user, who could otherwise not use what root has restored. */
     private void give(NodeUser owner) throws BackupException {
         try {
             owner.ownAll(root);
@@ -270,7 +270,10 @@ public final class Restore {
         }
     }
 
-    /** Otherwise clients would take new records for those that they know from the old cluster. */
+    /**
+     * Refuses a default bump that would reuse revisions: clients would mistake new records for those that they know
+     * from the old cluster.
+     */
     private void requireNewRevisions(long used, long backedUp) throws BackupException {
         if (!isBumpChosen && used >= backedUp + bump) {
             long enough = ((used - backedUp) / DEFAULT_BUMP + 2) * DEFAULT_BUMP;

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.zip.CRC32C;
 
-/** Tells whether an etcd uses a file. It takes no lock, which could keep etcd from starting. Stateless. */
+/** Detects whether an etcd is using a file. Takes no lock, because that could keep etcd from starting. Stateless. */
 final class RunningEtcd {
-    /** The two meta pages, at the largest page size. Each commit changes one, and no page is used again before a commit. */
+    /** The two meta pages, at the largest page size. Each commit changes one, and no page is reused before a commit. */
     private static final int HEAD_BYTES = 128 << 10;
 
     private RunningEtcd() {}
@@ -24,7 +24,11 @@ final class RunningEtcd {
         return checksum.getValue();
     }
 
-    /** @param state of the file before it was read */
+    /**
+     * Fails if an etcd is using the file.
+     *
+     * @param state the file's {@link #state} before it was read
+     */
     static void requireNone(Path file, long state) throws IOException, BackupException {
         if (isLocked(file) || state(file) != state) {
             throw Kind.NOT_A_BACKUP.because(

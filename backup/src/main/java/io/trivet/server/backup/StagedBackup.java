@@ -63,7 +63,10 @@ final class StagedBackup implements AutoCloseable {
         }
     }
 
-    /** The disk takes the files while the rest is extracted and audited, so little is left for the final sync. */
+    /**
+     * Extracts and audits the store. Each file is synced in the background meanwhile, so little is left for the final
+     * sync.
+     */
     private Verified extract(StagingDirectory directory) throws IOException, BackupException {
         try (Worker syncs = new Worker("trivet-sync");
                 ExtractedBackup extracted = ExtractedBackup.keepIn(
@@ -82,7 +85,7 @@ final class StagedBackup implements AutoCloseable {
         }
     }
 
-    /** Makes no hard links: one bad sector must not corrupt several replicas. */
+    /** Copies a store without hard links: one bad sector must not corrupt several replicas. */
     private void copy(Path from, Path to) throws IOException {
         LongConsumer copied = progress.begin("copied");
         Files.createDirectory(to);
@@ -104,7 +107,10 @@ final class StagedBackup implements AutoCloseable {
         Objects.requireNonNull(directories.remove(root)).close();
     }
 
-    /** The digest that all members of the restored cluster must have in common. An extract is staged for it. */
+    /**
+     * The digest that all members of the restored cluster must have in common. An extract of an archive has to be
+     * staged to compute it.
+     */
     String origin(Path root) throws BackupException {
         if (verified == null && backup.isExtract()) {
             stage(root);
@@ -112,7 +118,7 @@ final class StagedBackup implements AutoCloseable {
         return verified == null ? backup.origin() : verified.origin();
     }
 
-    /** What the staged store lacks, or may have wrong. */
+    /** Warnings about what is missing from the staged store, or may be wrong in it. */
     List<String> warnings() {
         return Objects.requireNonNull(verified).warnings();
     }

@@ -57,7 +57,10 @@ final class StagingDirectory implements AutoCloseable {
         }
     }
 
-    /** Only an attempt tells whether it is: a rename also fails between two mounts of one file system. */
+    /**
+     * Moves the directory to the parent if a rename is possible. Only an attempt shows that: a rename also fails
+     * between two mounts of one file system.
+     */
     private static Path moveIfPossible(Path inside, Path parent) {
         try {
             return Files.move(inside, parent.resolve(inside.getFileName()), StandardCopyOption.ATOMIC_MOVE);
@@ -74,7 +77,7 @@ final class StagingDirectory implements AutoCloseable {
         return DataFiles.store(path);
     }
 
-    /** Deletes what is still in it. */
+    /** Deletes the directory with whatever is left in it. */
     @Override
     public void close() {
         try {

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A backup from the data folder of a node that does not run: its store, and everything after it in the node's log. The
- * folder is only read. The work is done on a copy, with hard links to the files that do not change.
+ * A backup from the data directory of a stopped node: its store, plus all later entries of its log. The directory is
+ * only read. The work is done on a copy, with hard links to the immutable files.
  */
 public final class StoppedNode implements Source {
     private static final Logger LOG = LoggerFactory.getLogger(StoppedNode.class);
@@ -38,10 +38,10 @@ public final class StoppedNode implements Source {
     private final boolean salvages;
 
     /**
-     * @param work a folder for the copy; it is created here, and deleted at the end. Best on the data folder's file
-     *     system
-     * @param version of this software, written into the backup
-     * @param salvages whether a corrupt or missing log is read as far as it can be; otherwise it is refused
+     * @param work a directory for the copy, which is created and deleted by this class; best on the data directory's
+     *     file system
+     * @param version the version of this software, written into the backup
+     * @param salvages whether a corrupt or missing log is read as far as possible; otherwise it is refused
      */
     public StoppedNode(Path dataDir, Path work, String version, boolean salvages) {
         this.salvages = salvages;
@@ -72,7 +72,7 @@ public final class StoppedNode implements Source {
         return Kind.DATA_FOLDER;
     }
 
-    /** If this fails, the backup does not. */
+    /** Deletes the copy. A failure is logged, and does not fail the backup. */
     private void clear() {
         try {
             Disk.deleteTree(work);
@@ -125,8 +125,7 @@ public final class StoppedNode implements Source {
     }
 
     /**
-     * If a crash came while a snapshot replaced the store, there are other folders beside the store's that belong to
-     * it.
+     * Copies the store, including the directories beside it that a crash leaves while a snapshot replaces the store.
      */
     private void copy(DataFolder folder) throws IOException {
         Disk.deleteTree(work);

@@ -6,7 +6,10 @@ import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Writes a backup to a pipe. What was written cannot be taken back, so the program behind the pipe must heed the exit code. */
+/**
+ * Writes a backup to a pipe. What was written cannot be taken back, so the program that reads the pipe must check the
+ * exit code.
+ */
 public final class StreamTarget {
     private final VerifyingStream out;
 
@@ -14,7 +17,7 @@ public final class StreamTarget {
         this.out = new VerifyingStream(out);
     }
 
-    /** Writes a whole backup. If this fails, another source can be tried while nothing {@link #hasBegun}. */
+    /** Writes a whole backup. If this fails, another source can be tried unless the output {@link #hasBegun}. */
     public void save(Source source) throws BackupException {
         try {
             source.writeTo(out);
@@ -27,7 +30,7 @@ public final class StreamTarget {
         }
     }
 
-    /** Whether a part of a backup is written. */
+    /** Whether any bytes have been written. */
     public boolean hasBegun() {
         return !out.isEmpty();
     }

@@ -13,10 +13,13 @@ import java.util.function.LongConsumer;
 /** A backup that Trivet has made. */
 public record TrivetBackup(Path path, BackupFile file) implements Restorable {
 
-    /** Follows the version in the manifest of an extract of an archive. Earlier releases read any version, but no further field. */
+    /**
+     * The suffix of the software version in the manifest of an extract of an archive. It is not a field of its own,
+     * because earlier releases accept any version, but no additional field.
+     */
     public static final String EXTRACT = "+extract";
 
-    /** Reads its head and trailer; verifies only the manifest's own digest, and the sizes. */
+    /** Reads a backup's head and trailer; verifies only the manifest's own digest, and the sizes. */
     static TrivetBackup inspect(Path path) throws BackupException {
         try {
             return new TrivetBackup(path, BackupFile.inspect(path));

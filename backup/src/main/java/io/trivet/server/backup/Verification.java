@@ -20,13 +20,14 @@ import java.util.function.LongConsumer;
  *     though their files differ
  */
 public record Verification(Restorable backup, AuditReport audit, String content) {
-    /** What a verified store tells, and its manifest does not. */
+    /** Facts from a verified store that its manifest lacks. */
     record Intact(Incarnation incarnation, long wallMillis) {}
 
     /**
      * Verifies a backup file.
      *
-     * @param temporary an existing folder. The store is extracted to a new folder in it, which is deleted at the end
+     * @param temporary an existing directory. The store is extracted to a new directory in it, which is deleted at the
+     *     end
      */
     public static Verification run(Path file, Path temporary, Progress progress) throws BackupException {
         try (ExtractedBackup backup = ExtractedBackup.open(file, temporary, progress)) {
@@ -35,10 +36,10 @@ public record Verification(Restorable backup, AuditReport audit, String content)
     }
 
     /**
-     * The same for a file whose head is read. No backup is saved or restored without it: digests may have been computed of damaged
-     * data.
+     * Verifies a backup whose head has been read. No backup is saved or restored without this audit, because its
+     * digests may have been computed over corrupt data.
      *
-     * @param work a directory for the store, which is made and deleted
+     * @param work a directory for the store, which is created and deleted here
      */
     static Intact requireSound(Restorable digested, Path work, Progress progress) throws BackupException {
         try (ExtractedBackup backup = ExtractedBackup.open(digested, work, progress)) {

@@ -1,5 +1,6 @@
 /**
- * Makes, verifies and restores backups from outside a running node. Knows the data folder, Raft's files and the store.
+ * Makes, verifies and restores backups from outside a running node. Knows the layout of the data directory, Raft's
+ * files and the store.
  */
 @NullMarked
 package io.trivet.server.backup;

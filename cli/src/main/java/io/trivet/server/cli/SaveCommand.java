@@ -29,7 +29,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code trivet snapshot save}: saves a backup of a running node, or from the folder of one that will not run again.
+ * {@code trivet snapshot save}: saves a backup of a running node, or from the data directory of one that will not run
+ * again.
  */
 @Command(
         name = "save",
@@ -113,7 +114,7 @@ final class SaveCommand extends ClusterCommand {
             print("deleted " + old);
         }
 
-        /** To standard error, which cron sends to the operator. */
+        /** Warns on standard error, which cron sends to the operator. */
         @Override
         public void kept(Path old, String reason) {
             warn("kept " + old + ": " + reason + "; move or delete it once you no longer need it");

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code trivet snapshot verify}: whether a backup can be restored. */
+/** {@code trivet snapshot verify}: checks that a backup can be restored. */
 @Command(
         name = "verify",
         description =
