@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A checkpoint as one file, made and read from its first byte to its last without going back:
+ * A checkpoint as one file, written and read sequentially:
  *
  * <ol>
  *   <li>the line {@code trivet-backup 1},
@@ -31,9 +31,9 @@ import java.util.function.LongConsumer;
  *
  * <p>The static methods may be called from any thread and hold no more than the manifest and a buffer in memory.
  *
- * @param manifest what is in it
+ * @param manifest describes the content
  * @param bytes the size of the whole file
- * @param digest the trailer's 64 digits: what tells one backup from every other
+ * @param digest the trailer's 64 digits, which identify the backup
  */
 public record BackupFile(CheckpointManifest manifest, long bytes, String digest) {
     public static final String MAGIC = "trivet-backup ";
@@ -59,9 +59,9 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
      * Writes the backup file of a checkpoint, {@link #length} bytes, and compares the parts with the manifest on the way. It
      * is complete only when this returns. Neither syncs nor closes the stream.
      *
-     * @param checkpoint a folder with a manifest
+     * @param checkpoint a directory with a manifest
      * @throws IOException when the stream fails
-     * @throws StoreException when the checkpoint cannot be read or is damaged
+     * @throws StoreException when the checkpoint cannot be read or is corrupt
      */
     public static BackupFile write(Path checkpoint, OutputStream out) throws IOException {
         CheckpointManifest manifest = CheckpointManifest.read(checkpoint);
@@ -115,11 +115,11 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
     }
 
     /**
-     * Reads what a backup file says of itself: its head and its trailer. Of the digests only the manifest's own is
-     * compared; for the others see {@link #verify}.
+     * Reads only the head and the trailer of a backup file. The only digest compared is the manifest's own; for the
+     * others see {@link #verify}.
      *
-     * @throws StoreException when the file cannot be read, is no backup, is of a newer format, or its manifest or its size
-     *     is not what it should be
+     * @throws StoreException when the file cannot be read, is not a backup, is of a newer format, or has an invalid
+     *     manifest or the wrong size
      */
     public static BackupFile inspect(Path file) {
         try (BackupReader reader = new BackupReader(file, bytes -> {})) {
@@ -132,9 +132,9 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
     /**
      * Reads a whole backup file and compares every digest.
      *
-     * @param progress told how many bytes of the file are read so far, after each step; on the calling thread
-     * @throws StoreException when the file cannot be read, is no backup, is of a newer format, or anything in it is
-     *     missing, extra or changed; its message names the first
+     * @param progress receives the number of bytes read so far, after each step; on the calling thread
+     * @throws StoreException when the file cannot be read, is not a backup, is of a newer format, or anything in it is
+     *     missing, extra or changed; its message names the first problem
      */
     public static BackupFile verify(Path file, LongConsumer progress) {
         try (BackupReader reader = new BackupReader(file, progress)) {

@@ -19,9 +19,9 @@ import java.util.HexFormat;
 import java.util.function.LongConsumer;
 
 /**
- * Reads a {@link BackupFile} from its first byte to its last: {@link #head}, each {@link #part}, {@link #end}. Nothing
- * that the file says is believed before a digest or the file's size has confirmed it, and no line or text is read past a
- * limit. One thread. Methods throw {@link StoreException} when the file cannot be read or is not as it should be.
+ * Reads a {@link BackupFile} sequentially: {@link #head}, each {@link #part}, {@link #end}. Nothing in the file is
+ * trusted before a digest or the file's size has confirmed it, and no line or text is read past a limit. One thread.
+ * Methods throw {@link StoreException} when the file cannot be read or is invalid.
  */
 final class BackupReader implements AutoCloseable {
     private static final int MAX_LINE_BYTES = 4 << 10;
@@ -53,7 +53,7 @@ final class BackupReader implements AutoCloseable {
         return bytes;
     }
 
-    /** Reads the first line and the manifest, and sees whether the file has the size that they ask for. */
+    /** Reads the first line and the manifest, and checks that the file has the size that they imply. */
     CheckpointManifest head() {
         requireMagic();
         CheckpointManifest manifest = ManifestText.parse(manifestText(), file);
@@ -110,7 +110,7 @@ final class BackupReader implements AutoCloseable {
                 && ByteBuffer.wrap(line, 0, label.length).equals(ByteBuffer.wrap(label));
     }
 
-    /** The bytes up to and with the next newline. */
+    /** Reads up to and including the next newline. */
     private byte[] line() {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         int b;
@@ -136,7 +136,7 @@ final class BackupReader implements AutoCloseable {
     }
 
     /**
-     * Reads a part, hands it over, and compares its digest, which is known to be right only when this returns.
+     * Copies a part to a stream and compares its digest. The bytes are known to be intact only when this returns.
      *
      * @throws IOException when the target fails
      */
@@ -152,7 +152,7 @@ final class BackupReader implements AutoCloseable {
         }
     }
 
-    /** Passes over bytes that are not needed; the trailer can then not be compared any more. */
+    /** Skips bytes. The trailer can no longer be compared afterwards. */
     void skip(long count) {
         try {
             in.skipNBytes(count);
@@ -162,7 +162,7 @@ final class BackupReader implements AutoCloseable {
         }
     }
 
-    /** Reads the trailer, compares it, and sees that nothing follows. */
+    /** Reads the trailer, compares it with the file's digest, and checks that nothing follows. */
     String end() {
         String digest = HexFormat.of().formatHex(whole.digest());
         if (!trailer().equals(digest)) {
@@ -172,7 +172,7 @@ final class BackupReader implements AutoCloseable {
         return digest;
     }
 
-    /** Reads the trailer and sees that nothing follows. */
+    /** Reads the trailer and checks that nothing follows. */
     String trailer() {
         byte[] trailer = new byte[BackupFile.TRAILER_BYTES];
         for (int i = 0; i < trailer.length; i++) {
@@ -191,7 +191,7 @@ final class BackupReader implements AutoCloseable {
         return buffer[0];
     }
 
-    /** Reads at least one byte into the buffer, and at most so many. */
+    /** Reads between one and {@code maxBytes} bytes into the buffer. */
     private int read(int most) {
         try {
             int count = in.read(buffer, 0, most);

@@ -34,8 +34,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a checkpoint folder must hold, byte for byte: the text file {@value #FILE_NAME} in it. It also heads a {@link
- * BackupFile}. Immutable.
+ * The exact content of a checkpoint directory, as listed in its text file {@value #FILE_NAME}. The manifest is also the
+ * head of a {@link BackupFile}. Immutable.
  *
  * @param storeFormat the format version of the copied store
  * @param clusterId the cluster whose store it is a copy of; one line
@@ -46,7 +46,7 @@ import java.util.stream.Collectors;
  * @param keys how many keys have a record in the copy
  * @param created when the manifest was written, by the clock of the node that wrote it, in milliseconds
  * @param software the version of the software that wrote it; one line
- * @param parts all other files of the folder, in the order of their names
+ * @param parts all other files of the directory, in the order of their names
  */
 public record CheckpointManifest(
         int storeFormat,
@@ -59,7 +59,7 @@ public record CheckpointManifest(
         Instant created,
         String software,
         List<CheckpointManifest.Part> parts) {
-    /** The manifest's own name. */
+    /** The name of the manifest's file. */
     public static final String FILE_NAME = "trivet.manifest";
 
     private static final int MAX_LINE = 1_000;
@@ -84,14 +84,14 @@ public record CheckpointManifest(
     /**
      * One file of the checkpoint.
      *
-     * @param name a plain name, without a folder
+     * @param name a plain name, without a directory
      * @param bytes its size
      * @param sha256 its SHA-256 in lower-case hexadecimal
      */
     public record Part(String name, long bytes, String sha256) {
         /**
-         * Reads a file, and compares its size, its digest and RocksDB's checksums. Releases up to 0.5.0 computed digests of damaged
-         * files too.
+         * Reads a file, and compares its size, its digest and RocksDB's checksums. Releases up to 0.5.0 computed
+         * digests of corrupt files too, so the digest alone is not enough.
          *
          * @throws DamagedException when anything differs
          */
@@ -99,7 +99,7 @@ public record CheckpointManifest(
             verify(file, false);
         }
 
-        /** The same, but past the page cache. */
+        /** Verifies a file as {@link #verify(Path)} does, but bypasses the page cache. */
         public void scrub(Path file) throws IOException {
             verify(file, true);
         }
@@ -123,10 +123,10 @@ public record CheckpointManifest(
     }
 
     /**
-     * Requires the copy to have all that its store had applied before. RocksDB takes some damage to its list of files for the end of that
-     * list, and opens an earlier state.
+     * Requires the copy to contain every entry that its store had applied before. RocksDB mistakes some corruption in
+     * its list of files for the end of that list, and opens an earlier state.
      *
-     * @throws DamagedException when it has less
+     * @throws DamagedException when the copy's index is lower
      */
     public void requireIndex(long applied) {
         if (index < applied) {
@@ -141,22 +141,24 @@ public record CheckpointManifest(
     }
 
     /**
-     * Reads every file of a checkpoint and writes the manifest beside them; all of it is on disk when this
-     * returns. What it says of the
-     * store is read from the checkpoint itself. Nothing else in the folder changes. Any thread.
+     * Reads every file of a checkpoint and writes the manifest beside them; all of it is on disk when this returns. The
+     * store's description is read from the checkpoint itself. Nothing else in the directory changes. Any thread.
      *
-     * @param folder a folder that {@link Store#checkpoint} made
+     * @param folder a directory that {@link Store#checkpoint} made
      * @param software the version of this software
-     * @param created the time; milliseconds count
+     * @param created the time, which is truncated to milliseconds
      * @throws IllegalArgumentException when the version is not one line
      * @throws DamagedException when a file fails RocksDB's checksums
-     * @throws StoreException when the folder cannot be read or written, or holds anything but the files of a store
+     * @throws StoreException when the directory cannot be read or written, or holds anything but the files of a store
      */
     public static CheckpointManifest write(Path folder, String software, Instant created) {
         return write(folder, software, created, new KnownDigests());
     }
 
-    /** The same, reading only the table files that are new since the checkpoint that was last described with these digests. */
+    /**
+     * Writes the manifest, but reads only those table files that are new since the checkpoint that was last described
+     * with these digests.
+     */
     public static CheckpointManifest write(Path folder, String software, Instant created, KnownDigests digests) {
         try {
             Files.deleteIfExists(folder.resolve(FILE_NAME));
@@ -196,9 +198,9 @@ public record CheckpointManifest(
     }
 
     /**
-     * Reads the manifest alone. Any thread.
+     * Reads only the manifest. Any thread.
      *
-     * @throws StoreException when it is missing, damaged, or of a newer format
+     * @throws StoreException when it is missing, corrupt, or of a newer format
      */
     public static CheckpointManifest read(Path folder) {
         try {
@@ -213,10 +215,10 @@ public record CheckpointManifest(
     }
 
     /**
-     * Reads the bytes of a file {@value #FILE_NAME}. Any thread.
+     * Parses the bytes of a file {@value #FILE_NAME}. Any thread.
      *
-     * @param folder the one that they belong in, for the message of a failure
-     * @throws StoreException when they are damaged, or of a newer format
+     * @param folder the directory that they belong in, for error messages
+     * @throws StoreException when they are corrupt, or of a newer format
      */
     public static CheckpointManifest decode(byte[] bytes, Path folder) {
         return ManifestText.parse(new String(bytes, StandardCharsets.UTF_8), folder);
@@ -230,7 +232,7 @@ public record CheckpointManifest(
     /**
      * Reads the manifest and every file of a checkpoint and compares them. Any thread.
      *
-     * @throws StoreException when anything is missing, extra, truncated or changed; its message names the first
+     * @throws StoreException when anything is missing, extra, truncated or changed; its message names the first problem
      */
     public static CheckpointManifest verify(Path folder) {
         CheckpointManifest manifest = read(folder);
@@ -275,7 +277,7 @@ public record CheckpointManifest(
         return parts;
     }
 
-    /** All but the manifest, and plain files all of them. */
+    /** Lists all files except the manifest, and fails unless each is a regular file. */
     private static List<Path> contents(Path folder) throws IOException {
         List<Path> contents = new ArrayList<>(Disk.list(folder));
         contents.remove(folder.resolve(FILE_NAME));
@@ -288,12 +290,12 @@ public record CheckpointManifest(
     }
 
     static String sha256(Path file) throws IOException {
-        // Unlike the stream of Files, this one ends when the thread is interrupted: a stop does not wait for a large
-        // file.
+        // Unlike the stream of Files, this one fails when the thread is interrupted, so a shutdown does not wait for a
+        // large file.
         return sha256(Channels.newInputStream(FileChannel.open(file)));
     }
 
-    /** Closes the stream. */
+    /** Hashes a stream, and closes it. */
     private static String sha256(InputStream file) throws IOException {
         MessageDigest digest = Sha256.digest();
         try (InputStream in = new DigestInputStream(file, digest)) {

@@ -17,10 +17,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The digests of the {@link ImmutableFiles} of a store's last checkpoint, so that the next one reads only what is new. RocksDB never
- * changes such a file, and a checkpoint has it by another name of the same inode; inode, size and time of change together
- * tell whether it is the same. A digest is always that of what RocksDB wrote: a new file must pass its own checksums, and one
- * that the disk damages later keeps its digest, so a verification of the checkpoint finds the damage. Any thread; none waits for another.
+ * The digests of the {@link ImmutableFiles} of a store's last checkpoint, so that the next one reads only what is new.
+ * RocksDB never changes such a file, and a checkpoint has a hard link to it; inode, size and modification time together
+ * identify it. A digest always describes what RocksDB wrote: a new file must pass its own checksums, and one that the
+ * disk corrupts later keeps its digest, so verifying the checkpoint finds the corruption. Any thread; none waits for
+ * another.
  */
 public final class KnownDigests {
     private record Identity(Object inode, long bytes, FileTime changed) {}
@@ -28,8 +29,9 @@ public final class KnownDigests {
     private final Map<Identity, String> known = new ConcurrentHashMap<>();
 
     /**
-     * Takes the digests of a checkpoint from its manifest: the store shares most files with it after a start, and all once it has loaded it.
-     * Releases up to 0.5.0 computed digests of damaged files too, so those of their formats are not taken.
+     * Takes the digests of a checkpoint from its manifest: the store shares most files with it after a start, and all
+     * once it has loaded it. Releases up to 0.5.0 computed digests of corrupt files too, so manifests with their store
+     * formats are ignored.
      */
     public void learn(Path checkpoint, CheckpointManifest manifest) {
         if (manifest.storeFormat() < Meta.format(Level.SIXTH_RELEASE)) {
@@ -48,9 +50,9 @@ public final class KnownDigests {
     }
 
     /**
-     * The SHA-256 of each file, in lower-case hexadecimal, in the same order. Forgets what is not among them.
+     * The SHA-256 of each file, in lower-case hexadecimal, in the same order. Evicts the digests of all other files.
      *
-     * @throws DamagedException when a new file is damaged
+     * @throws DamagedException when a new file is corrupt
      */
     List<String> sha256(List<Path> files) throws IOException {
         Set<Identity> found = new HashSet<>();
@@ -61,7 +63,7 @@ public final class KnownDigests {
             if (digest == null) {
                 digest = CheckpointManifest.sha256(file);
                 if (ImmutableFiles.isOne(file)) {
-                    ImmutableFiles.verify(file); // after the digest, which so covers no damage
+                    ImmutableFiles.verify(file); // after hashing, so that no digest of corrupt data is kept
                 }
             }
             if (identity != null) {
@@ -74,7 +76,7 @@ public final class KnownDigests {
         return digests;
     }
 
-    /** Null for a file that may change under its inode, and where the file system has no inodes. */
+    /** Returns null for a file that may change in place, and where the file system has no inodes. */
     private static @Nullable Identity identity(Path file) throws IOException {
         if (!ImmutableFiles.isOne(file)) {
             return null;

@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
 
 /**
  * A {@link CheckpointManifest} as text, one field a line and each line ended by a newline. The last line is the SHA-256
- * of the lines before it. Each manifest has one text only. Stateless.
+ * of the lines before it. Each manifest has exactly one valid text. Stateless.
  */
 final class ManifestText {
-    /** What the last line begins with, and no other. */
+    /** The prefix of the last line, and of no other. */
     static final String DIGEST = "sha256 ";
 
     private static final int VERSION = 1;
@@ -60,10 +60,10 @@ final class ManifestText {
     }
 
     /**
-     * Reads a text.
+     * Parses a manifest.
      *
-     * @param source the folder or file that it is from, for the message of a failure
-     * @throws StoreException when the text is damaged or of a newer format
+     * @param source the directory or file that it is from, for error messages
+     * @throws StoreException when the text is corrupt or of a newer format
      */
     static CheckpointManifest parse(String text, Path source) {
         try {

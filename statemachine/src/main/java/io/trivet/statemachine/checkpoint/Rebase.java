@@ -7,14 +7,18 @@ import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreState;
 
-/** What a restore and a takeover both do to a store, because the old cluster may have gone on from this state. */
+/**
+ * The changes that both a restore and a takeover make to a store, because the old cluster may have continued from this
+ * state.
+ */
 public final class Rebase {
     private Rebase() {}
 
     /**
-     * Has a batch forget the history and the changes that are in the database, skip lease ids, and end the leader's term.
+     * Adds writes to a batch that delete the database's history and changes, skip lease IDs, and reset the leader's
+     * term.
      *
-     * @param level the cluster's
+     * @param level the cluster's level
      * @return the state that the caller must write with the batch, as {@link StoreState#rebased} makes it
      * @throws IllegalArgumentException when no revision could follow
      */
@@ -23,7 +27,7 @@ public final class Rebase {
         StoreState rebased = state.rebased(bump);
         Meta.forgetHistory(database, batch, state);
         if (level >= Level.SIXTH_RELEASE && bump > 0) {
-            Meta.putRecalled(batch, rebased.revision()); // it has changed nothing, so a watch may begin there
+            Meta.putRecalled(batch, rebased.revision()); // that revision has no changes, so a watch may begin there
         }
         if (level >= Level.THIRD_RELEASE) {
             leases.skipIds(batch);

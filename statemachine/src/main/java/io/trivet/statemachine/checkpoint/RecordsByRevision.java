@@ -24,8 +24,9 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 
 /**
- * The content of a checkpoint as etcd keeps it: current records in the order of their revisions, and leases. A record with a ttl of its own
- * gets a lease. They are sorted in a database of their own, which has no long values, so memory does not grow with them. One thread.
+ * The content of a checkpoint as etcd keeps it: current records in the order of their revisions, and leases. A record
+ * with a ttl of its own gets a lease. The records are sorted in a separate database, without their long values, so
+ * memory use does not grow with them. One thread.
  */
 public final class RecordsByRevision implements AutoCloseable {
     private static final StoreOptions SMALL = new StoreOptions(8 << 20, 1 << 20, 16 << 20);
@@ -38,8 +39,8 @@ public final class RecordsByRevision implements AutoCloseable {
     /** Receives records. */
     public interface RecordVisitor {
         /**
-         * @param record with its lease, and perhaps without its value
-         * @param value reads that
+         * @param record the record with its lease, and perhaps without its value
+         * @param value reads the value
          */
         void visit(byte[] key, KeyRecord record, int valueBytes, Supplier<byte[]> value) throws IOException;
     }
@@ -151,7 +152,7 @@ public final class RecordsByRevision implements AutoCloseable {
         }
     }
 
-    /** In the order of their ids. */
+    /** Visits the leases in the order of their IDs. */
     public void leases(LeaseVisitor visitor) throws IOException {
         try (Cursor rows = sorted.rows(Family.META, new byte[0], null)) {
             for (; rows.hasRow(); rows.next()) {

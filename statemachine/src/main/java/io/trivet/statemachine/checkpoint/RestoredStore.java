@@ -18,13 +18,13 @@ public final class RestoredStore {
     private RestoredStore() {}
 
     /**
-     * Makes the store in a folder the first state of a new cluster: its revision and its compacted revision become its old
-     * revision plus the bump, so that no revision of the old cluster is readable or given again; its history, its changes
-     * and the old cluster's members are forgotten. Records keep their revisions; the applied index, term and clock stay.
-     * The cluster's level stays too. Equal stores become equal stores. On disk when this returns; after a crash extract the backup
-     * once more.
+     * Makes the store in a directory the first state of a new cluster: its revision and its compacted revision become
+     * its old revision plus the bump, so that no revision of the old cluster is readable or reused; its history, its
+     * changes and the old cluster's members are deleted. Records keep their revisions; the applied index, term and
+     * clock stay. The cluster's level stays too. Equal stores become equal stores. On disk when this returns; after a
+     * crash extract the backup once more.
      *
-     * @param directory a store's folder that is not open, made by {@link BackupFile#extract}
+     * @param directory the directory of a closed store, made by {@link BackupFile#extract}
      * @param clusterId the new cluster's id: one line of at most 1,000 characters
      * @param bump at least 0
      * @throws IllegalArgumentException when the cluster id is not such a line, or the bump is negative or too high for a
@@ -41,7 +41,7 @@ public final class RestoredStore {
             StoreState state = Meta.open(database);
             Meta.putState(batch, Rebase.into(database, batch, state, new Leases(database), Meta.level(database), bump));
             if (!Migration.isPartial(Migration.of(database))) {
-                Migration.put(batch, null); // a whole copy is of use, even if etcd is gone
+                Migration.put(batch, null); // a complete copy is usable, even if etcd is gone
             }
             Meta.transfer(batch, clusterId);
             database.write(batch);
@@ -53,10 +53,10 @@ public final class RestoredStore {
     }
 
     /**
-     * Removes all tokens and users from the store in a folder. Roles stay, and so does {@link Accounts#isOn}. On disk when this
-     * returns.
+     * Removes all tokens and users from the store in a directory. Roles stay, and so does {@link Accounts#isOn}. On
+     * disk when this returns.
      *
-     * @param directory a store's folder that is not open
+     * @param directory the directory of a closed store
      * @throws StoreException when the store cannot be written
      */
     public static void removeTokens(Path directory, StoreOptions options) {

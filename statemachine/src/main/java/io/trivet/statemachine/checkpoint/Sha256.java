@@ -7,7 +7,7 @@ import java.security.NoSuchAlgorithmException;
 public final class Sha256 {
     private Sha256() {}
 
-    /** A digest of nothing yet. Every JDK has this algorithm. */
+    /** Returns a new digest. Every JDK has this algorithm. */
     public static MessageDigest digest() {
         try {
             return MessageDigest.getInstance("SHA-256");

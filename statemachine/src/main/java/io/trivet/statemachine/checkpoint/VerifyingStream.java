@@ -10,8 +10,8 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * Passes a backup file on, and verifies it on the way: for where it goes to a pipe and cannot be read again. The trailer has the digest of
- * all bytes before it, so the last bytes are held back from the digest. One thread.
+ * Verifies a backup file while passing it on, for output to a pipe, which cannot be read again. The trailer has the
+ * digest of all bytes before it, so the last bytes are held back from the digest. One thread.
  */
 public final class VerifyingStream extends FilterOutputStream {
     private final MessageDigest digest = Sha256.digest();
@@ -47,7 +47,7 @@ public final class VerifyingStream extends FilterOutputStream {
         return isEmpty;
     }
 
-    /** @throws StoreException when this was no whole backup */
+    /** @throws StoreException when the bytes written are not a complete backup */
     public void verify() {
         String expected = HexFormat.of().formatHex(digest.digest()) + '\n';
         if (!expected.equals(new String(last, StandardCharsets.US_ASCII))) {

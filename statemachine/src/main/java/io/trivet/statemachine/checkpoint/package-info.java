@@ -1,4 +1,7 @@
-/** Copies of a store: checkpoints with a manifest of digests, and backups, which are one in a single file. */
+/**
+ * Copies of a store: checkpoints, which have a manifest of digests, and backups, which are a checkpoint in a single
+ * file.
+ */
 @NullMarked
 package io.trivet.statemachine.checkpoint;
 
