@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The file {@code raft/archive.json}, which exists while the cluster has an archive. Earlier releases ignore it.
  *
- * @param incarnation the id of the {@link Formation} that it is about
- * @param time up to when the archive is complete, or since when it is not
+ * @param incarnation the id of the {@link Formation} that the archive belongs to
+ * @param time the time up to which the archive is complete, or since which it is incomplete
  * @param timeline null if no archiver has named it. Releases before 0.9.0 ignore the field
  */
 public record ArchiveNote(
@@ -28,7 +28,10 @@ public record ArchiveNote(
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int FORMAT = 1;
 
-    /** Null if the file is missing. An unusable file stops no node: it stands for an archive that is not complete since now. */
+    /**
+     * Returns null if the file is missing. An unusable file does not stop the node: it counts as an archive that is
+     * incomplete since {@code now}.
+     */
     public static @Nullable ArchiveNote read(Path raft, Instant now) {
         Path path = DataFiles.archive(raft);
         try {
@@ -56,7 +59,7 @@ public record ArchiveNote(
                 json.path("timeline").textValue());
     }
 
-    /** It is on disk when this returns. */
+    /** Writes the note; it is on disk when this returns. */
     public void write(Path raft) throws IOException {
         ObjectNode json = JSON.createObjectNode()
                 .put("format", FORMAT)

@@ -7,15 +7,19 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Empty files in {@code raft/snapshot}, which say that this replica has come from the snapshot of another member, or may have under an
- * earlier release, and has not been found equal to those of all voters since.
- * If that member was wrong, so is this one, so their equal digests prove nothing. Stateless.
+ * Empty files in {@code raft/snapshot} that mark a replica as a copy: it came from another member's snapshot, or may
+ * have under an earlier release, and no check has found it equal to the replicas of all voters since. If that member's
+ * replica was wrong, so is this one, so their equal digests prove nothing. Stateless.
  */
 public final class CopyMarker {
 
     private CopyMarker() {}
 
-    /** @param index that of the snapshot. The caller syncs the directory with the snapshot's own name */
+    /**
+     * Creates a marker without syncing it. The caller syncs the directory when it names the snapshot.
+     *
+     * @param index the snapshot's index
+     */
     public static void add(Path snapshots, long index) throws IOException {
         Disk.createFile(DataFiles.copyMarker(snapshots, index), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
                 .close();
@@ -25,7 +29,7 @@ public final class CopyMarker {
         return !DataFiles.copyMarkers(snapshots).isEmpty();
     }
 
-    /** All voters had this replica's digest at an index. */
+    /** Deletes the markers up to an index at which all voters had this replica's digest. */
     public static void deleteUpTo(Path snapshots, long index) throws IOException {
         for (long marked : DataFiles.copyMarkers(snapshots)) {
             if (marked <= index) {

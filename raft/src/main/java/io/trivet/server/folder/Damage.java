@@ -14,13 +14,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that is wrong with a node's data.
+ * A defect in a node's data.
  *
  * @param detail what was found, for people
- * @param found when, by this node's clock
+ * @param found when it was found, by this node's clock
  */
 public record Damage(Kind kind, String detail, Instant found) {
-    /** The names are stored, sent to other members, and in the API. */
+    /** What is affected. The names are stored, sent to other members, and shown in the API. */
     public enum Kind {
         STORE,
         SNAPSHOT,
@@ -31,25 +31,27 @@ public record Damage(Kind kind, String detail, Instant found) {
         IDENTITY,
         /** The replica differs from those of a quorum. */
         OUTVOTED,
-        /** The node has less than it once acknowledged. */
+        /** The node has lost writes that it once acknowledged. */
         FORGOTTEN;
 
         public String apiName() {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** Whether a checksum shows it. Otherwise the node would pass for sound, and must not run. */
+        /**
+         * Whether a checksum reveals this kind. With any other kind the node would appear intact, so it must not run.
+         */
         public boolean isOfFile() {
             return this != OUTVOTED && this != FORGOTTEN;
         }
     }
 
-    /** Damage that was found just now. */
+    /** Creates a corruption that was found just now. */
     public static Damage of(Kind kind, @Nullable String detail) {
         return new Damage(kind, String.valueOf(detail), Instant.now().truncatedTo(ChronoUnit.MILLIS));
     }
 
-    /** The damage that has caused a failure; null if none has. */
+    /** The corruption that caused a failure; null if the failure has another cause. */
     public static @Nullable Damage causing(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof Refusal refusal && refusal.reason() == Reason.LOST_WRITES) {

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code raft/damaged}, which says what is wrong with a node's data, so that its next start repairs that. On a full disk the note
- * is the name of an empty file. Thread-safe; all methods wait for the disk.
+ * The file {@code raft/damaged}, which records the corruption of a node's data, so that its next start repairs it. On a
+ * full disk, the name of an empty file records it instead. Thread-safe; all methods wait for the disk.
  */
 public final class DamageNote {
     private static final Logger LOG = LoggerFactory.getLogger(DamageNote.class);
@@ -29,8 +29,9 @@ public final class DamageNote {
     private static final String LAST_INDEX = "last_index";
 
     /**
-     * @param damages the first of each kind, in the order in which they were found
-     * @param lastIndex that of the log when its damage was found; 0 if none is noted, and the highest if that is not known
+     * @param damages the first corruption of each kind, in the order in which they were found
+     * @param lastIndex the log's last index when its corruption was found; 0 if none is recorded, and
+     *     {@link Long#MAX_VALUE} if the index is unknown
      */
     public record Content(List<Damage> damages, long lastIndex) {}
 
@@ -43,22 +44,28 @@ public final class DamageNote {
         this.file = DataFiles.damage(raft);
     }
 
-    /** @param log its last index is noted with its damage, which may later look like a write that a crash has torn */
+    /**
+     * @param log supplies the log's last index. That is recorded with a corruption of the log, which may later look
+     *     like a write torn by a crash
+     */
     public void track(LongSupplier log) {
         lastIndex = log;
     }
 
-    /** For a metric: it does not wait for a shortage to pass, and says no then. */
+    /**
+     * Whether there is a note. Meant for a metric: during a shortage of memory or file descriptors it returns false
+     * instead of waiting.
+     */
     public boolean exists() {
         return Files.exists(file) || Stream.of(Kind.values()).map(this::name).anyMatch(Files::exists);
     }
 
-    /** A note that is corrupt itself counts as the worst. */
+    /** Reads the note. One that is itself corrupt counts as the worst case: lost writes and an outvoted replica. */
     public synchronized Content read() throws IOException {
         return withNames(SmallFile.read(file, DamageNote::decode));
     }
 
-    /** What the file says, and the empty files beside it. */
+    /** Merges the file's content with the kinds that the empty files beside it name. */
     private Content withNames(SmallFile<Content> note) throws IOException {
         Content content = note.orElse(note.corruption() == null ? new Content(List.of(), 0) : worst());
         List<Damage> damages = new ArrayList<>(content.damages());
@@ -111,9 +118,10 @@ public final class DamageNote {
     }
 
     /**
-     * Adds damage, unless some of its kind is noted. A failure is logged: the node finds the damage again.
+     * Records a corruption, unless one of its kind is recorded already. A failure is only logged: the node will find
+     * the corruption again.
      *
-     * @return whether it is in the note
+     * @return whether the note now has that kind
      */
     public boolean add(Damage damage) {
         return add(damage, damage.kind() == Kind.LOG ? lastIndex.getAsLong() : 0);
@@ -134,7 +142,9 @@ public final class DamageNote {
         }
     }
 
-    /** False when the file cannot be written, or is corrupt: it must go on counting as the worst. */
+    /**
+     * Returns false if the file cannot be written, or is corrupt: a corrupt file must keep counting as the worst case.
+     */
     private boolean addToFile(Damage damage, long last) {
         try {
             SmallFile<Content> note = SmallFile.read(file, DamageNote::decode);
@@ -153,7 +163,7 @@ public final class DamageNote {
         }
     }
 
-    /** Deletes the note, unless damage was added since it was {@link #read}. */
+    /** Deletes the note, unless a corruption was added since it was {@link #read}. */
     public synchronized void delete(List<Damage> expected) throws IOException {
         if (!expected.isEmpty() && read().damages().equals(expected)) {
             Files.deleteIfExists(file);

@@ -43,7 +43,7 @@ public final class DataFiles {
     static final String ASIDE = "aside-";
 
     private static final String REMOVED = ASIDE + "removed-";
-    private static final String SNAPSHOT = "snapshot_"; // JRaft's choice, as are temp and raft_meta
+    private static final String SNAPSHOT = "snapshot_"; // chosen by JRaft, as are temp and raft_meta
     private static final String COPIED = "copied-";
 
     private DataFiles() {}
@@ -71,12 +71,18 @@ public final class DataFiles {
         return (path.getFileName() + ".").startsWith(STORE + ".");
     }
 
-    /** The copy comes first, for a removal: a node would take it for a missing {@code node.json}. */
+    /**
+     * Both identity files, in the order of their removal. The copy goes first: a node would use it in place of a
+     * missing {@code node.json}.
+     */
     static List<Path> identities(Path root) {
         return List.of(identityCopy(root), identity(root));
     }
 
-    /** No node reads these. A crash leaves them of a write, and during a removal they still show that the directory is a node's. */
+    /**
+     * The temporary names of the identity files, which no node reads. A crash during a write leaves them behind, and
+     * during a removal they still show that the directory is a node's.
+     */
     static List<Path> voidIdentities(Path root) {
         return identities(root).stream().map(DataFiles::voided).toList();
     }
@@ -85,14 +91,14 @@ public final class DataFiles {
         return identity.resolveSibling(identity.getFileName() + ".new");
     }
 
-    /** All else that a node writes there, but the lock. */
+    /** Everything that a node writes in its directory, except the identity files and the lock. */
     static List<Path> data(Path root) {
         Stream<Path> stores = StoreFolder.all(store(root)).stream();
         return Stream.concat(Stream.of(raft(root), backup(root), completeRepair(root), partialRepair(root)), stores)
                 .toList();
     }
 
-    /** A node takes it for data. */
+    /** The directory that a removal moves the data into. A node regards it as data. */
     static Path partialRemoval(Path root) {
         return root.resolve("aside.moving");
     }
@@ -140,7 +146,7 @@ public final class DataFiles {
         return root.resolve(".trivet-restore-" + root.getFileName());
     }
 
-    // In raft/, or in the directory that a repair makes in its place
+    // In raft/, or in the directory that a repair builds to replace it
 
     public static Path log(Path raft) {
         return raft.resolve("log");
@@ -154,7 +160,7 @@ public final class DataFiles {
         return raft.resolve("snapshot");
     }
 
-    /** The three above. */
+    /** The directories of the log, the metadata and the snapshots. */
     public static List<Path> directories(Path raft) {
         return List.of(log(raft), meta(raft), snapshots(raft));
     }

@@ -42,8 +42,8 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Opens a node's folder to run the node, and creates it if it does not exist. On a full disk it deletes the {@link
-     * DownloadFolder}.
+     * Opens a node's directory to run the node, and creates it if it does not exist. On a full disk it deletes the
+     * {@link DownloadFolder}.
      *
      * @throws Refusal when it is in use, belongs to another node or cluster, was written by a newer
      *     version, was left by an interrupted restore, or belongs to a member that was removed and may not rejoin
@@ -73,7 +73,10 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
-    /** Earlier releases write neither a checksum nor a copy. A node starts without them on a full disk. */
+    /**
+     * Adds the checksum and the copy of {@code node.json}, which earlier releases do not write. On a full disk the node
+     * starts without them.
+     */
     private void addCopy() {
         try {
             if (identityDamage() == null && !IdentityFile.hasCopy(root)) {
@@ -85,10 +88,10 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Opens a node's folder to fill it from a backup. It stays in the state RESTORING, in which no node starts, until
-     * {@link #update} changes that.
+     * Opens a node's directory to fill it from a backup. It stays in the state RESTORING, in which no node starts,
+     * until {@link #update} changes that.
      *
-     * @throws Refusal when it holds anything except the remains of an earlier restore
+     * @throws Refusal when it holds anything except what an interrupted restore has left
      */
     public static DataFolder restore(NodeConfig config) {
         return locked(config, folder -> {
@@ -104,19 +107,18 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Opens the folder of a node that is not running, whichever node that is, with full access.
+     * Opens the directory of any stopped node, with full access.
      *
-     * @throws Refusal when it is in use or no node's folder
+     * @throws Refusal when it is in use, or is not a node's directory
      */
     public static DataFolder stopped(Path root) {
         return ofAnybody(root, DataFolder::lock);
     }
 
     /**
-     * Opens the folder of a node that is not running, whichever node that is, for reading. Writes nothing, since its
-     * disk may be mounted read-only.
+     * Opens the directory of any stopped node for reading. Writes nothing, since its disk may be mounted read-only.
      *
-     * @throws Refusal when it is in use or no node's folder
+     * @throws Refusal when it is in use, or is not a node's directory
      */
     public static DataFolder forReading(Path root) {
         Path folder = root.toAbsolutePath().normalize();
@@ -150,7 +152,7 @@ public final class DataFolder implements AutoCloseable {
                 check);
     }
 
-    /** @param expected the node that the folder must belong to, unless it is unused; null for any node */
+    /** @param expected the node that the directory must belong to, unless it is unused; null for any node */
     private static DataFolder opened(Path root, @Nullable NodeIdentity expected, Locking locking, Check check) {
         if (Files.isRegularFile(root)) {
             throw Reason.UNUSABLE_DIRECTORY.because(root + " is a file, and no data directory");
@@ -176,17 +178,17 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
-    /** The node that this folder belongs to. */
+    /** The node that this directory belongs to. */
     public NodeIdentity identity() {
         return identity;
     }
 
-    /** What is known to be wrong with the node's data. */
+    /** The record of known corruption in the node's data. */
     public DamageNote damage() {
         return damage;
     }
 
-    /** Reads {@code node.json}, and says what is wrong with it; null when it is sound. */
+    /** Reads {@code node.json}, and returns what is wrong with it; null when it is intact. */
     public synchronized @Nullable String identityDamage() throws IOException {
         try {
             SmallFile<NodeIdentity> file = IdentityFile.read(DataFiles.identity(root));
@@ -239,7 +241,7 @@ public final class DataFolder implements AutoCloseable {
         return file;
     }
 
-    /** The identity in node.json; the expected one if the folder is unused; null if there are data but no identity. */
+    /** The identity in node.json; the expected one if the directory is unused; null if it has data but no identity. */
     private static @Nullable NodeIdentity identity(Path root, @Nullable NodeIdentity expected) throws IOException {
         Path file = DataFiles.identity(root);
         if (FolderContent.isHalfMoved(root)) {
@@ -265,8 +267,8 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Whether the folder is empty, apart from what a crash may have left of the first node.json, and the copy, which a script for 0.5.0
-     * leaves when it deletes a node's files.
+     * Whether the directory is empty, apart from the temporary files that a crash leaves while the first node.json is
+     * written, and the copy of node.json, which a script for 0.5.0 leaves when it deletes a node's files.
      */
     private static boolean isUnused(Path root) throws IOException {
         List<Path> content = new ArrayList<>(FolderContent.of(root));
@@ -275,8 +277,9 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Closes the folder to other users if an earlier release, or the operator, has made one that all users can enter. A
-     * folder that others may also write to, such as /dev/shm, stays open: it does not belong to the node alone.
+     * Makes the directory private if an earlier release, or the operator, has created it so that all users can enter
+     * it. A directory that others may also write to, such as /dev/shm, keeps its permissions: it does not belong to the
+     * node alone.
      */
     private void closeToOthers() throws IOException {
         Set<PosixFilePermission> permissions = Disk.permissions(root);
@@ -292,7 +295,7 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Moves the folder's content elsewhere. After that this object can only be closed.
+     * Moves the directory's content elsewhere. After that this object can only be closed.
      *
      * @param mayRename whether the directory itself may be renamed, which also moves the hidden files in it
      * @return the new place: beside the directory, or inside it if the directory is not renamed
@@ -346,8 +349,9 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * The log's folder is created before the store's, and the log before the vote. If the later one exists without the
-     * earlier one, the log was lost, and the node might contradict votes and acknowledgements that it has forgotten.
+     * Whether the log is lost. The log's directory is created before the store's, and the log before the vote. If the
+     * later one exists without the earlier one, the log was lost, and the node might contradict its earlier votes and
+     * acknowledgements.
      */
     public boolean hasLostLog() throws IOException {
         Path log = DataFiles.log(raft());
@@ -375,9 +379,9 @@ public final class DataFolder implements AutoCloseable {
                     + " has lost its raft log, and with it what it has acknowledged. Turn storage.repair on"
                     + " if the node has other members, or else restore a backup");
         }
-        // JRaft creates missing folders, but does not sync the one that contains them. Its vote and its snapshots could
-        // then be lost with their folders. It also relies on what it finds in them, which a kill may have kept from
-        // being synced.
+        // JRaft creates missing directories, but does not sync their parent. Its vote and its snapshots could then be
+        // lost with their directories. It also relies on what it finds in them, which a killed process may not have
+        // synced.
         for (Path directory : DataFiles.directories(raft())) {
             Disk.sync(Files.createDirectories(directory));
         }
@@ -388,7 +392,7 @@ public final class DataFolder implements AutoCloseable {
     /**
      * Changes the node's identity; it is on disk when this returns.
      *
-     * @throws IOException when it cannot be written; the folder then keeps the old one
+     * @throws IOException when it cannot be written; the directory then keeps the old one
      */
     public synchronized void update(NodeIdentity changed) throws IOException {
         IdentityFile.writeBoth(root, changed);
@@ -396,8 +400,8 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /**
-     * Changes the identity of a member. Any other state stays: the first reason for which a node leaves its formation decides what its
-     * data is worth.
+     * Changes the identity only if the node is still a member. Any other state stays: the first reason for which a node
+     * leaves its cluster incarnation decides what its data is worth.
      *
      * @return whether it was a member
      */
@@ -420,7 +424,7 @@ public final class DataFolder implements AutoCloseable {
             try {
                 file.close();
             } catch (IOException e) {
-                return; // the lock ends with the process at the latest
+                return; // the lock is released when the process exits, at the latest
             }
         }
     }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The directory is locked meanwhile. {@code LOCK} stays, so that two processes never lock different files.
- *   <li>Only what a node has written goes. What was moved aside stays, and so do all other files.
- *   <li>The identity goes before any data, as no node starts on data without one. So a kill leaves the whole node, or remains that a
- *       node refuses. The next removal finishes the work.
+ *   <li>Only what a node has written is removed. What was moved aside stays, and so do all other files.
+ *   <li>The identity is removed before any data, as no node starts on data without one. So a kill leaves the whole
+ *       node, or leftovers that a node refuses. The next removal finishes the work.
  * </ul>
  */
 public final class DataRemoval {
@@ -28,7 +28,7 @@ public final class DataRemoval {
     private final Path root;
     private final Runnable afterStep;
 
-    /** @param afterStep for tests that crash there */
+    /** @param afterStep runs after each step, for tests that crash there */
     DataRemoval(NodeConfig config, Runnable afterStep) {
         this.config = config;
         this.root = config.dataDir().toAbsolutePath().normalize();
@@ -42,7 +42,10 @@ public final class DataRemoval {
     /** What becomes of the data. */
     public enum Mode {
         DELETE,
-        /** For a node that its cluster lists: deletes only if its identity rules out writes that the cluster lacks. */
+        /**
+         * Deletes the data only if the identity rules out writes that the cluster lacks, and otherwise moves it aside.
+         * Meant for a node that its cluster lists.
+         */
         DELETE_IF_REPLICATED,
         MOVE_ASIDE
     }
@@ -96,7 +99,10 @@ public final class DataRemoval {
                 || RestoreMarker.find(root) != null;
     }
 
-    /** Among other files, a {@code raft} or {@code backup} may belong to another program. */
+    /**
+     * Whether an unmarked directory has a node's data. Refuses one that also has other files: its {@code raft} or
+     * {@code backup} may belong to another program.
+     */
     private boolean hasUnclaimedData() throws IOException {
         List<Path> data = present(DataFiles.data(root));
         if (!data.isEmpty() && !data.containsAll(FolderContent.of(root))) {
@@ -126,7 +132,10 @@ public final class DataRemoval {
         return null;
     }
 
-    /** Whether each identity that is left says that this node has neither diverged nor been left out. */
+    /**
+     * Whether every remaining identity file shows this node as new or as a member, so that it has neither diverged nor
+     * been left out.
+     */
     private boolean isPlainMember() throws IOException {
         List<Path> files = present(DataFiles.identities(root));
         return !files.isEmpty() && files.stream().allMatch(this::isOfPlainMember);
@@ -140,7 +149,7 @@ public final class DataRemoval {
                     && identity.nodeId().equals(config.nodeId())
                     && identity.clusterId().equals(config.clusterId());
         } catch (IOException | Refusal e) {
-            return false; // it may have said anything
+            return false; // its state is unknown
         }
     }
 
@@ -160,7 +169,7 @@ public final class DataRemoval {
         Disk.sync(root);
     }
 
-    /** In the order of the names. */
+    /** Returns the paths that exist, in the given order. */
     private List<Path> present(List<Path> names) throws IOException {
         List<Path> all = Disk.exists(root) ? Disk.list(root) : List.of();
         return names.stream().filter(all::contains).toList();

@@ -7,16 +7,22 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The folder with what has arrived of a leader's snapshot. The node has acknowledged nothing in it. Stateless. */
+/**
+ * The directory with the parts of a leader's snapshot that have arrived so far. The node has acknowledged nothing in
+ * it. Stateless.
+ */
 public final class DownloadFolder {
     private static final Logger LOG = LoggerFactory.getLogger(DownloadFolder.class);
 
-    /** A node needs this much to open a store and its log. A download leaves at least as much free. */
+    /** The free space that a node needs to open its store and its log. A download leaves at least this much free. */
     public static final long START_BYTES = 16 << 20;
 
     private DownloadFolder() {}
 
-    /** Deletes the folder if the node could not start beside it. A crash may leave any of its files: each counts alone. */
+    /**
+     * Deletes the directory if the disk is too full for the node to start. A crash may leave any of its files, which is
+     * safe: each is used independently of the others.
+     */
     static void deleteIfDiskIsFull(Path snapshots) throws IOException {
         Path folder = DataFiles.download(snapshots);
         if (Files.exists(folder) && (folder.toFile().getUsableSpace() < START_BYTES || lacksInodes(folder))) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The content of a node's data directory, and how to move it aside. The folder may be the root of a volume: then it
+ * The content of a node's data directory, and how to move it aside. The directory may be the root of a volume: then it
  * contains more than the node's files, and cannot be renamed.
  */
 public final class FolderContent {
@@ -42,8 +42,8 @@ public final class FolderContent {
     }
 
     /**
-     * Renames a data directory. If that is not possible, moves its content into a folder inside it: it may be a mount
-     * point or a symbolic link, or the folder above may belong to another user.
+     * Renames a data directory. If that is not possible, moves its content into a subdirectory: it may be a mount point
+     * or a symbolic link, or its parent may belong to another user.
      *
      * @return the new place, on disk when this returns
      */
@@ -72,7 +72,7 @@ public final class FolderContent {
     }
 
     /**
-     * Moves the content into a folder inside it. node.json goes first: without it no node starts here, and
+     * Moves the content into a subdirectory. node.json goes first: without it no node starts here, and
      * {@link #isHalfMoved} is true until everything is moved.
      */
     static Path moveInside(Path root) throws IOException {
@@ -94,14 +94,14 @@ public final class FolderContent {
         }
     }
 
-    /** Gives that directory its final name, and returns it. */
+    /** Gives the directory that the files were moved into its final name, and returns that. */
     static Path nameAside(Path root, Path part) throws IOException {
         Path aside = freeAside(root);
         Disk.rename(part, aside);
         return aside;
     }
 
-    /** A free name for a directory within a data directory that has what was moved aside. */
+    /** An unused name for a subdirectory that receives what is moved aside. */
     static Path freeAside(Path root) {
         return free(root, DataFiles.ASIDE);
     }
@@ -110,7 +110,7 @@ public final class FolderContent {
         return root.equals(path.getParent()) && path.getFileName().toString().startsWith(DataFiles.ASIDE);
     }
 
-    /** A free name that ends with the time, followed by a number if that one is taken. */
+    /** An unused name that ends with the time, followed by a number if that one is taken. */
     private static Path free(Path folder, String prefix) {
         String name = prefix + DATE.format(Instant.now());
         Path free = folder.resolve(name);

@@ -7,12 +7,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The formation of a cluster. It happens once, by all members of the first configuration together, or by a takeover. Nodes of different
- * formations never exchange a Raft message, even if the cluster id and the addresses are the same.
+ * A cluster incarnation. It is created once, by all members of the first configuration together, or by a takeover.
+ * Nodes of different incarnations never exchange a Raft message, even if the cluster id and the addresses are the same.
  *
  * @param id random, part of the Raft group's name
- * @param members those that formed it, each with its instance
- * @param takeover null for a cluster whose log began with this formation
+ * @param members the members that formed it, each with its instance
+ * @param takeover null for a cluster whose log began with this incarnation
  */
 public record Formation(
         String id, List<Member> members, @Nullable Takeover takeover) {
@@ -20,7 +20,7 @@ public record Formation(
         members = List.copyOf(members);
     }
 
-    /** The formation of a cluster whose log begins with it. */
+    /** Creates an incarnation that begins a new log, without a takeover. */
     public Formation(String id, List<Member> members) {
         this(id, members, null);
     }
@@ -30,16 +30,16 @@ public record Formation(
         return members.stream().anyMatch(member -> member.instance().equals(instance));
     }
 
-    /** Whether this formation has come from a takeover, in which a member had the newest log. */
+    /** Whether this incarnation comes from a takeover in which the given member had the newest log. */
     public boolean hasSource(String nodeId) {
         return takeover != null && takeover.source().equals(nodeId);
     }
 
     /**
-     * Whether this cluster has taken over from a member's, directly or through others; or without that member, before it has heard of
-     * the member's own takeover.
+     * Whether this incarnation replaces that of a member. It does if it has taken over from that one, directly or
+     * through others. It also does if it has left the member out, without knowing of the member's own takeover.
      *
-     * @param instance the member's data directory
+     * @param instance the instance of the member's data directory
      */
     public boolean succeeds(Formation other, String instance) {
         return takeover != null
@@ -48,13 +48,16 @@ public record Formation(
                         || takeover.removed().contains(instance));
     }
 
-    /** The term of this formation's first entry. Entries of lower terms are of its predecessors, and so are the members that they name. */
+    /**
+     * The term of this incarnation's first entry. Entries of lower terms belong to its predecessors, and so do the
+     * members that they name.
+     */
     public long firstTerm() {
         return takeover == null ? 0 : takeover.term() - 1;
     }
 
     /**
-     * The Raft group's name. Each pair of cluster id and formation has its own, and JRaft refuses messages of other
+     * The Raft group's name. Each pair of cluster id and incarnation has its own, and JRaft refuses messages of other
      * groups. So members of two clusters, or of one cluster before and after a restore, never mix, even at the same
      * addresses.
      */

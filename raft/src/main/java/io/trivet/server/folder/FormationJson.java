@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A {@link Formation} as a part of {@code node.json}. Earlier releases ignore the takeover. Stateless. */
+/**
+ * The JSON form of a cluster's {@link Formation}, as a part of {@code node.json}. Earlier releases ignore the takeover.
+ * Stateless.
+ */
 final class FormationJson {
     private FormationJson() {}
 

@@ -28,7 +28,9 @@ final class IdentityFile {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityFile.class);
     private static final String CHECKSUM = "crc32c";
 
-    /** All that a file without a checksum has. Another name may be that of the checksum, damaged. */
+    /**
+     * The only fields that a file without a checksum may have. Any other name may be the checksum's name, corrupted.
+     */
     private static final Set<String> WITHOUT_CHECKSUM =
             Set.of("format", "node_id", "cluster_id", "instance", "origin", "state", "formation");
 
@@ -36,7 +38,10 @@ final class IdentityFile {
 
     private IdentityFile() {}
 
-    /** As {@link #write}, and then the copy. That is never older than the file; after a crash, or on a full disk, there may be none. */
+    /**
+     * Writes the file as {@link #write} does, and then its copy. The copy is never older than the file; after a crash,
+     * or on a full disk, it may be missing.
+     */
     static void writeBoth(Path root, NodeIdentity identity) throws IOException {
         Path copy = DataFiles.identityCopy(root);
         if (Files.deleteIfExists(copy)) {
@@ -73,7 +78,7 @@ final class IdentityFile {
         return identity;
     }
 
-    /** On disk when this returns. After a failure the file is as before. */
+    /** Writes one file, which is on disk when this returns. After a failure the file is unchanged. */
     static void write(Path file, NodeIdentity identity) throws IOException {
         ObjectNode json = (ObjectNode) JSON.readTree(identity.encode());
         json.put(CHECKSUM, checksum(json));
@@ -107,7 +112,7 @@ final class IdentityFile {
         }
     }
 
-    /** Of the JSON without white space, so that only the content counts. */
+    /** The checksum of the JSON without white space, so that only the content counts. */
     private static String checksum(JsonNode json) throws IOException {
         CRC32C sum = new CRC32C();
         sum.update(JSON.writeValueAsBytes(json));

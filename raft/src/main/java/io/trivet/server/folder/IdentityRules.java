@@ -25,9 +25,10 @@ public final class IdentityRules {
     }
 
     /**
-     * Returns the identity with which the node goes on.
+     * Returns the identity with which the node continues its start.
      *
-     * @param configured the members; they count only until the node has run, and afterwards those in the log do
+     * @param configured the configured members; they matter only until the node has run, and afterwards those in the
+     *     log do
      */
     public static NodeIdentity requireUsable(NodeIdentity identity, List<NodeConfig.Member> configured, Path root) {
         State state = identity.state();
@@ -60,7 +61,7 @@ public final class IdentityRules {
         return takeover != null && takeover.removed().contains(identity.instance());
     }
 
-    /** Asked again whenever the node may have learned of a takeover. */
+    /** Refuses a node that a takeover has left out. Called again whenever the node may have learned of a takeover. */
     public static void requireIncluded(NodeIdentity identity, Path root) {
         if (identity.state() == State.LEFT_OUT) {
             throw leftOut(identity, root);
@@ -89,7 +90,7 @@ public final class IdentityRules {
                 + " --wait 0, and start the node");
     }
 
-    /** @param self has the formation that has left it out */
+    /** @param self the node's identity, with the incarnation that has left it out */
     public static Refusal leftOut(NodeIdentity self, Path root) {
         Formation successor = Objects.requireNonNull(self.formation());
         Takeover takeover = Objects.requireNonNull(successor.takeover());

@@ -11,11 +11,11 @@ import java.util.regex.Pattern;
 /**
  * The inodes of a file system. Each file needs one, however many bytes are free.
  *
- * @param total how many it has
- * @param free how many of them no file has
+ * @param total the number of inodes
+ * @param free the number of unused inodes
  */
 public record Inodes(long total, long free) {
-    /** Of a file system that does not count them. */
+    /** The value for a file system that does not count its inodes. */
     public static final Inodes UNLIMITED = new Inodes(Long.MAX_VALUE, Long.MAX_VALUE);
 
     private static final int TIMEOUT_SECONDS = 10;
@@ -28,8 +28,8 @@ public record Inodes(long total, long free) {
     private static final int LARGEST_RESERVE = 1_000;
 
     /**
-     * Asks the program {@code stat}, because Java cannot. To make files as a test would take the last inodes from the node
-     * itself. Blocks for some milliseconds, and ten seconds at most.
+     * Runs {@code stat}, because Java has no API for this. Creating files as a probe would take the last inodes from
+     * the node itself. Blocks for some milliseconds, and ten seconds at most.
      *
      * @throws IOException when the program does not run, or fails
      */
@@ -50,7 +50,7 @@ public record Inodes(long total, long free) {
             return parse(printed);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return UNLIMITED; // the node stops
+            return UNLIMITED; // the node is stopping
         } finally {
             stat.destroyForcibly();
         }
@@ -62,12 +62,12 @@ public record Inodes(long total, long free) {
         return found.matches() ? new Inodes(Long.parseLong(found.group(1)), Long.parseLong(found.group(2))) : UNLIMITED;
     }
 
-    /** How many must stay free for the log, compactions and snapshots. */
+    /** How many inodes must stay free for the log, compactions and snapshots. */
     public long reserve() {
         return Math.max(SMALLEST_RESERVE, Math.min(total / PART_OF_TOTAL, LARGEST_RESERVE));
     }
 
-    /** Whether so few are free that a start, a compaction or a snapshot may fail for it. */
+    /** Whether so few inodes are free that a start, a compaction or a snapshot may fail. */
     public boolean areExhausted() {
         return free < reserve() / 2;
     }

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodeId the node's name in its cluster
  * @param clusterId the cluster
- * @param instance random, created with the folder: a node that has lost its disk comes back with the same name, but
+ * @param instance random, created with the directory: a node that has lost its disk comes back with the same name, but
  *     with another instance
- * @param origin {@link #EMPTY}, or what the folder was restored from
+ * @param origin {@link #EMPTY}, or what the directory was restored from
  * @param state whether the node is part of its cluster
- * @param formation the cluster that it is part of; null until it is admitted to one
- * @param fence where it has joined that formation
+ * @param formation the cluster incarnation that it is part of; null until it is admitted to one
+ * @param fence the point in the log at which it joined that incarnation
  */
 public record NodeIdentity(
         String nodeId,
@@ -32,34 +32,34 @@ public record NodeIdentity(
         @Nullable Formation formation,
         Fence fence) {
 
-    /** The origin of a folder that started without data. */
+    /** The origin of a directory that started without data. */
     public static final String EMPTY = "empty";
 
-    /** The format of the first release; folders of earlier formats are not read. */
+    /** The format of the first release; directories of earlier formats are not read. */
     static final int FORMAT = 3;
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int RANDOM_BYTES = 16;
 
-    /** The stages of a node, from a new folder to a removed member. */
+    /** The stages of a node, from a new directory to a removed member. */
     public enum State {
-        /** A restore is filling the folder, or was interrupted. */
+        /** A restore is filling the directory, or was interrupted. */
         RESTORING,
         /** Not part of a cluster yet; may have been restored. */
         NEW,
         /** Part of a cluster. */
         MEMBER,
-        /** Goes on in the formation that has taken over, for which its log is not prepared yet. */
+        /** Continues in the incarnation that has taken over, but its log is not prepared for that yet. */
         TAKING_OVER,
-        /** Other members have taken over without it; the formation is theirs. */
+        /** Other members have taken over without it; the incarnation is theirs. */
         LEFT_OUT,
-        /** Removed from the cluster for ever. */
+        /** Permanently removed from the cluster. */
         REMOVED,
         /** Has committed entries that the cluster's log lacks, so it must never serve or vote again. */
         DIVERGED
     }
 
-    /** One without a fence. */
+    /** Creates an identity without a fence. */
     public NodeIdentity(
             String nodeId,
             String clusterId,
@@ -70,27 +70,27 @@ public record NodeIdentity(
         this(nodeId, clusterId, instance, origin, state, formation, Fence.NONE);
     }
 
-    /** The identity of a new folder. */
+    /** The identity of a new directory. */
     public static NodeIdentity fresh(String nodeId, String clusterId) {
         return new NodeIdentity(nodeId, clusterId, random(), EMPTY, State.NEW, null);
     }
 
-    /** The same folder in another state. */
+    /** Returns this identity with another state and origin. */
     public NodeIdentity with(State newState, String newOrigin) {
         return new NodeIdentity(nodeId, clusterId, instance, newOrigin, newState, formation, fence);
     }
 
-    /** The same folder as part of a cluster. */
+    /** Returns this identity as a member of an incarnation, without a fence. */
     public NodeIdentity admitted(Formation to) {
         return admitted(to, Fence.NONE);
     }
 
-    /** The same for a node that is no founder. */
+    /** Returns this identity as a member that has joined an incarnation at a fence. */
     public NodeIdentity admitted(Formation to, Fence at) {
         return new NodeIdentity(nodeId, clusterId, instance, origin, State.MEMBER, to, at);
     }
 
-    /** Whether the node is part of a formation. */
+    /** Whether the node is part of the given incarnation. */
     public boolean isOf(Formation other) {
         return formation != null && formation.id().equals(other.id());
     }
@@ -102,7 +102,7 @@ public record NodeIdentity(
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** As JSON, for {@link IdentityFile} and for other members. */
+    /** Encodes the identity as JSON, for {@link IdentityFile} and for other members. */
     public byte[] encode() throws IOException {
         ObjectNode node = JSON.createObjectNode()
                 .put("format", FORMAT)

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The origin of a restored data directory, as text: {@code backup:DIGEST+BUMP@MEMBERS}, and {@code -tokens} behind the BUMP where the tokens were left out. MEMBERS is a digest of the members
- * that it was restored for. They are in the restored Raft snapshot, which Raft trusts rather than the configuration. If
- * nodes were restored for different members, they would elect several leaders within one cluster.
+ * The origin of a restored data directory, as text: {@code backup:DIGEST+BUMP@MEMBERS}, and {@code -tokens} after the
+ * BUMP if the tokens were left out. MEMBERS is a digest of the members that it was restored for. They are in the
+ * restored Raft snapshot, which Raft trusts rather than the configuration. If nodes were restored for different
+ * members, they would elect several leaders within one cluster.
  */
 public final class Origin {
     private static final int MEMBERS_DIGITS = 16;
@@ -18,12 +19,12 @@ public final class Origin {
 
     private Origin() {}
 
-    /** The origin of a folder that is restored for a cluster of these members. */
+    /** The origin of a directory that is restored for a cluster of these members. */
     public static String restored(String backupDigest, long bump, boolean withoutTokens, List<Member> members) {
         return BACKUP + backupDigest + "+" + bump + (withoutTokens ? "-tokens" : "") + "@" + digest(members);
     }
 
-    /** Whether a folder with this origin may start in a cluster with these members. */
+    /** Whether a directory with this origin may start in a cluster with these members. */
     static boolean fits(String origin, List<Member> members) {
         return !origin.startsWith(BACKUP) || origin.endsWith("@" + digest(members));
     }

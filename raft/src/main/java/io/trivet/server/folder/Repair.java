@@ -8,10 +8,11 @@ import java.time.Instant;
  *
  * @param repaired when that was done, by this node's clock
  * @param action what was done, as words that follow the node's name
- * @param aside the name of the directory, within the data directory, that has what the node had before; empty without one
+ * @param aside the name of the directory, within the data directory, that holds the node's previous data; empty if
+ *     there is none
  */
 public record Repair(Damage damage, Instant repaired, String action, String aside) {
-    /** From when the damage was found. */
+    /** The time from finding the corruption to repairing it. */
     public Duration duration() {
         Duration took = Duration.between(damage.found(), repaired);
         return took.isNegative() ? Duration.ZERO : took;

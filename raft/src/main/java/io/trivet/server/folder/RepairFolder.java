@@ -11,11 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory in which a repair makes a node's new {@code raft} directory. Nothing else changes until that is complete, and a crash at
- * any moment leaves the old data or the new:
+ * The directory in which a repair builds a node's new {@code raft} directory. Nothing else changes until that is
+ * complete, and a crash at any moment leaves the old data or the new:
  *
  * <ol>
- *   <li>{@code repair.part} is being made,
+ *   <li>{@code repair.part} is being built,
  *   <li>{@code repair} is complete and on disk. The store and {@code raft} are moved aside, and it becomes {@code raft}.
  * </ol>
  */
@@ -30,12 +30,14 @@ public final class RepairFolder {
         this.complete = DataFiles.completeRepair(folder.root());
     }
 
-    /** Where the new directory is made. What an earlier attempt has copied is still there. */
+    /** Where the new directory is built. What an earlier attempt has copied is still there. */
     public Path part() {
         return part;
     }
 
-    /** Puts the new directory, which is on disk, in the place of the old one, and adds the repair to its history. */
+    /**
+     * Replaces the old directory with the new one, which must be on disk, and adds the repair to the new one's history.
+     */
     public Repair commit(Damage damage, String action) throws IOException {
         String aside = FolderContent.freeAside(folder.root()).getFileName().toString();
         Repair repair = new Repair(damage, Instant.now().truncatedTo(ChronoUnit.MILLIS), action, aside);
@@ -55,7 +57,10 @@ public final class RepairFolder {
         }
     }
 
-    /** What was moved aside is a data directory of its own, for {@code snapshot save --data-dir}. */
+    /**
+     * Moves the old data aside and the new directory into place. The old data forms a data directory of its own, for
+     * {@code snapshot save --data-dir}.
+     */
     private void swap(Path aside) throws IOException {
         Disk.makeFolders(aside);
         IdentityFile.write(DataFiles.identity(aside), folder.identity());
@@ -76,8 +81,8 @@ public final class RepairFolder {
     }
 
     /**
-     * Deletes something to make space: what earlier repairs have moved aside, except the last one; then the store and the snapshots. The log
-     * and the vote always stay.
+     * Deletes one directory to free space: first what earlier repairs have moved aside, except the last one; then the
+     * store and the snapshots. The log and the vote always stay.
      *
      * @param keepsSnapshots whether the new directory shares their files, so that nothing would be gained
      * @return what was deleted; null when nothing is left

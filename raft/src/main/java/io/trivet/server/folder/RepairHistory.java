@@ -17,12 +17,12 @@ public final class RepairHistory {
     private static final Logger LOG = LoggerFactory.getLogger(RepairHistory.class);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** No fewer than {@code storage.max_repairs_per_day} may be. */
+    /** Must be at least the highest allowed value of {@code storage.max_repairs_per_day}. */
     private static final int MAX_REPAIRS = 1_000;
 
     private RepairHistory() {}
 
-    /** Empty when the file is missing or corrupt. */
+    /** Returns the repairs; none if the file is missing or corrupt. */
     public static List<Repair> read(Path raft) throws IOException {
         SmallFile<List<Repair>> file = SmallFile.read(DataFiles.repairs(raft), RepairHistory::decode);
         if (file.corruption() != null) {
@@ -46,8 +46,8 @@ public final class RepairHistory {
     /**
      * Adds a repair; it is on disk when this returns.
      *
-     * @param from the {@code raft} directory with the earlier ones
-     * @param to the same, or the one that will take its place
+     * @param from the {@code raft} directory with the earlier repairs
+     * @param to the same directory, or the one that will replace it
      */
     public static void add(Path from, Path to, Repair repair) throws IOException {
         List<Repair> repairs = new ArrayList<>(read(from));

@@ -19,19 +19,19 @@ final class RestoreMarker {
 
     private RestoreMarker() {}
 
-    /** It is beside a data directory that is renamed, and inside one whose content is moved. */
+    /** The marker is beside a data directory that is renamed, and inside one whose content is moved. */
     private static List<Path> places(Path root) {
         return List.of(DataFiles.restoreMarkerInside(root), DataFiles.restoreMarkerBeside(root));
     }
 
-    /** On disk when this returns. */
+    /** Creates a marker, which is on disk when this returns. */
     static void create(Path marker) throws IOException {
         Disk.createFile(marker, StandardOpenOption.CREATE, StandardOpenOption.WRITE)
                 .close();
         Disk.sync(Disk.parent(marker));
     }
 
-    /** Null when the data directory has no marker. */
+    /** Returns the data directory's marker, or null if it has none. */
     static @Nullable Path find(Path root) throws IOException {
         for (Path marker : places(root)) {
             if (Disk.exists(marker)) {
@@ -41,7 +41,10 @@ final class RestoreMarker {
         return null;
     }
 
-    /** For a data directory with a {@code node.json}, in which a marker that stays has no effect. */
+    /**
+     * Deletes the markers, and only logs a failure: a marker has no effect once the data directory has a
+     * {@code node.json}.
+     */
     static void delete(Path root) {
         for (Path marker : places(root)) {
             try {

@@ -12,12 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One of a data directory's small files, as it is on the disk itself. One rule holds for all of them:
+ * One of a data directory's small files, read from the disk and not from the page cache. One rule holds for all of
+ * them:
  *
  * <ul>
  *   <li>A file is <b>missing</b> only if the file system says so.
  *   <li>It is <b>corrupt</b> if its content is invalid, or the disk cannot read it. Each restart would fail at the same sector.
- *   <li>Any other error proves nothing about the file, and is thrown. A shortage of memory or file descriptors is waited for first.
+ *   <li>Any other error proves nothing about the file, and is thrown. After a shortage of memory or file descriptors,
+ *       the read is retried first.
  * </ul>
  *
  * @param content null when the file is missing or corrupt
@@ -53,12 +55,12 @@ public record SmallFile<T>(
         }
     }
 
-    /** For a file that a node can do without. */
+    /** Returns the content or a default, for a file that a node can do without. */
     public T orElse(T other) {
         return content == null ? other : content;
     }
 
-    /** Whether the disk has failed, and not only the content. */
+    /** Whether the disk failed to read the file, as opposed to its content being invalid. */
     public boolean isUnreadable() {
         return corruption != null && Disk.isUnreadable(corruption);
     }
