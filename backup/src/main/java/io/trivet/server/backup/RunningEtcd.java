@@ -46,7 +46,7 @@ final class RunningEtcd {
             String name = String.format(Locale.ROOT, " %02x:%02x:%d ", major, minor, inode);
             return Files.readAllLines(Path.of("/proc/locks")).stream()
                     .anyMatch(lock -> lock.contains(" FLOCK ") && lock.contains(" WRITE ") && lock.contains(name));
-        } catch (IOException | UnsupportedOperationException e) { // on another system, only a change tells
+        } catch (IOException | UnsupportedOperationException e) { // on other systems, only a change reveals it
             return false;
         }
     }

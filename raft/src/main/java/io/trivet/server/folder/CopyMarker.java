@@ -16,7 +16,7 @@ public final class CopyMarker {
     private CopyMarker() {}
 
     /**
-     * Creates a marker without syncing it. The caller syncs the directory when it names the snapshot.
+     * Creates a marker without syncing it. The caller must sync the directory.
      *
      * @param index the snapshot's index
      */

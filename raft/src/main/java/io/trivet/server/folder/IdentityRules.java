@@ -40,7 +40,7 @@ public final class IdentityRules {
                             + " configuration lists; restore it again with this configuration and --move-aside");
         } else if (state == State.DIVERGED) {
             throw diverged(identity, root);
-        } else if (state == State.REMOVED && isLeftOut(identity)) { // 0.5.0 has noted the removal over the takeover
+        } else if (state == State.REMOVED && isLeftOut(identity)) { // 0.5.0 has overwritten LEFT_OUT with REMOVED
             return identity.with(State.LEFT_OUT, identity.origin());
         }
         return identity;

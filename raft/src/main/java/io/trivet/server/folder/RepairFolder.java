@@ -98,7 +98,7 @@ public final class RepairFolder {
         FolderContent.of(folder.root()).stream().filter(DataFiles::isOfStore).forEach(candidates::add);
         Path snapshots = DataFiles.snapshots(folder.raft());
         for (Path snapshot : !keepsSnapshots && Disk.exists(snapshots) ? Disk.list(snapshots) : List.<Path>of()) {
-            candidates.add(DataFiles.checkpoint(snapshot)); // its name still says how far the node had come
+            candidates.add(DataFiles.checkpoint(snapshot)); // the snapshot's name stays, and shows the index reached
         }
         for (Path candidate : candidates) {
             if (Files.isDirectory(candidate)) {
