@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bin/simulate}. */
+/** The command {@code bin/simulate}: runs many seeds, or replays one. */
 @Command(
         name = "bin/simulate",
         description = "Runs clusters in simulated time, one for each seed, until a check fails.",
@@ -55,7 +55,7 @@ public final class Simulate implements ToolCommand {
 
     Simulate() {}
 
-    /** Runs a command line and ends the process with its exit code. */
+    /** Runs a command line and exits with its exit code. */
     public static void main(String[] arguments) {
         System.exit(CommandLines.run(new Simulate(), List.of(arguments), System.out, System.err));
     }

@@ -1,4 +1,4 @@
-/** {@code bin/simulate}. */
+/** The command line of {@code bin/simulate}. */
 @NullMarked
 package io.trivet.simulation;
 

@@ -21,14 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of a run, and what can happen to them. */
+/** The nodes of a run, and the faults that can be injected into them. */
 public final class Cluster {
     /** The first moment of the year 2026. */
     private static final long EPOCH_MILLIS = 1_767_225_600_000L;
 
     private static final int MOST_LATENCY_NANOS = (int) Duration.ofMillis(1).toNanos();
 
-    /** A process that runs on, while its name leads to another machine. */
+    /** A process that keeps running while its name resolves to another machine. */
     private record Orphan(Machine machine, SimulatedNode node, CompletableFuture<Void> end) {}
 
     private final EventLoop loop;
@@ -83,7 +83,9 @@ public final class Cluster {
         return Objects.requireNonNull(nodes.get(id));
     }
 
-    /** The member that leads, or the last one of those that believe it; null for none. */
+    /**
+     * The leader, or the one with the highest term if several members believe that they lead; null if there is none.
+     */
     public @Nullable Integer leader() {
         return members.stream()
                 .filter(RaftMember::isLeader)
@@ -102,7 +104,7 @@ public final class Cluster {
         return successions;
     }
 
-    /** Starts a node that does not run, from what it has on disk. */
+    /** Starts a stopped node from the files on its disk. */
     public void start(int id) {
         if (!machines.get(id).isOn()) {
             SimulatedScheduler scheduler = new SimulatedScheduler(loop, "n" + id + "." + starts++);
@@ -135,7 +137,7 @@ public final class Cluster {
         return guards;
     }
 
-    /** Ends a node as SIGKILL and the loss of power do. */
+    /** Kills a node, as SIGKILL or a power failure does. */
     public void crash(int id) {
         if (machines.get(id).isOn()) {
             loop.trace("n" + id, "crashes");
@@ -183,24 +185,24 @@ public final class Cluster {
         }
     }
 
-    /** The disk of a member, for faults of its files. */
+    /** A member's machine, for injecting faults into its files. */
     public Machine machine(int id) {
         return machines.get(id);
     }
 
-    /** Has a node stand still. */
+    /** Pauses a node's process. */
     public void pause(int id, Duration time) {
         SimulatedNode node = nodes.get(id);
         if (node != null) {
             loop.trace("n" + id, "stands still for " + time.toMillis() + " ms");
             node.scheduler().pause(time);
-            if (members.get(id).isLeader()) { // for what ends by itself it is as if another led afterwards
+            if (members.get(id).isLeader()) { // for expiry, resuming counts as a change of leader
                 loop.after(time.toNanos(), () -> successions.add(loop.now()));
             }
         }
     }
 
-    /** Ends a pause early. */
+    /** Resumes a paused node early. */
     public void resume(int id) {
         SimulatedNode node = nodes.get(id);
         if (node != null) {
@@ -208,7 +210,7 @@ public final class Cluster {
         }
     }
 
-    /** Has a node receive nothing from the others any more, or they nothing from it, or both. */
+    /** Drops all messages to a node, or from it, or both. */
     public void isolate(int id, boolean isDeaf, boolean isMute) {
         loop.trace(
                 "n" + id,
@@ -223,13 +225,13 @@ public final class Cluster {
         }
     }
 
-    /** Has one node receive nothing any more from another. */
+    /** Drops all messages from one node to another. */
     public void cut(int from, int to) {
         loop.trace("n" + to, "receives nothing from n" + from);
         network.cut(from, to);
     }
 
-    /** Has the other nodes fail to connect to one, or it to them. Connections in the other direction work. */
+    /** Blocks new connections to a node, or from it. Connections in the other direction work. */
     public void block(int id, boolean isInbound) {
         loop.trace("n" + id, isInbound ? "accepts no connection" : "opens no connection");
         for (int other = 0; other < size(); other++) {
@@ -237,25 +239,25 @@ public final class Cluster {
         }
     }
 
-    /** Has the name of one node lead to another. */
+    /** Makes the name of one node resolve to another node. */
     public void misdirect(int name, int to) {
         loop.trace("n" + name, "has a name that leads to n" + to);
         network.misdirect(name, to);
     }
 
-    /** Has so many of a hundred messages between the nodes get lost. */
+    /** Drops a percentage of the messages between the nodes. */
     public void lose(int percent) {
         loop.trace("network", "loses " + percent + " % of the messages");
         network.lose(percent);
     }
 
-    /** Connects all nodes again. */
+    /** Heals all network faults. */
     public void reconnect() {
         loop.trace("network", "is whole");
         network.repair();
     }
 
-    /** Ends all faults. */
+    /** Heals the network, lifts the limit on the level, mounts all disks and starts all stopped nodes. */
     public void repair() {
         reconnect();
         limitLevel(Level.NEWEST);
@@ -265,7 +267,10 @@ public final class Cluster {
         }
     }
 
-    /** Has the wall clock of a node be wrong from now on, unless the cluster is so old that this decides how long answers are kept. */
+    /**
+     * Skews a node's wall clock from now on, unless the cluster's level is so old that the wall clock decides how long
+     * the responses to idempotent writes are kept.
+     */
     public void shiftClock(int id, Duration by) {
         if (nodes.stream().anyMatch(node -> node != null && node.store().level() >= Level.THIRD_RELEASE)) {
             loop.trace("n" + id, "has a wall clock that is wrong by " + by);
@@ -273,13 +278,13 @@ public final class Cluster {
         }
     }
 
-    /** Has a member ask for votes, as if the leader handed over to it. */
+    /** Makes a member start an election, as if the leader had handed over to it. */
     public void campaign(int id) {
         loop.trace("n" + id, "asks for votes");
         members.get(id).campaign();
     }
 
-    /** Has a node take a snapshot, and drop the log up to there. */
+    /** Takes a snapshot on a node, and compacts its log up to there. */
     public void snapshot(int id) {
         SimulatedNode node = nodes.get(id);
         if (node != null && node.store().appliedIndex() > 0) {
@@ -294,7 +299,7 @@ public final class Cluster {
         }
     }
 
-    /** Has all members understand no more than a level, or the newest again. */
+    /** Sets the highest level that the members support. */
     public void limitLevel(int highest) {
         level = highest;
     }
@@ -306,9 +311,10 @@ public final class Cluster {
     }
 
     /**
-     * Makes a client's call of a node. Completes with the answer, when that has reached the client.
+     * Sends a client's call to a node. Completes when the response has reached the client.
      *
-     * @return fails as not applied when no node was there, and with an unknown outcome when it has ended since
+     * @return a future that fails as not applied if the node was down, and with an unknown outcome if it crashed during
+     *     the call
      */
     public <T> CompletableFuture<T> call(int id, Function<SimulatedNode, CompletableFuture<T>> call) {
         CompletableFuture<T> answer = new CompletableFuture<>();

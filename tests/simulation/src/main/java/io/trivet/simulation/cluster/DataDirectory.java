@@ -3,7 +3,7 @@ package io.trivet.simulation.cluster;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.simulation.raft.RaftFiles;
 
-/** What a node starts from. */
+/** The simulated data directory that a node starts from. */
 record DataDirectory(NodeIdentity identity, RaftFiles raft) {
     static DataDirectory empty(int id, String instance) {
         return new DataDirectory(

@@ -27,7 +27,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The disk of one member, and the start of its node. A cluster can repair only so much, so one machine at a time has a fault of its files. */
+/**
+ * The disk of one member, and the start of its node. A cluster's ability to repair itself is limited, so only one
+ * machine at a time has a fault in its files.
+ */
 public final class Machine {
     private final EventLoop loop;
     private final Network network;
@@ -43,7 +46,7 @@ public final class Machine {
     private int instances;
     private @Nullable SimulatedMembers members;
 
-    /** The directory while an empty one stands in its place; otherwise null. */
+    /** The node's own directory while an empty one replaces it; otherwise null. */
     private @Nullable DataDirectory unmounted;
 
     private boolean isDamaged;
@@ -97,7 +100,7 @@ public final class Machine {
         return other.member.id() == member.id() || network.connects(member.id(), other.member.id());
     }
 
-    /** Whether its node follows a leader to whose process it cannot connect. */
+    /** Whether its node follows a leader that it cannot connect to. */
     boolean isCutOff() {
         RaftMember leader = member.leader();
         return leader != null
@@ -113,7 +116,7 @@ public final class Machine {
         return next;
     }
 
-    /** Ends the node of a machine that was replaced, and leaves its volume to the replacement. */
+    /** Kills the node of a machine that was replaced, and leaves its volume to the replacement. */
     void retire() {
         crash();
         lost.add(directory);
@@ -127,7 +130,9 @@ public final class Machine {
         return process != null;
     }
 
-    /** @param run the fifth phase, with the member's files loaded; it does not come after a refusal */
+    /**
+     * @param run the fifth phase of the start, called once the member's files are loaded; not called after a refusal
+     */
     void start(SimulatedScheduler scheduler, Supplier<SimulatedMembers> run) {
         process = scheduler;
         SimulatedStart start = new SimulatedStart(scheduler, this, directory);
@@ -147,7 +152,7 @@ public final class Machine {
             if (Threads.unwrap(failure) instanceof Refusal refusal) {
                 trace("refuses to start: " + refusal.reason());
                 crash();
-            } else { // a future would keep it from the run
+            } else { // thrown on the loop, because a future would swallow it
                 loop.after(0, () -> {
                     throw new IllegalStateException("a start has failed: " + Threads.unwrap(failure), failure);
                 });
@@ -170,9 +175,9 @@ public final class Machine {
     }
 
     /**
-     * Asks the node to which an address leads. Never completes if a message is lost.
+     * Sends a request to the node that an address resolves to. Never completes if a message is lost.
      *
-     * @param question runs there; null is no response
+     * @param question runs on that node; if it returns null, there is no response
      */
     <T> CompletableFuture<T> ask(Address name, Function<Machine, @Nullable T> question) {
         CompletableFuture<T> response = new CompletableFuture<>();
@@ -205,7 +210,7 @@ public final class Machine {
         return response;
     }
 
-    /** Null unless the node runs, as for {@link #accept}. */
+    /** This node's report to one that starts. Null unless the node runs, as with {@link #accept}. */
     SimulatedStart.@Nullable Report report() {
         if (members == null) {
             return null;
@@ -247,7 +252,7 @@ public final class Machine {
         return DataDirectory.empty(member.id(), "instance " + member.id() + "." + ++instances);
     }
 
-    /** Gives a node that does not run an empty volume. */
+    /** Gives a stopped node an empty volume. */
     public void loseVolume() {
         swap(emptyDirectory());
     }
@@ -257,7 +262,7 @@ public final class Machine {
         return lost.stream().map(volume -> volume.identity().instance()).toList();
     }
 
-    /** Gives it one of those in place of its own. */
+    /** Replaces the machine's volume with one that it has lost. */
     public void returnVolume(String instance) {
         swap(lost.remove(lostVolumes().indexOf(instance)));
     }
@@ -272,7 +277,7 @@ public final class Machine {
         return !isOn() && all.stream().noneMatch(machine -> machine.isDamaged || machine.unmounted != null);
     }
 
-    /** Has a file of a node that does not run get lost or corrupt, unless a node has yet to recover from that. */
+    /** Deletes or corrupts a file of a stopped node, unless any node has yet to recover from a fault of its disk. */
     public void damage(RaftFiles.Fault fault) {
         if (mayFail()) {
             trace("has a fault of its files: " + fault);
@@ -281,7 +286,10 @@ public final class Machine {
         }
     }
 
-    /** The same for its whole directory, until it is {@linkplain #mount mounted} again. */
+    /**
+     * Replaces a stopped node's directory with an empty one until it is {@linkplain #mount mounted} again. Does nothing
+     * while any node has yet to recover from a fault of its disk.
+     */
     public void unmount() {
         if (mayFail()) {
             trace("has an empty directory in place of its own");
@@ -290,7 +298,7 @@ public final class Machine {
         }
     }
 
-    /** Ends the node that has started without its disk. */
+    /** Kills a node that has started without its disk, and gives it its directory back. */
     public void mount() {
         DataDirectory own = unmounted;
         if (own != null) {

@@ -41,7 +41,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** The real code with which one process changes the members, and tells their instances apart. */
+/** The production code with which one process changes the members, and distinguishes their instances. */
 public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Peers {
     private static final Duration INTERVAL = Duration.ofMillis(200);
     private static final Duration STATUS_INTERVAL = Duration.ofMillis(500);
@@ -101,7 +101,10 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
         return rejoins;
     }
 
-    /** It claims a quorum whenever it knows a leader, which is more often than a real node does. */
+    /**
+     * The node's introduction, which claims a quorum whenever the node knows a leader. That is more often than a real
+     * node does.
+     */
     Introduction introduction() {
         return new Introduction(identity, current(), store.level(), member.leader() != null, members.appliedTerm());
     }

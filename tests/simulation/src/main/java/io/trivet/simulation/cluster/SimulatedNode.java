@@ -36,7 +36,7 @@ public record SimulatedNode(
         LockService locks,
         LeaseService leases,
         WatchService watches) {
-    /** Nothing here looks at them, and to make them takes long. */
+    /** Shared, because nothing here reads the metrics, and creating them is slow. */
     private static final Metrics METRICS = new Metrics();
 
     private static final int MOST = 1_000;

@@ -38,9 +38,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * One start of a node. It has the phases of the real one, and its decisions: the same functions get what the simulated disk and the
- * simulated members say. Acknowledged positions and takeovers are left out. The third phase has nothing to
- * decide, because a simulated store always begins as its snapshot.
+ * One start of a node. It has the phases of a real start and calls the same decision functions, with input from the
+ * simulated disk and members. Acknowledged positions and takeovers are left out. The third phase has nothing to decide,
+ * because a simulated store always begins as its snapshot.
  */
 final class SimulatedStart {
     private static final Path ROOT = Path.of("data");
@@ -52,7 +52,7 @@ final class SimulatedStart {
     private static final NodeConfig REJOINING =
             settings("cluster.rejoin=true", "cluster.max_rejoins_per_day=1000", "raft.election_timeout=100ms");
 
-    /** What a running member tells a node that starts. */
+    /** What a running member reports to a node that starts. */
     record Report(Introduction introduction, DonorReport donor, RaftFiles files) {}
 
     private final SimulatedScheduler scheduler;
@@ -95,7 +95,10 @@ final class SimulatedStart {
                 null);
     }
 
-    /** Has new nodes form their cluster. They hear each other at once, so that a run has a leader before its first step. */
+    /**
+     * Forms a cluster of new nodes. They exchange their introductions instantly, so that a run has a leader before its
+     * first step.
+     */
     static List<DataDirectory> form(List<RaftMember> all) {
         List<DataDirectory> formed = new ArrayList<>();
         all.forEach(member -> formed.add(DataDirectory.empty(member.id(), "instance " + member.id())));
@@ -126,7 +129,7 @@ final class SimulatedStart {
                 .thenApply(admitted -> directory);
     }
 
-    /** Ends the process, and returns what it leaves. */
+    /** Kills the process, and returns the directory that it leaves behind. */
     DataDirectory end() {
         scheduler.end();
         return directory;

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Real stores, which one run after the other uses: to open one takes as long as many steps of a run. One thread. */
+/** Real stores, reused from run to run, because opening one takes as long as many steps of a run. One thread. */
 public final class Stores implements AutoCloseable {
     private static final StoreOptions OPTIONS = new StoreOptions(1 << 20, 64 << 10, 1 << 20);
 
@@ -21,7 +21,7 @@ public final class Stores implements AutoCloseable {
     private int snapshots;
     private int uses;
 
-    /** Makes a folder for them, in memory where the machine has that. */
+    /** Creates a directory for the stores, in memory if the machine supports that. */
     public Stores() {
         Path memory = Path.of("/dev/shm");
         try {
@@ -33,18 +33,18 @@ public final class Stores implements AutoCloseable {
         }
     }
 
-    /** The store with a number, without any content. */
+    /** Returns the store with this number, emptied. */
     Store empty(int number) {
         Store store = stores.computeIfAbsent(
                 number, absent -> Store.open(folder.resolve("store-" + number), "simulation", OPTIONS));
         store.clear();
-        if (uses++ % USES_TO_A_FLUSH == 0) { // until then it has what was deleted in memory, and reads pass over that
+        if (uses++ % USES_TO_A_FLUSH == 0) { // until a flush, deleted rows stay in memory, and reads have to skip them
             store.flush();
         }
         return store;
     }
 
-    /** A folder for a snapshot, which does not exist yet. */
+    /** An unused path for the directory of a snapshot. */
     Path snapshot() {
         return folder.resolve("snapshot-" + snapshots++);
     }

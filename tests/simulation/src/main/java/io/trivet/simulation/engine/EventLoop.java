@@ -43,14 +43,14 @@ public final class EventLoop {
     }
 
     /**
-     * Random numbers of their own for each name. So what one part of the run needs does not change those of another, and a run from which a
-     * step was removed stays similar.
+     * Returns a separate random generator for each name. So the numbers that one part of the run draws do not change
+     * those of another, and a run from which a step was removed stays similar.
      */
     public Random random(String name) {
         return new Random((seed + 1) * SPREAD ^ name.hashCode() * SPREAD);
     }
 
-    /** Random numbers for what belongs to no process. */
+    /** The random generator for whatever belongs to no process. */
     public Random random() {
         return clients;
     }
@@ -61,12 +61,12 @@ public final class EventLoop {
         listeners.forEach(listener -> listener.line(now, who, what));
     }
 
-    /** Has a scenario follow the trace, so that it can strike at a certain step. */
+    /** Adds a listener to the trace, so that a scenario can inject a fault at a certain step. */
     public void listen(Trace listener) {
         listeners.add(listener);
     }
 
-    /** Runs a task of no process later. */
+    /** Schedules a task that belongs to no process. */
     public void after(long nanos, Runnable task) {
         add(now + nanos, null, task);
     }
@@ -75,7 +75,7 @@ public final class EventLoop {
         events.add(new Event(Math.max(at, now), added++, process, task));
     }
 
-    /** Makes the tasks due that have waited for the end of a pause. */
+    /** Makes the tasks that were waiting for a process to resume due now. */
     void advance(SimulatedScheduler process, long pausedUntil) {
         List<Event> waiting = events.stream()
                 .filter(event -> process.equals(event.process) && event.at == pausedUntil)

@@ -27,7 +27,10 @@ public final class Network {
         this.random = loop.random("network");
     }
 
-    /** Has a task run where a request arrives, if it does. No other member takes a message of Raft, or one for the leader. */
+    /**
+     * Sends a request, and runs a task if it arrives. A misdirected request is dropped: no other member accepts a Raft
+     * message, or one for the leader.
+     */
     public void send(int from, int to, Runnable arrived) {
         if (opens(from, to)) {
             deliver(from, to, arrived);
@@ -48,7 +51,7 @@ public final class Network {
         blocked.add(new Link(from, to));
     }
 
-    /** The member to which the name of one leads. */
+    /** The member that a member's name resolves to. */
     public int resolve(int name) {
         return wrongNames.getOrDefault(name, name);
     }
@@ -58,12 +61,12 @@ public final class Network {
         return opens(from, to) && !cut.contains(new Link(from, to)) && !cut.contains(new Link(to, from));
     }
 
-    /** Has the name of one member lead to another. */
+    /** Makes the name of one member resolve to another member. */
     public void misdirect(int name, int to) {
         wrongNames.put(name, to);
     }
 
-    /** Carries a message over a connection that is open, as a response. */
+    /** Carries a message, such as a response, over a connection that is already open. */
     public void deliver(int from, int to, Runnable arrived) {
         if (random.nextInt(100) < lostPercent || cut.contains(new Link(from, to))) {
             return;
@@ -76,17 +79,17 @@ public final class Network {
         });
     }
 
-    /** Has nothing arrive any more that one member sends to another. */
+    /** Drops all messages from one member to another. */
     public void cut(int from, int to) {
         cut.add(new Link(from, to));
     }
 
-    /** Has so many of a hundred messages get lost. */
+    /** Drops a percentage of all messages. */
     public void lose(int percent) {
         lostPercent = percent;
     }
 
-    /** Connects all members again. */
+    /** Heals all network faults. */
     public void repair() {
         cut.clear();
         blocked.clear();

@@ -7,7 +7,9 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The clock and the threads of one process. They end with it, and stand still when it does. */
+/**
+ * The clock and the threads of one process. The threads stop when the process is killed, and pause when it is paused.
+ */
 public final class SimulatedScheduler implements Scheduler {
     /** How late the task of a deadline may run. */
     private static final int LATEST_NANOS = (int) Duration.ofMillis(20).toNanos();
@@ -16,13 +18,13 @@ public final class SimulatedScheduler implements Scheduler {
     private final String name;
     private final Random random;
 
-    /** Monotonic clocks have nothing in common, and their numbers may be negative. */
+    /** The monotonic clocks of different processes are unrelated, and their values may be negative. */
     private final long offset;
 
     private long pausedUntil;
     private boolean hasEnded;
 
-    /** @param name of the process, which no other has */
+    /** @param name a unique name for the process */
     public SimulatedScheduler(EventLoop loop, String name) {
         this.loop = loop;
         this.name = name;
@@ -67,7 +69,7 @@ public final class SimulatedScheduler implements Scheduler {
         loop.add(loop.now() + nanos, this, task);
     }
 
-    /** Has the process stand still, as by SIGSTOP, while its clock goes on. */
+    /** Pauses the process, as SIGSTOP does. Its clock keeps running. */
     public void pause(Duration time) {
         pausedUntil = Math.max(pausedUntil, loop.now() + time.toNanos());
     }
@@ -83,7 +85,7 @@ public final class SimulatedScheduler implements Scheduler {
         return pausedUntil;
     }
 
-    /** Ends the process as SIGKILL does: nothing of it runs any more. */
+    /** Kills the process, as SIGKILL does: none of its tasks runs any more. */
     public void end() {
         hasEnded = true;
     }

@@ -11,8 +11,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A thread, or a pool of some. Each task runs a moment after the one before; now and then that is long, as on a busy machine. A pool may run
- * tasks out of order, as its threads overtake each other.
+ * A thread, or a pool of threads. Each task runs after a short delay, and occasionally after a long one, as on a busy
+ * machine. A pool may run tasks out of order, as its threads overtake each other.
  */
 public final class SimulatedThread extends PlayedThread {
     private static final int QUICK_NANOS = 20_000;
@@ -68,7 +68,7 @@ public final class SimulatedThread extends PlayedThread {
         return scheduled;
     }
 
-    /** What the services schedule they neither cancel nor ask for its time. */
+    /** A minimal future: the services neither cancel what they schedule nor ask for its delay. */
     private static final class Scheduled extends FutureTask<Object> implements ScheduledFuture<Object> {
         Scheduled(Runnable task) {
             super(task, null);

@@ -1,4 +1,4 @@
-/** One thread, one clock and one random number for all that happens in a run. */
+/** One thread, one clock and one random seed for all that happens in a run. */
 @NullMarked
 package io.trivet.simulation.engine;
 

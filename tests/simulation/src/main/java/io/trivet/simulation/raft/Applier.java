@@ -23,7 +23,7 @@ final class Applier {
     private long firstOfTerm;
     private long applied;
 
-    /** @param other that of any other member, null for the first */
+    /** @param other the applier of any other member; null for the first member */
     Applier(RaftMember self, Random random, @Nullable Applier other) {
         this.self = self;
         this.random = random;

@@ -4,7 +4,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.node.Voters;
 import java.util.List;
 
-/** Who votes and who observes. As in JRaft, both are known only by their addresses. */
+/** The voters and the observers. As in JRaft, both are known only by their addresses. */
 public record Configuration(Voters voters, List<Address> observers) {
     public static Configuration of(List<Address> voters, List<Address> observers) {
         return new Configuration(new Voters(voters, List.of()), observers);

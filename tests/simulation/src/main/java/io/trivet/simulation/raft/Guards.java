@@ -3,11 +3,11 @@ package io.trivet.simulation.raft;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.read.Confirmations;
 
-/** What a node adds to Raft, which cannot tell two instances at one address apart. */
+/** The checks that a node adds to Raft, which cannot distinguish two instances at one address. */
 public interface Guards {
     NodeIdentity identity();
 
-    /** The voters while the log has none. */
+    /** The configuration to use while the log has none. */
     Configuration first();
 
     /** Whether the node keeps a connection to the one at a member's address. */
@@ -15,9 +15,9 @@ public interface Guards {
 
     Confirmations confirmations();
 
-    /** The member is about to ask for votes. */
+    /** Called before the member asks for votes. */
     void stands();
 
-    /** It counts another's vote. */
+    /** Called when the member counts a vote. */
     void counts(RaftMember voter, String instance);
 }

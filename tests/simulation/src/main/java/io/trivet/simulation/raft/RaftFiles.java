@@ -31,14 +31,14 @@ public record RaftFiles(
         @Nullable Kind corrupt) {
     public static final RaftFiles EMPTY = new RaftFiles(null, EntryId.NONE, List.of(), null, EntryId.NONE, null);
 
-    /** What can happen to the files of a member that does not run. */
+    /** What can happen to the files of a stopped member. */
     public enum Fault {
-        /** The whole {@code raft} directory. */
+        /** The whole {@code raft} directory is lost. */
         LOST_ALL,
         LOST_LOG,
-        /** A record in the middle: the end can still be read. */
+        /** A record in the middle of the log is corrupt; the end can still be read. */
         CORRUPT_LOG,
-        /** It ends before the last applied entry, as if the disk had dropped synced writes. */
+        /** The log ends before the last applied entry, as if the disk had dropped synced writes. */
         TRUNCATED_LOG,
         LOST_VOTE,
         CORRUPT_VOTE,
@@ -46,7 +46,10 @@ public record RaftFiles(
         CORRUPT_SNAPSHOT
     }
 
-    /** Files that have never had an entry stay as they are: nothing could show their loss. */
+    /**
+     * Returns the files after a fault. Files that have never had an entry stay as they are: nothing could reveal their
+     * loss.
+     */
     public RaftFiles after(Fault fault) {
         if (entries == null || last().index() == 0) {
             return this;
@@ -75,7 +78,7 @@ public record RaftFiles(
                 applied.index());
     }
 
-    /** What a repair finds of the member's promises. */
+    /** The member's hard state, as a repair finds it. */
     public Promises promises() {
         boolean hasEnd = entries != null && (!entries.isEmpty() || hasSnapshot());
         return Promises.of(inspect(), vote, hasEnd ? last() : null, applied);
@@ -86,12 +89,12 @@ public record RaftFiles(
         return last == null ? base : new EntryId(last.index(), last.term());
     }
 
-    /** Whether all before the log is intact. */
+    /** Whether everything before the log's first entry is intact. */
     private boolean hasSnapshot() {
         return base.index() == 0 || (snapshot != null && corrupt != Kind.SNAPSHOT);
     }
 
-    /** Whether a repair can copy all up to an entry from these files. */
+    /** Whether a repair can copy everything up to an entry from these files. */
     public boolean reach(EntryId entry) {
         return hasSnapshot()
                 && corrupt != Kind.LOG

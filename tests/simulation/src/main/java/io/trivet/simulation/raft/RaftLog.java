@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The log of one member: what it has synced outlasts a crash, and of the rest any part from its beginning on. */
+/** The log of one member. The synced entries survive a crash, and so does a random prefix of the rest. */
 final class RaftLog {
     private final List<RaftEntry> entries = new ArrayList<>();
     private @Nullable Snapshot snapshot;
@@ -44,7 +44,7 @@ final class RaftLog {
         return List.copyOf(entries.subList((int) (first - base() - 1), (int) (last - base())));
     }
 
-    /** Adds an entry; those from its index on, of leaders that were replaced, give way. */
+    /** Adds an entry. If it conflicts with one of an earlier leader, the log is first truncated at its index. */
     void put(RaftEntry entry) {
         if (entry.index() <= base() || (entry.index() <= last() && termAt(entry.index()) == entry.term())) {
             return;
@@ -76,7 +76,7 @@ final class RaftLog {
         sync();
     }
 
-    /** Drops what a snapshot has; all of the log, if that does not agree with it. */
+    /** Installs a snapshot and drops the entries that it covers, or the whole log if that conflicts with it. */
     void take(Snapshot newer) {
         boolean agrees = newer.index() <= last() && termAt(newer.index()) == newer.term();
         List<RaftEntry> kept = agrees ? range(newer.index() + 1, last()) : List.of();

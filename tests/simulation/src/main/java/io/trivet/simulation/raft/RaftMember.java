@@ -20,11 +20,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a Raft group, after Ongaro's dissertation, with JRaft's joint consensus. Its term, its vote and the synced part of its log outlast {@link #crash}.
- * This class elects leaders; {@link Replication} and {@link Applier} do the rest. Messages are tasks that {@link Network} has run at the receiver.
+ * One member of a Raft group, following Ongaro's dissertation, with JRaft's joint consensus. Its term, its vote and the
+ * synced part of its log survive {@link #crash}. This class elects leaders; {@link Replication} and {@link Applier} do
+ * the rest. Messages are tasks that {@link Network} runs at the receiver.
  */
 public final class RaftMember {
-    /** As {@code raft.election_timeout} has it by default. */
+    /** The default of {@code raft.election_timeout}. */
     public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private static final long HEARTBEAT_NANOS = ELECTION_TIMEOUT.toNanos() / 10;
@@ -48,7 +49,7 @@ public final class RaftMember {
     private @Nullable RaftMember vote;
     private EntryId noted = EntryId.NONE;
 
-    // What a crash ends.
+    // Volatile state, which a crash discards.
     private @Nullable SimulatedScheduler process;
     private Role role = Role.FOLLOWER;
     private @Nullable RaftMember leader;
@@ -59,7 +60,7 @@ public final class RaftMember {
     private @Nullable Guards guards;
     private final Set<Address> votes = new HashSet<>();
 
-    /** @param members all of the group, this one at the place of its id */
+    /** @param members all members of the group, indexed by their ids, including this one */
     public RaftMember(EventLoop loop, Network network, List<RaftMember> members, int id, int size) {
         this.loop = loop;
         this.network = network;
@@ -71,7 +72,7 @@ public final class RaftMember {
     }
 
     /**
-     * Takes part from now on.
+     * Starts taking part in the group.
      *
      * @param storeApplied the last entry that the replica's store has
      */
@@ -86,7 +87,7 @@ public final class RaftMember {
         tick(on);
     }
 
-    /** Forgets what is not on disk. */
+    /** Kills the member's process, and discards what is not on disk. */
     public void crash() {
         if (process != null) {
             process.end();
@@ -112,7 +113,7 @@ public final class RaftMember {
                 null);
     }
 
-    /** Takes the files with which it starts. What is lost of them is forgotten. */
+    /** Loads the files that the member starts from. Whatever they lack is lost. */
     public void load(RaftFiles files) {
         log = new RaftLog();
         if (files.snapshot() != null) {
@@ -148,12 +149,12 @@ public final class RaftMember {
         return term;
     }
 
-    /** As far as this member knows; null when it knows none. */
+    /** The leader as far as this member knows; null if it knows none. */
     public @Nullable RaftMember leader() {
         return leader;
     }
 
-    /** How long this member has known no leader. */
+    /** Whether this member knows no leader, and its election timer was last reset more than an election timeout ago. */
     boolean isLeaderless() {
         return leader == null && loop.now() - heardAt > ELECTION_TIMEOUT.toNanos();
     }
@@ -162,7 +163,7 @@ public final class RaftMember {
         return process != null;
     }
 
-    /** What a leader's confirmations know of the log. */
+    /** The view of the log that a leader's confirmations use. */
     public LogState logState() {
         return new LogState() {
             @Override
@@ -223,7 +224,10 @@ public final class RaftMember {
         });
     }
 
-    /** Only a voter that can be asked, and has a leader, is known to refuse. So this member stands more often than JRaft would. */
+    /**
+     * Approximates a pre-vote: only a reachable voter that has a leader is known to refuse. So this member starts more
+     * elections than JRaft would.
+     */
     private boolean mayWinPreVote() {
         return isQuorum(other -> !other.runs() || other.leader == null || !network.connects(id, other.id));
     }
@@ -232,7 +236,7 @@ public final class RaftMember {
         return configuration().voters().areQuorum(voter -> some.test(at(voter)));
     }
 
-    /** The member to which an address leads. To a member itself, its own does. */
+    /** The member that an address resolves to. A member's own address always resolves to itself. */
     RaftMember at(Address address) {
         return address.equals(address()) ? this : members.get(address.port() - 1);
     }
@@ -245,7 +249,7 @@ public final class RaftMember {
         return guards().identity().fence();
     }
 
-    /** Sends a request over a connection, which ends with the receiver's process. */
+    /** Sends a request over a connection, which closes when the receiver's process exits. */
     void ask(RaftMember to, Runnable request) {
         SimulatedScheduler receiver = to.process;
         if (receiver != null && guards().connectsTo(to)) {
@@ -253,7 +257,7 @@ public final class RaftMember {
         }
     }
 
-    /** Sends a response, which reaches the process that has asked, wherever its name leads. */
+    /** Sends a response, which reaches the process that has asked, whatever its name resolves to. */
     void send(RaftMember to, Runnable message) {
         SimulatedScheduler sender = process;
         network.deliver(id, to.id, () -> {
@@ -266,7 +270,7 @@ public final class RaftMember {
 
     // The configuration
 
-    /** The log's last one, committed or not; see also {@link #standWhileLeaving}. */
+    /** The last configuration in the log, committed or not; see also {@link #standWhileLeaving}. */
     public Configuration configuration() {
         return configurationAt(resumedAt == log.last() ? jointIndex : log.last());
     }
@@ -319,7 +323,7 @@ public final class RaftMember {
         voted(this, guards().identity().instance(), term);
     }
 
-    /** Tells another voter to begin an election. */
+    /** Asks another voter to start an election. */
     public void handOver(Address to) {
         RaftMember successor = at(to);
         trace("hands over to n" + successor.id);
@@ -374,7 +378,7 @@ public final class RaftMember {
         }
     }
 
-    /** Tells what happens at this member. */
+    /** Writes a line about this member to the trace. */
     void trace(String what) {
         loop.trace("n" + id, what);
     }
@@ -405,7 +409,7 @@ public final class RaftMember {
         log.take(snapshot);
     }
 
-    /** What stands for the beginning of the log; null while that is there. */
+    /** The snapshot that replaces the beginning of the log; null while the log is complete. */
     public @Nullable Snapshot snapshot() {
         return log.snapshot();
     }

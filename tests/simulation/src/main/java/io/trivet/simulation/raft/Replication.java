@@ -13,7 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Both ends of a member's log replication (section 3.5), and what a leader learns from it. */
+/**
+ * The leader's and the follower's side of a member's log replication (section 3.5), and what a leader learns from it.
+ */
 final class Replication {
     private static final int MOST_ENTRIES = 64;
 
@@ -79,7 +81,7 @@ final class Replication {
         return logged == null || logged.getKey() <= committed;
     }
 
-    /** Has the leader send its log to a new member; null ends that. */
+    /** Makes the leader replicate its log to a new member; null stops that. */
     void catchUp(@Nullable Address member) {
         catchingUp = member;
         if (member != null) {
@@ -211,7 +213,7 @@ final class Replication {
         }
     }
 
-    /** What a majority has synced is committed, if the last of it is of this term (section 3.6.2). */
+    /** Commits the entries that a quorum has synced, if the last of them is of this term (section 3.6.2). */
     private void commit() {
         long majority = Arrays.stream(matched)
                 .filter(index -> index > committed && self.isQuorum(member -> matched[member.id()] >= index))
@@ -230,9 +232,10 @@ final class Replication {
     }
 
     /**
-     * Finds an index up to which a read has to wait to see all that was committed before (section 6.4), with a node's real count.
+     * Finds the read index, which a read has to wait for to see all that was committed before (section 6.4). The
+     * production code counts the confirmations.
      *
-     * @param asking this member, or a follower
+     * @param asking the confirmation of this member, or of the follower that asks
      * @return completes once a quorum has confirmed that this member leads; with -1 at once if it does not
      */
     CompletableFuture<Long> readIndex(Confirmation asking) {

@@ -38,12 +38,12 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The log as one process of a member has it, with the real write queue, store, level and clock of the cluster. */
+/** The replicated log of one process, with the real write queue, store, cluster level and cluster clock. */
 public final class SimulatedLog implements ReplicatedLog, Replica {
     private static final long RETRY_NANOS = Duration.ofMillis(10).toNanos();
     private static final Duration ROUND = Duration.ofMillis(500);
 
-    /** Nothing here looks at them, and to make them takes long. */
+    /** Shared, because nothing here reads the metrics, and creating them is slow. */
     private static final QueueMetrics METRICS = new QueueMetrics(new Metrics());
 
     private static final int MOST_WRITES = 1_000;
@@ -68,9 +68,9 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     private @Nullable Long confirmedAt;
 
     /**
-     * @param logs the logs of the processes to which the members' names lead, by their ids
+     * @param logs the logs of the processes that the members' names resolve to, by their ids
      * @param wallMillis the wall clock of this node, which may be wrong
-     * @param highestLevel that all members understand
+     * @param highestLevel the highest level that all members support
      * @param leads called when this node begins to lead
      */
     public SimulatedLog(
@@ -107,7 +107,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
         leadership.onSuccession(writes::leaderChanged);
     }
 
-    /** Takes part in the cluster from now on. */
+    /** Starts taking part in the cluster. */
     public void start(Guards guards) {
         member.start(scheduler, this, guards, store.appliedIndex());
         timer.every(Duration.ofSeconds(1), () -> {
@@ -152,7 +152,10 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
         return writes.proposeForwarded(forwarded, Deadline.after(timeout, scheduler));
     }
 
-    /** One member stands for all: it answers after a moment, and understands what all do. */
+    /**
+     * A cluster status in which one member represents all. It arrives after a short delay, and has the level that all
+     * members support.
+     */
     private CompletableFuture<ClusterStatus> members() {
         int understood = Math.max(store.level(), highestLevel.getAsInt());
         Address address = new Address("member", 1);
@@ -161,7 +164,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
         return CompletableFuture.supplyAsync(() -> new ClusterStatus(null, 0, 0, store.level(), List.of(all)), timer);
     }
 
-    // What the member tells, on the apply thread
+    // Callbacks from the member, on the apply thread
 
     @Override
     public void apply(List<RaftEntry> committed) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes the batches of the real write queue to a simulated member's log, or over the simulated network to the leader's queue. */
 final class SimulatedSender implements WriteSender {
-    /** How long a member waits for another one's answer before it closes their connection. */
+    /** How long a member waits for another one's response before it closes their connection. */
     private static final Duration SILENCE = Duration.ofSeconds(3);
 
     private record Appended(long term, CompletableFuture<List<Outcome>> outcomes) {}
@@ -93,7 +93,7 @@ final class SimulatedSender implements WriteSender {
                 .collect(Collectors.joining(", "));
     }
 
-    /** The message or its answer may get lost, and then the outcome is not known. */
+    /** The request or its response may get lost, and then the outcome is unknown. */
     @Override
     public CompletableFuture<List<Outcome>> forward(Address leader, List<Write> writes, Deadline deadline) {
         int to = leader.port() - 1;

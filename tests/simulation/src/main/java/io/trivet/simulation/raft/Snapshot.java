@@ -2,5 +2,5 @@ package io.trivet.simulation.raft;
 
 import java.nio.file.Path;
 
-/** The state of a store after an entry, which stands for the log up to there. */
+/** The state of a store after an entry, which replaces the log up to there. */
 public record Snapshot(Path folder, long index, long term, Configuration configuration) {}

@@ -1,4 +1,4 @@
-/** Raft in simulated time, and the log that the services get: as much as JRaft promises, and no more. */
+/** Raft in simulated time, and the log that the services get: with the guarantees of JRaft, and no more. */
 @NullMarked
 package io.trivet.simulation.raft;
 

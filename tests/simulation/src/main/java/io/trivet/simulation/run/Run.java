@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the steps of a run use and fill: the cluster, and all that its clients know. */
+/** The state that the steps of a run share: the cluster, and everything that its clients have observed. */
 public final class Run {
     private static final Duration REPEAT = Duration.ofMillis(20);
 
@@ -38,7 +38,7 @@ public final class Run {
     private int names;
     private boolean isDisturbed;
 
-    /** A write with an idempotency key, and its answer. */
+    /** A write with an idempotency key, and its outcome. */
     public record Done(String what, Write write, Outcome outcome) {}
 
     Run(EventLoop loop, Cluster cluster) {
@@ -64,32 +64,32 @@ public final class Run {
         return history;
     }
 
-    /** Calls that were repeated until they were answered. */
+    /** Calls that were retried until they got a response. */
     public List<Call> calls() {
         return calls;
     }
 
-    /** Adds to {@link #calls} one that was sent to a node at some time, and is answered now. */
+    /** Adds to {@link #calls} a call that was sent to a node at {@code sent}, and has just got its response. */
     public void answered(int node, Call.Action action, long revision, long sent) {
         calls.add(new Call(0, "n" + node, action, revision, sent, now()));
     }
 
-    /** What all watches were told. */
+    /** The events that all watches have received. */
     public List<Event> events() {
         return events;
     }
 
-    /** What {@link #once} has done. */
+    /** The writes that {@link #once} has completed. */
     public List<Done> done() {
         return done;
     }
 
-    /** Whether there was a fault: without one, more must hold. */
+    /** Whether a fault was injected. Without one, stricter checks apply. */
     public boolean isDisturbed() {
         return isDisturbed;
     }
 
-    /** Says that there is a fault. */
+    /** Records that a fault was injected. */
     public void disturb() {
         isDisturbed = true;
     }
@@ -99,7 +99,7 @@ public final class Run {
         return kind + names++;
     }
 
-    /** Says that an answer is wrong by itself. */
+    /** Records a violation. */
     public void complain(String what) {
         loop.trace("check", what);
         violations.add(what);
@@ -109,7 +109,7 @@ public final class Run {
         return violations;
     }
 
-    /** Makes a call of a node, as {@link Cluster#call}; what no service may fail with is a violation. */
+    /** Calls a node, as {@link Cluster#call} does. Any failure other than a {@link FailureException} is a violation. */
     public <T> CompletableFuture<T> call(String what, int node, Function<SimulatedNode, CompletableFuture<T>> call) {
         String name = name("call ");
         loop.trace(name, "asks n" + node + ": " + what);
@@ -125,7 +125,7 @@ public final class Run {
         });
     }
 
-    /** What tells an old answer from a new one. */
+    /** Describes a response for the trace, in enough detail to distinguish a stale one from a fresh one. */
     private static String shown(@Nullable Object answer) {
         if (answer instanceof KvRead read) {
             KeyRecord record = read.record();
@@ -138,13 +138,16 @@ public final class Run {
                 : "";
     }
 
-    /** Whether a call that has failed has certainly done nothing. */
+    /** Whether a failed call has certainly had no effect. */
     public static boolean hadNoEffect(Throwable failure) {
         return Threads.unwrap(failure) instanceof FailureException refused
                 && !(refused.failure() instanceof Failure.Unknown);
     }
 
-    /** Has a command applied once: sends it with an idempotency key, through one node after the other, until it is answered. */
+    /**
+     * Applies a command exactly once: sends it with an idempotency key, through one node after the other, until it gets
+     * a response.
+     */
     public CompletableFuture<Outcome> once(String what, int node, Command command, @Nullable HeldLock lock) {
         byte[] name = name("once").getBytes(StandardCharsets.UTF_8);
         Write write = new Write(command, null, new IdempotencyKey(name, name), lock);
@@ -156,7 +159,7 @@ public final class Run {
                 });
     }
 
-    /** Makes a call of one node after the other until it is answered. */
+    /** Retries a call on one node after the other until it gets a response. */
     public <T> CompletableFuture<T> untilAnswered(
             String what, int node, Function<SimulatedNode, CompletableFuture<T>> call) {
         CompletableFuture<T> answer = new CompletableFuture<>();

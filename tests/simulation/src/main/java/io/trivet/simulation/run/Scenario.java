@@ -3,15 +3,16 @@ package io.trivet.simulation.run;
 import java.util.List;
 import java.util.Random;
 
-/** A kind of load or of fault, and what must hold of the answers. Each run has its own. */
+/** A kind of load or fault, and the checks of its responses. Each run has its own instance. */
 public interface Scenario {
-    /** Begins what lasts from the first moment to the last. */
+    /** Starts whatever lasts for the whole run. */
     default void begin(Run run) {}
 
     /**
-     * Does one step. This returns at once: answers come later, as futures.
+     * Performs one step. Returns at once: responses come later, as futures.
      *
-     * @param random for all that the step has to choose; the same each time that the step is repeated
+     * @param random the source of all the step's choices; it yields the same numbers each time that the step is
+     *     replayed
      */
     void step(Run run, Random random);
 

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Finds few steps that still fail: leaves out parts of them, smaller ones each time (Zeller's delta debugging). */
+/** Shrinks a failing list of steps by leaving out ever smaller parts of it (Zeller's delta debugging). */
 final class Shortening {
     private Shortening() {}
 
     /**
      * Shortens a list until no single element can be left out.
      *
-     * @param fails whether some of the elements fail; all of them do
+     * @param fails whether a sublist still fails; the whole list does
      */
     static <T> List<T> of(List<T> all, Predicate<List<T>> fails) {
         List<T> shortest = all;

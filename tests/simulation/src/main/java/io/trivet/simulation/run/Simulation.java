@@ -12,18 +12,21 @@ import java.util.Random;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** Runs a cluster for some simulated seconds, and judges it. One thread. */
+/** Runs a cluster for some simulated seconds, and checks the results. One thread. */
 public final class Simulation implements AutoCloseable {
-    /** How long it has for its first election. */
+    /** The time that the cluster gets for its first election. */
     private static final Duration START = Duration.ofMillis(100);
 
-    /** How long it has after the last fault until it must serve: for elections, and for connections that were silent. */
+    /**
+     * The time after the last fault by which the cluster must serve again. It covers elections, and the timeouts of
+     * silent connections.
+     */
     private static final Duration RECOVERY = Duration.ofSeconds(8);
 
-    /** How long clients have then to be answered, and leases to end. */
+    /** The time after the recovery for clients to get their responses, and for leases to expire. */
     private static final Duration QUIET = Duration.ofSeconds(4);
 
-    /** What Java says of an array of bytes: another number in each process. */
+    /** The {@code toString} of a byte array, which differs in each process. */
     private static final Pattern BYTES = Pattern.compile("\\[B@[0-9a-f]+");
 
     private static final Duration MOMENT = Duration.ofMillis(10);
@@ -31,9 +34,9 @@ public final class Simulation implements AutoCloseable {
     private static final int SLOWER_FOR_MEMBERS = 5;
 
     /**
-     * A scenario, and how often it has its turn.
+     * A scenario, and its share of the steps.
      *
-     * @param begin makes it for one run
+     * @param begin creates the scenario for one run
      */
     public record Part(int weight, Supplier<Scenario> begin) {}
 
@@ -47,7 +50,10 @@ public final class Simulation implements AutoCloseable {
         this(parts, false);
     }
 
-    /** @param changesMembers whether the nodes have {@code cluster.rejoin}, and the time that changes of the members take */
+    /**
+     * @param changesMembers whether the nodes have {@code cluster.rejoin}, and the run is slowed down to leave time for
+     *     membership changes
+     */
     public Simulation(List<Part> parts, boolean changesMembers) {
         this.parts = parts;
         this.changesMembers = changesMembers;
@@ -59,9 +65,9 @@ public final class Simulation implements AutoCloseable {
     }
 
     /**
-     * Runs steps. The same ones have the same result, and write the same trace.
+     * Runs steps. The same seed and steps have the same result, and write the same trace.
      *
-     * @param steps those of the seed, or some of them
+     * @param steps the steps of the seed, or some of them
      * @return every violation
      */
     public List<String> run(long seed, List<Step> steps, Trace trace) {
@@ -80,7 +86,7 @@ public final class Simulation implements AutoCloseable {
         return text.contains("[B@") ? BYTES.matcher(text).replaceAll("bytes") : text;
     }
 
-    /** The fewest steps of a run that fails with which it still does. */
+    /** Shrinks a failing run until it would pass without any one of its steps. */
     public List<Step> shortest(long seed, List<Step> steps) {
         return Shortening.of(steps, some -> !run(seed, some, Trace.NONE).isEmpty());
     }
@@ -108,7 +114,7 @@ public final class Simulation implements AutoCloseable {
 
     private static void compareStores(Run run) {
         Cluster cluster = run.cluster();
-        for (int i = 0; i < MOMENTS && !cluster.isInStep(); i++) { // the last entry may be on its way
+        for (int i = 0; i < MOMENTS && !cluster.isInStep(); i++) { // the last entry may be in flight
             run.loop().runUntil(run.now() + MOMENT.toNanos());
         }
         if (!cluster.isInStep()) {

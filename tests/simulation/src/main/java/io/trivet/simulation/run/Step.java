@@ -9,10 +9,10 @@ import java.util.Random;
 /**
  * One step of a run. It does not depend on the others, so that any of them can be left out.
  *
- * @param number its place among those of the seed
+ * @param number its index among the steps of the seed
  * @param at nanoseconds after the beginning
- * @param scenario the place of the scenario that does it
- * @param seed of its random numbers
+ * @param scenario the index of the scenario that performs it
+ * @param seed the seed of its random numbers
  */
 public record Step(int number, long at, int scenario, long seed) {
     private static final int FEWEST = 20;
@@ -22,7 +22,7 @@ public record Step(int number, long at, int scenario, long seed) {
     /**
      * The steps of a seed.
      *
-     * @param weights how often each scenario has its turn, as a part of the sum
+     * @param weights each scenario's share of the steps, relative to their sum
      */
     static List<Step> of(long seed, List<Integer> weights) {
         Random random = new Random(seed);

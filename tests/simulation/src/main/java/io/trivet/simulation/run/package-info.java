@@ -1,4 +1,4 @@
-/** A run: the steps that follow from its seed, and what its clients were answered. */
+/** A run: the steps that follow from its seed, and the responses that its clients received. */
 @NullMarked
 package io.trivet.simulation.run;
 

@@ -16,7 +16,10 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
-/** Clients that ask for a lock and leave, at any moment before or after the answer: only those that know of it have the lock. */
+/**
+ * Clients that request a lock and disconnect, at any moment before or after the response. Only a client that was
+ * notified of the lock may hold it.
+ */
 public final class Departures implements Scenario {
     private static final String LOCK = Locks.PREFIX + "departure";
     private static final byte[] KEY = bytes(LOCK);
@@ -24,7 +27,7 @@ public final class Departures implements Scenario {
 
     @Override
     public void step(Run run, Random random) {
-        if (run.isDisturbed()) { // a node that ends releases nothing
+        if (run.isDisturbed()) { // a node that crashes releases nothing
             return;
         }
         int node = random.nextInt(run.cluster().size());
@@ -45,7 +48,7 @@ public final class Departures implements Scenario {
                 });
     }
 
-    /** Writes under the lock, and gives it back. */
+    /** Writes under the lock, and releases it. */
     private static void use(Run run, int node, HeldLock lock) {
         String key = run.name("guarded/departure");
         long sent = run.now();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/** What happens to nodes and to the network between them. */
+/** Injects faults into the nodes and the network between them. */
 public final class Faults implements Scenario {
     private static final int LONGEST_MILLIS = 2_000;
     private static final List<RaftFiles.Fault> FAULTS = List.of(RaftFiles.Fault.values());
@@ -21,7 +21,7 @@ public final class Faults implements Scenario {
     private boolean isQuiet;
     private boolean sparesFiles;
 
-    /** For runs in which a quorum may have no second copy of a file. */
+    /** Creates faults that leave files alone, for runs in which a quorum may have no second copy of a file. */
     static Faults sparingFiles() {
         Faults faults = new Faults();
         faults.sparesFiles = true;

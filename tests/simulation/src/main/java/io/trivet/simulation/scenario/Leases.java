@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 
-/** Records with a ttl, and leases with records: they end on time, and not before. */
+/** Records with a ttl, and leases with records: they expire on time, and not before. */
 public final class Leases implements Scenario {
-    /** Begins the keys that end by themselves. */
+    /** The prefix of the keys that expire. */
     static final String PREFIX = "expiring/";
 
     private static final int SHORTEST_MILLIS = 300;
@@ -110,10 +110,10 @@ public final class Leases implements Scenario {
         }
     }
 
-    /** Each leader that begins renews all leases: their clients may have had none to renew them. */
+    /** Checks that a new leader renews all leases: their clients may have had no leader to renew them with. */
     @Override
     public void recovered(Run run) {
-        late = expiryCheck(run); // the change of the leader below excuses what is late
+        late = expiryCheck(run); // checked first, because the leader change below would excuse a late expiry
         run.once("lease for 2 s", 0, new Command.GrantLease(0, LAST.toMillis(), "2s"), null)
                 .thenAccept(outcome -> {
                     long lease = ((Outcome.Leased) outcome).lease();

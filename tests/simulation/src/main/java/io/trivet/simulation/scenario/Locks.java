@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
-/** Clients that compete for two locks, write under them, and forget them: each lock has one holder. */
+/** Clients that compete for two locks, write under them, and sometimes abandon them: each lock has one holder. */
 public final class Locks implements Scenario {
-    /** Begins the keys of the locks. */
+    /** The prefix of the locks' keys. */
     static final String PREFIX = "lock/";
 
     private static final int LOCKS = 2;
@@ -58,7 +58,7 @@ public final class Locks implements Scenario {
                 });
     }
 
-    /** Its time was over before the client was answered. */
+    /** Whether the lock expired before the client got its response. */
     private static boolean isLost(Outcome outcome) {
         return outcome instanceof Outcome.NotPossible refused && refused.reason() == Outcome.Reason.LOCK_LOST;
     }

@@ -18,16 +18,19 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Clients of etcd's API that watch and write at once: the watch tells of the write, though nothing waited for its beginning. */
+/**
+ * Clients of etcd's API that open a watch and write immediately. The watch must deliver the write, although the client
+ * did not wait for the watch to be created.
+ */
 public final class QuickWatches implements Scenario {
-    /** Begins the keys of writes that may have no answer. */
+    /** The prefix of this scenario's keys, whose writes may get no response. */
     static final String PREFIX = "quick/";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     @Override
     public void step(Run run, Random random) {
-        if (run.isDisturbed()) { // the write may have no answer, or the watch no node
+        if (run.isDisturbed()) { // the write may get no response, or the watch may lose its node
             return;
         }
         int node = random.nextInt(run.cluster().size());

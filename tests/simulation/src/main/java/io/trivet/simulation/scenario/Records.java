@@ -102,7 +102,7 @@ public final class Records implements Scenario {
         answer.thenAccept(outcome -> acknowledged.merge(node, outcome.revision(), Math::max));
     }
 
-    /** Writes with an idempotency key, which is repeated until it is answered. */
+    /** Writes with an idempotency key, and retries until there is a response. */
     private void once(Run run, int node, String key, String value) {
         OperationBuilder write = asked(run, node, key, Kind.WRITE).value(value);
         CompletableFuture<Outcome> answer =
@@ -141,7 +141,7 @@ public final class Records implements Scenario {
 
     private void read(Run run, int node, String key, ReadOptions options) {
         boolean isStale = options.consistency() == Consistency.STALE;
-        // A node that was cut off for a while may forget what it has acknowledged.
+        // A node that was partitioned for a while may no longer remember the revision that it has acknowledged.
         long own = isStale && !run.isDisturbed() ? acknowledged.getOrDefault(node, 0L) : 0;
         OperationBuilder read = asked(run, node, key, Kind.READ)
                 .scope(isStale, options.revision(), Math.max(own, options.minRevision()));

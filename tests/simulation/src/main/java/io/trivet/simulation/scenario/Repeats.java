@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** Writes that were answered, and are sent again with the same idempotency key: each gets its first answer. */
+/** Sends completed writes again with the same idempotency key: each must get its first response again. */
 public final class Repeats implements Scenario {
     @Override
     public void step(Run run, Random random) {

@@ -36,8 +36,8 @@ final class Requests {
     /**
      * Asks a node for a lock.
      *
-     * @param name null for a request that is not repeated
-     * @param departure completes when the client leaves
+     * @param name the idempotency key; null for a request that is not retried
+     * @param departure completes when the client disconnects
      */
     static CompletableFuture<Outcome> lock(
             SimulatedNode node,

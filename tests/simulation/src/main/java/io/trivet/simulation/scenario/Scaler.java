@@ -8,11 +8,11 @@ import io.trivet.statemachine.command.Member;
 import java.time.Duration;
 import java.util.Objects;
 
-/** Moves a cluster towards some voters, with the steps of {@code trivet member sync}. */
+/** Moves a cluster towards a desired set of voters, with the steps of {@code trivet member sync}. */
 final class Scaler {
     private Scaler() {}
 
-    /** Asks the leader for the next step of one member. A refusal is left to a later call. */
+    /** Asks the leader for the next step of one member. A refusal is ignored, as a later call retries. */
     static void step(Cluster cluster, int leader, int id, boolean isWanted) {
         SimulatedMembers members =
                 Objects.requireNonNull(cluster.machine(leader).members());

@@ -3,7 +3,7 @@ package io.trivet.simulation.scenario;
 import io.trivet.simulation.run.Simulation.Part;
 import java.util.List;
 
-/** What each run has. */
+/** The scenarios of a run, with their weights. */
 public final class Scenarios {
     public static final List<Part> ALL = List.of(
             new Part(10, Records::new),
@@ -19,7 +19,7 @@ public final class Scenarios {
             new Part(1, Tokens::new),
             new Part(1, Levels::new));
 
-    /** For clusters whose members change. */
+    /** The scenarios for clusters whose members change. */
     public static final List<Part> MEMBERS =
             List.of(new Part(12, Records::new), new Part(1, Faults::sparingFiles), new Part(1, Volumes::new));
 

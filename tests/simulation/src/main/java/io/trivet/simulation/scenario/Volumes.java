@@ -32,13 +32,13 @@ public final class Volumes implements Scenario {
     private static final Pattern STEP =
             Pattern.compile("lets n|appends entry \\d+: ChangeMembers|configures|joins as|moves its data");
 
-    /** The nodes that are to be no members. */
+    /** The nodes that should not be members. */
     private final BitSet surplus = new BitSet();
 
     /** Until when each node stays down. */
     private final Map<Integer, Long> downUntil = new HashMap<>();
 
-    /** Each receives the node and the line of a step, and returns whether it has struck. */
+    /** Pending faults. Each receives the node and the trace line of a step, and returns whether it has fired. */
     private final List<BiPredicate<Integer, String>> traps = new ArrayList<>();
 
     private Membership newest = Membership.NONE;
@@ -82,7 +82,7 @@ public final class Volumes implements Scenario {
         }
     }
 
-    /** Strikes within a few messages after a step. */
+    /** Injects a fault within a few messages after a matching step. */
     private void trap(Run run, Random random, BiPredicate<Integer, String> isDue, IntConsumer strike) {
         traps.add((node, line) -> {
             boolean strikes = isDue.test(node, line);
@@ -189,7 +189,7 @@ public final class Volumes implements Scenario {
         run.loop().after(TICK.toNanos(), () -> tick(run, random));
     }
 
-    /** A removed node exits. Its volume may be deleted. */
+    /** Restarts a removed node, as a real one exits. Its volume may be deleted. */
     private void restartIfRemoved(Run run, int id, Random random) {
         if (newest.removed().contains(run.cluster().machine(id).identity().instance())) {
             run.cluster().crash(id);
@@ -199,7 +199,7 @@ public final class Volumes implements Scenario {
         }
     }
 
-    /** Without a quorum, nothing happens until the volumes of the members are back. */
+    /** Returns the members' lost volumes: without a quorum, nothing happens until they are back. */
     private void findVolumes(Run run) {
         run.cluster().endOrphan();
         for (int id = 0; id < run.cluster().size(); id++) {

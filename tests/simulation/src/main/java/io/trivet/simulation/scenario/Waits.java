@@ -23,7 +23,7 @@ public final class Waits implements Scenario {
     private static final byte[] BYTES = bytes(KEY);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** After a change, while nothing fails. */
+    /** How long a read may still wait after a change, while nothing fails. */
     private static final Duration LATEST = Duration.ofMillis(500);
 
     private final List<CompletableFuture<KvRead>> last = new ArrayList<>();
@@ -45,7 +45,7 @@ public final class Waits implements Scenario {
                 .thenAccept(outcome -> run.answered(node, new Call.Put(KEY, value), outcome.revision(), sent));
     }
 
-    /** Waits until the record is another one than the node has now. */
+    /** Waits until the record is newer than the one that the node has now. */
     private static CompletableFuture<KvRead> await(Run run, int node, Duration patience) {
         return run.call("wait for " + KEY, node, at -> {
             long known = revision(at.store().read(BYTES).record());

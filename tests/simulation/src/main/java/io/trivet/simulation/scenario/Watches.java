@@ -45,7 +45,7 @@ public final class Watches implements Scenario {
         }
     }
 
-    /** Has a client go on through another node. */
+    /** Reconnects a client through another node. */
     @Override
     public void step(Run run, Random random) {
         clients.get(random.nextInt(clients.size())).leave();
@@ -70,7 +70,7 @@ public final class Watches implements Scenario {
         private int node;
         private long last;
 
-        /** Tells a message of a connection that was left. */
+        /** The number of the current connection, to recognize the messages of abandoned ones. */
         private int connections;
 
         Client(Run run, String prefix, int node) {
@@ -102,7 +102,7 @@ public final class Watches implements Scenario {
             connect();
         }
 
-        /** The node's side of a connection, which sends what the watch has to tell. */
+        /** The node's side of a connection, which sends the watch's messages. */
         private final class Connection {
             private final SimulatedNode to;
             private final Watch watch;
