@@ -14,16 +14,16 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Free ports of the loopback address. None is given twice: another test may be about to use its own, also in another
- * build on this machine. They are below those that systems give to clients, so no connection takes one while its node
- * is down.
+ * Free ports of the loopback address. None is handed out twice, because another test may be about to use its own, even
+ * in another build on this machine. They are below the ephemeral range, so no outgoing connection takes one while its
+ * node is down.
  */
 public final class FreePorts {
     private static final int FIRST = 12_000;
     private static final int USUAL_END = 32_768;
     private static final int END = firstEphemeral();
 
-    /** A port belongs to the process that has locked its byte. */
+    /** A shared file: a port belongs to the process that has locked the byte at that offset. */
     private static final FileChannel LOCKS = openLocks();
 
     private FreePorts() {}
@@ -48,7 +48,7 @@ public final class FreePorts {
 
     private static boolean reserve(int port) {
         try {
-            return LOCKS.tryLock(port, 1, false) != null; // until the process ends
+            return LOCKS.tryLock(port, 1, false) != null; // held until the process exits
         } catch (OverlappingFileLockException e) {
             return false; // this process has it
         } catch (IOException e) {

@@ -8,12 +8,15 @@ import java.util.List;
 public final class JavaProcess {
     private JavaProcess() {}
 
-    /** What starts the main method of a class; standard error goes to standard output. */
+    /** A builder for a process that runs the main method of a class; standard error goes to standard output. */
     public static ProcessBuilder of(Class<?> program, String... arguments) {
         return of(List.of(), program, arguments);
     }
 
-    /** The same with options for its JVM. */
+    /**
+     * A builder for a process that runs the main method of a class with JVM options; standard error goes to standard
+     * output.
+     */
     public static ProcessBuilder of(List<String> options, Class<?> program, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

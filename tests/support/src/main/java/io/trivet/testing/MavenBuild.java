@@ -4,21 +4,21 @@ import java.nio.file.Path;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
-/** Has tests print little when Maven runs them, see {@link TestOutput}. An editor shows all that they print. */
+/** Reduces the output of tests when Maven runs them, see {@link TestOutput}. An IDE shows all that they print. */
 public final class MavenBuild implements LauncherSessionListener {
-    /** Surefire and Failsafe set it to the module's folder. */
+    /** The property that Surefire and Failsafe set to the module's directory. */
     private static final String MODULE = "basedir";
 
-    /** Which tests of the module these are, if there are several runs of them; pom.xml sets this and the next one. */
+    /** The property that names this run of the module's tests, if there are several. Set in pom.xml. */
     private static final String TESTS = "trivet.tests";
 
-    /** The level of Maven's own log. */
+    /** The property with the level of Maven's own log. Set in pom.xml. */
     private static final String LOG = "trivet.maven.log";
 
-    /** The file for a {@link TestReport}, if one is wanted. */
+    /** The property with the file for a {@link TestReport}, if one is wanted. */
     private static final String REPORT = "trivet.report";
 
-    /** With {@code mvn -q}. */
+    /** Maven's log level under {@code mvn -q}. */
     private static final String ERRORS_ALONE = "level 3";
 
     @Override

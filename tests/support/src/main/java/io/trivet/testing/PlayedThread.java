@@ -8,7 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** An executor without a thread, on a clock that is not the machine's. A subclass says when its tasks run. */
+/** An executor without a real thread, on a simulated clock. A subclass decides when its tasks run. */
 public abstract class PlayedThread extends AbstractExecutorService implements ScheduledExecutorService {
     private volatile boolean isShutdown;
 
@@ -18,7 +18,7 @@ public abstract class PlayedThread extends AbstractExecutorService implements Sc
         }
     }
 
-    /** Only until the first time can it be cancelled by its future. */
+    /** The returned future can cancel the task only before its first run. */
     @Override
     public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
         return schedule(

@@ -14,18 +14,18 @@ public final class Poll {
 
     private Poll() {}
 
-    /** A condition that is checked again and again. An exception ends the wait. */
+    /** A condition that is checked repeatedly. An exception aborts the wait. */
     @FunctionalInterface
     public interface Check<E extends Exception> {
         boolean holds() throws E;
     }
 
-    /** Waits until the condition holds, for longer than a busy machine needs. */
+    /** Waits until the condition holds, with a timeout that is ample even for a busy machine. */
     public static <E extends Exception> void until(Check<E> condition) throws E {
         until("the condition holds", condition);
     }
 
-    /** The same with the condition in words, for the error. */
+    /** Waits until the condition holds, with the default timeout. {@code what} describes the condition in the error. */
     public static <E extends Exception> void until(String what, Check<E> condition) throws E {
         until(what, USUAL_LIMIT, condition);
     }

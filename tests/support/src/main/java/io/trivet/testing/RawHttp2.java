@@ -17,8 +17,8 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of HTTP/2, frame by frame (RFC 9113). It acknowledges the pings that it reads, and nothing else. It opens no window by itself.
- * Not thread-safe.
+ * An HTTP/2 client that works frame by frame (RFC 9113). It acknowledges the pings that it reads, and nothing else. It
+ * never opens a flow-control window by itself. Not thread-safe.
  */
 public final class RawHttp2 implements AutoCloseable {
     /** How many bytes a server may send at first (RFC 9113, 6.9.2). */
@@ -43,10 +43,10 @@ public final class RawHttp2 implements AutoCloseable {
     private static final String HTTP = "\u0086";
     private static final String HTTPS = "\u0087";
 
-    /** For connecting to a URI, and for the handshake of TLS. */
+    /** The timeout for connecting to a URI, and for the TLS handshake. */
     private static final int TIMEOUT_MILLIS = 5_000;
 
-    /** What the client calls the server; null to leave it out. */
+    /** The {@code :authority} of each request; null to leave it out. */
     public @Nullable String authority = "x";
 
     private final Socket socket;
@@ -54,19 +54,19 @@ public final class RawHttp2 implements AutoCloseable {
     private final DataInputStream in;
     private String scheme = HTTP;
 
-    /** The header that shows a token with each request; empty for none. */
+    /** The encoded header that sends a token with each request; empty for none. */
     private String authorization = "";
 
     private int lastStream = -1;
     private @Nullable StringBuilder held;
 
-    /** @param payload of DATA, or a block of headers that is not decoded */
+    /** @param payload the frame's raw bytes; a header block is not decoded */
     public record Frame(int type, int flags, int stream, byte[] payload) {
         public boolean endsStream() {
             return type <= HEADERS && (flags & END_STREAM) != 0;
         }
 
-        /** Whether these are the headers of an answer with status 200, which the static table has. */
+        /** Whether these are the headers of a response with status 200, which the static table has. */
         public boolean isOk() {
             return type == HEADERS && payload[0] == (byte) STATUS_200;
         }
@@ -87,9 +87,10 @@ public final class RawHttp2 implements AutoCloseable {
     }
 
     /**
-     * Connects, with ALPN where the server speaks TLS. When closed, it leaves without a word: neither GOAWAY, nor the end of TLS.
+     * Connects, with ALPN if the server uses TLS. Closing the client drops the connection, without GOAWAY or TLS's
+     * close_notify.
      *
-     * @param token shown with each request; empty for none
+     * @param token sent with each request; empty for none
      */
     public static RawHttp2 connect(URI server, String token) throws IOException {
         boolean isTls = server.getScheme().equals("https");
@@ -124,7 +125,10 @@ public final class RawHttp2 implements AutoCloseable {
         }
     }
 
-    /** Sends a GET over HTTP/1.1 that asks for HTTP/2, and reads that the server agrees. {@link #begin} has to follow. */
+    /**
+     * Sends a GET over HTTP/1.1 that asks for an upgrade to HTTP/2, and reads the server's 101 response. {@link #begin}
+     * has to follow.
+     */
     public static RawHttp2 upgrade(Socket socket, String path) throws IOException {
         RawHttp2 http = new RawHttp2(socket, socket);
         http.send("GET " + path + " HTTP/1.1\r\nHost: x\r\nConnection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\n"
@@ -139,7 +143,7 @@ public final class RawHttp2 implements AutoCloseable {
         return http;
     }
 
-    /** Sends what each client of HTTP/2 begins with. */
+    /** Sends the client's connection preface. */
     public void begin() throws IOException {
         send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
         send(SETTINGS, 0, 0, "");
@@ -157,7 +161,7 @@ public final class RawHttp2 implements AutoCloseable {
     /**
      * Begins a POST, whose body is to follow.
      *
-     * @param headers their names and values, in turn
+     * @param headers alternating names and values
      */
     public void post(int stream, String path, String... headers) throws IOException {
         StringBuilder block = new StringBuilder(POST + head(path));
@@ -187,7 +191,7 @@ public final class RawHttp2 implements AutoCloseable {
         send(PING, 0, 0, "12345678");
     }
 
-    /** Lets the server send more; on all streams for 0. */
+    /** Opens the flow-control window of a stream, or of the connection for stream 0. */
     public void openWindow(int stream, int bytes) {
         reply(
                 WINDOW_UPDATE,
@@ -196,7 +200,10 @@ public final class RawHttp2 implements AutoCloseable {
                 text(ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array()));
     }
 
-    /** Sends what follows from a frame that was read. The server may have closed the connection by then, and there is more to read. */
+    /**
+     * Sends a frame in reaction to one that was read, and ignores a failure: the server may have closed the connection
+     * while there is still more to read.
+     */
     private void reply(int type, int flags, int stream, String payload) {
         try {
             send(type, flags, stream, payload);
@@ -209,7 +216,7 @@ public final class RawHttp2 implements AutoCloseable {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    /** Indexed scheme, literal path and authority. */
+    /** Encodes the headers of every request: an indexed scheme, a literal path and authority, and the token. */
     private String head(String path) {
         String head = scheme + "\u0004" + literal(path);
         return (authority == null ? head : head + "\u0001" + literal(authority)) + authorization;
@@ -234,7 +241,7 @@ public final class RawHttp2 implements AutoCloseable {
         return length + text;
     }
 
-    /** Wants no answer on the first stream any more. */
+    /** Cancels the first stream. */
     public void reset() throws IOException {
         reset(1);
     }
@@ -248,7 +255,7 @@ public final class RawHttp2 implements AutoCloseable {
         send(frame(type, flags, stream, payload));
     }
 
-    /** A frame as it is sent, for several at once. One character is one byte. */
+    /** Encodes a frame, so that several can be sent at once. One character is one byte. */
     public static String frame(int type, int flags, int stream, String payload) {
         return text(ByteBuffer.allocate(9 + payload.length())
                 .putInt((payload.length() << 8) | type)
@@ -267,7 +274,7 @@ public final class RawHttp2 implements AutoCloseable {
         }
     }
 
-    /** Sends nothing until {@link #takeHeld}. */
+    /** Buffers all output until {@link #takeHeld}. */
     public void hold() {
         held = new StringBuilder();
     }
@@ -304,7 +311,7 @@ public final class RawHttp2 implements AutoCloseable {
      * Reads frames until the first stream is reset.
      *
      * @return how many bytes of content came before
-     * @throws IOException when the stream ends in order, or the connection ends
+     * @throws IOException when the stream completes normally, or the connection closes
      */
     public int awaitReset() throws IOException {
         int content = 0;
@@ -322,7 +329,7 @@ public final class RawHttp2 implements AutoCloseable {
         }
     }
 
-    /** Reads what is left until the server closes the connection; returns how many bytes that were. */
+    /** Reads until the server closes the connection, and returns the number of bytes read. */
     public long awaitEnd() throws IOException {
         return in.transferTo(OutputStream.nullOutputStream());
     }

@@ -7,12 +7,12 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** What a logger logs while a test runs, and its children. */
+/** Records what a logger and its children log while a test runs. */
 public final class RecordedLog implements AutoCloseable {
     private final ListAppender<ILoggingEvent> appender = new ListAppender<>() {
         @Override
         protected void append(ILoggingEvent event) {
-            event.prepareForDeferredProcessing(); // or it would name the thread that asks
+            event.prepareForDeferredProcessing(); // otherwise the event would name the thread that reads it
             super.append(event);
         }
     };
@@ -24,7 +24,7 @@ public final class RecordedLog implements AutoCloseable {
 
     @SuppressWarnings("LockOnNonEnclosingClassLiteral") // it is the lock that SLF4J takes
     public RecordedLog(String name) {
-        // While another thread sets SLF4J up, and holds this lock, loggers are stand-ins.
+        // While another thread initializes SLF4J under this lock, loggers are only substitutes.
         synchronized (LoggerFactory.class) {
             logger = (Logger) LoggerFactory.getLogger(name);
         }

@@ -63,7 +63,7 @@ public final class SeaweedFs implements AutoCloseable {
             command.add("-" + PORTS.get(i) + "=" + ports.get(i));
         }
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-        builder.environment().keySet().removeIf(name -> name.startsWith("AWS_")); // would add a user
+        builder.environment().keySet().removeIf(name -> name.startsWith("AWS_")); // they would add a user
         process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 
@@ -111,7 +111,7 @@ public final class SeaweedFs implements AutoCloseable {
         }
     }
 
-    /** For {@code --s3-endpoint}. */
+    /** The value for {@code --s3-endpoint}. */
     public String endpoint() {
         return "http://" + HOST + ":" + ports.get(0);
     }
@@ -132,7 +132,7 @@ public final class SeaweedFs implements AutoCloseable {
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();
-        for (int i = 0; i < PORTS.size(); i++) { // no option moves these sockets
+        for (int i = 0; i < PORTS.size(); i++) { // no option relocates these sockets
             String name = "seaweedfs-" + PORTS.get(i).replace(".port.", "-") + "-" + ports.get(i) + ".sock";
             try {
                 Files.deleteIfExists(Path.of("/tmp", name));

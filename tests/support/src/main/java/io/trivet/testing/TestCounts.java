@@ -3,7 +3,7 @@ package io.trivet.testing;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** How many tests of a run have ended how. Safe for use by many threads. */
+/** How many tests of a run have passed, failed or been skipped. Safe for use by many threads. */
 final class TestCounts {
     final AtomicLong passed = new AtomicLong();
     final AtomicLong failed = new AtomicLong();
@@ -15,7 +15,7 @@ final class TestCounts {
         return passed.get() + failed.get() + skipped.get() == 0;
     }
 
-    /** Such as {@code 3 failed, 1,609 passed, 2 skipped, in 83 s}. */
+    /** A summary, such as {@code 3 failed, 1,609 passed, 2 skipped, in 83 s}. */
     @Override
     public String toString() {
         long seconds = (System.nanoTime() - start) / 1_000_000_000;

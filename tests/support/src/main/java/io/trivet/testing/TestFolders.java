@@ -8,13 +8,13 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /**
- * Makes the folders of {@code @TempDir} in memory, where a sync takes no time. What a node leaves behind without power is for the
- * tests with processes of their own.
+ * Creates the directories of {@code @TempDir} in memory, where a sync takes no time. What a power failure leaves on
+ * disk is covered by the tests that start separate processes.
  */
 public final class TestFolders implements TempDirFactory {
     private static final Path MEMORY = Path.of("/dev/shm");
 
-    /** Containers mostly have less. */
+    /** The free space that is required; most containers have less. */
     private static final long ENOUGH_BYTES = 2L << 30;
 
     @Override

@@ -22,10 +22,10 @@ import java.util.stream.Stream;
  * the class whose thread has started it. Safe for use by many threads.
  */
 final class TestLogs {
-    /** For threads that no test has started. */
+    /** The owner of threads that no test has started. */
     private static final Running NO_CLASS = new Running("none", Instant.EPOCH);
 
-    /** Nodes with processes of their own log to {@code CLUSTER/NODE.log} there, or a folder deeper. */
+    /** Nodes that run as separate processes log to {@code CLUSTER/NODE.log} in this directory, or one level deeper. */
     private static final String PROCESSES = "target/it";
 
     private static final int DEPTH = 3;
@@ -40,15 +40,18 @@ final class TestLogs {
     private record Running(String testClass, Instant since) {}
 
     /**
-     * @param module the folder of the module
-     * @param tests which of its tests run, for a folder of their own; empty if there are no others
+     * @param module the directory of the module
+     * @param tests names this run of its tests, which gets its own subdirectory; empty if there is only one run
      */
     TestLogs(Path module, String tests) {
         this.folder = module.resolve("target/test-logs").resolve(tests);
         this.processes = module.resolve(PROCESSES);
     }
 
-    /** From now on this thread belongs to the class, or to the one that it stands in, and so does each thread that it starts. */
+    /**
+     * Assigns this thread, and each thread that it starts from now on, to a test class, or to the top-level class of a
+     * nested one.
+     */
     static void enter(String name) {
         String testClass = name.replaceFirst("\\$.*", "");
         if (!current().testClass.equals(testClass)) {
@@ -66,7 +69,7 @@ final class TestLogs {
         return now == null ? NO_CLASS : now;
     }
 
-    /** What is printed there goes to the log of the thread that prints. */
+    /** A stream that writes to the log of whichever thread prints to it. */
     PrintStream stream() {
         OutputStream logs = new OutputStream() {
             @Override
@@ -84,7 +87,7 @@ final class TestLogs {
 
     private synchronized void append(byte[] bytes, int offset, int length) throws IOException {
         Path file = file();
-        boolean isNew = begun.add(file); // what is there is of an earlier build
+        boolean isNew = begun.add(file); // an existing file is from an earlier build
         if (isNew) {
             Files.createDirectories(folder);
         }
@@ -95,8 +98,9 @@ final class TestLogs {
     }
 
     /**
-     * Copies what processes have logged since the class of this thread began, to a folder for each failure: the next cluster of the
-     * same name overwrites it. There may be logs of a class that runs at the same time, too.
+     * Copies the logs that processes have written since this thread's test class began, to a new directory for each
+     * failure: the next cluster of the same name overwrites them. The copy may include logs of a class that runs at the
+     * same time.
      */
     void keepLogsOfProcesses() {
         Running now = current();

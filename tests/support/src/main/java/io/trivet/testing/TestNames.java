@@ -11,7 +11,7 @@ import org.junit.platform.launcher.TestPlan;
 final class TestNames {
     private TestNames() {}
 
-    /** Such as {@code io.trivet.client.LockTest.when_…}. */
+    /** The name of a test, such as {@code io.trivet.client.LockTest.when_…}. */
     static String of(TestIdentifier test) {
         boolean isMethod =
                 test.getSource().filter(MethodSource.class::isInstance).isPresent();
@@ -19,7 +19,7 @@ final class TestNames {
         return isMethod ? className(test) + "." + name : name;
     }
 
-    /** Null for what is neither a class nor a method. */
+    /** The name of a test's class; null if it is neither a class nor a method. */
     static @Nullable String className(TestIdentifier test) {
         TestSource source = test.getSource().orElse(null);
         if (source instanceof MethodSource method) {
@@ -28,7 +28,7 @@ final class TestNames {
         return source instanceof ClassSource type ? type.getClassName() : null;
     }
 
-    /** Whether it is a class that stands in no other one. */
+    /** Whether the identifier is that of a top-level class. */
     static boolean isWholeClass(TestPlan plan, TestIdentifier test) {
         return test.getSource().isPresent()
                 && plan.getParent(test).flatMap(TestIdentifier::getSource).isEmpty();

@@ -24,7 +24,7 @@ final class TestOutput implements TestExecutionListener {
     private final boolean isQuiet;
     private final TestLogs logs;
 
-    /** Held by the class that runs, when tests are repeated. */
+    /** Held by the running class while failed tests are rerun, so that they run one class at a time. */
     private final Semaphore repeat = new Semaphore(1);
 
     private @Nullable TestPlan plan;
@@ -34,8 +34,8 @@ final class TestOutput implements TestExecutionListener {
     private PrintStream err = System.err;
 
     /**
-     * @param module the folder of the module
-     * @param tests which of its tests run; empty if there are no others
+     * @param module the directory of the module
+     * @param tests names this run of its tests; empty if there is only one run
      * @param isQuiet whether to print only the failures
      */
     TestOutput(Path module, String tests, boolean isQuiet) {
@@ -45,7 +45,7 @@ final class TestOutput implements TestExecutionListener {
         this.logs = new TestLogs(module, tests);
     }
 
-    /** Is called a second time for the tests that failed, if Surefire is to repeat them. */
+    /** Called a second time for the tests that failed, if Surefire reruns them. */
     @Override
     public void testPlanExecutionStarted(TestPlan started) {
         isRepeat = plan != null;
@@ -106,7 +106,10 @@ final class TestOutput implements TestExecutionListener {
         }
     }
 
-    /** Counts the tests below it, which do not run and are not reported. Those with parameters are not known yet: they count as one. */
+    /**
+     * Counts the descendants of a skipped test, which do not run and are not reported. Parameterized tests are not
+     * expanded yet: they count as one.
+     */
     private void skip(TestIdentifier test, String reason) {
         System.out.println("skipped: " + reason);
         long below = Objects.requireNonNull(plan).getDescendants(test).stream()
@@ -115,7 +118,7 @@ final class TestOutput implements TestExecutionListener {
         counts.skipped.addAndGet(Math.max(1, below));
     }
 
-    /** Begins a part of the log, if this is a class or a method. */
+    /** Begins a section of the log, if the identifier is that of a class or a method. */
     private void enter(TestIdentifier test) {
         String testClass = TestNames.className(test);
         if (testClass != null) {

@@ -68,7 +68,9 @@ final class TestReport implements TestExecutionListener {
         }
     }
 
-    /** A dynamic test does not have the tags of its factory. */
+    /**
+     * The tier of a test, from its tags or else its parent's: a dynamic test does not inherit the tags of its factory.
+     */
     private String tier(TestIdentifier test) {
         if (test.getTags().isEmpty()) {
             return Objects.requireNonNull(plan).getParent(test).map(this::tier).orElse("1");

@@ -6,8 +6,8 @@ import org.junit.jupiter.api.extension.PreInterruptCallback;
 import org.junit.jupiter.api.extension.PreInterruptContext;
 
 /**
- * Prints what all threads are doing when a test takes too long. JUnit can do so too, but on a thread of all tests, whose log is not that
- * of the test.
+ * Prints a thread dump when a test times out. JUnit can do so too, but on a thread shared by all tests, so its dump
+ * would not be in the test's log.
  */
 public final class ThreadDump implements PreInterruptCallback {
     @Override
