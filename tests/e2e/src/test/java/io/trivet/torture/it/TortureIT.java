@@ -17,10 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -76,16 +78,28 @@ class TortureIT {
         tortureWithEverything("--after", after);
     }
 
-    @Test
+    /** From a release of a lower level, that level is held: data is stored in its format, until the level rises under load. */
+    @ParameterizedTest
+    @MethodSource("upgradedReleases")
     @Tag("release:upgrades")
-    void when_theLastReleaseIsUpgradedUnderLoad_then_everyCheckHolds() throws Exception {
-        tortureWithEverything("--upgrade-from", Release.last().build().folder().toString());
+    void when_aReleaseIsUpgradedUnderLoad_then_everyCheckHolds(Release release) throws Exception {
+        String directory = release.build().folder().toString();
+        if (release.level() < Level.NEWEST) {
+            tortureWithEverything("--upgrade-from", directory, "--hold-level");
+        } else {
+            tortureWithEverything("--upgrade-from", directory);
+        }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"--tokens", "--tls"})
+    /** The last release, and the last one of a lower level if that is another. */
+    static Stream<Release> upgradedReleases() {
+        return Stream.of(Release.last(), Release.lastBelow(Level.NEWEST)).distinct();
+    }
+
+    /** Without TLS. The run with all faults empties a disk with TLS. */
+    @Test
     @Tag("release:torture")
-    void when_disksAreEmptied_then_theirNodesRejoin_andEveryCheckHolds(String option) throws Exception {
+    void when_disksAreEmptied_then_theirNodesRejoin_andEveryCheckHolds() throws Exception {
         torture(
                 Seed.ofCommit("TortureIT"),
                 "--seconds",
@@ -94,7 +108,7 @@ class TortureIT {
                 "4",
                 "--faults",
                 "empty-disk,pause",
-                option);
+                "--tokens");
     }
 
     /** A read then needs the confirmations of two other voters. */
@@ -110,16 +124,6 @@ class TortureIT {
                 "--faults",
                 "partition,pause,transfer",
                 "--etcd");
-    }
-
-    /** With the last release of a lower level. Data is stored in its format, until the level rises under load. */
-    @Test
-    @Tag("release:upgrades")
-    void when_theLevelIsHeld_then_everyCheckHolds() throws Exception {
-        tortureWithEverything(
-                "--upgrade-from",
-                Release.lastBelow(Level.NEWEST).build().folder().toString(),
-                "--hold-level");
     }
 
     /** With an observer behind a lossy line, besides three that vote. Faults for which the plan has no time follow it. */
