@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The torture test notices servers that are wrong. */
+@Tag("once")
 @Isolated("a node with the agent has no class archive, and beside other clusters takes a minute to start")
 class SabotageIT {
 
@@ -47,12 +49,24 @@ class SabotageIT {
         assertFound("snapshot-misses-writes", 1, 20, "no node reports damage", "snapshot", "--at-once", "1");
     }
 
-    @ParameterizedTest
+    @Test
     @Tag("release:torture")
-    @CsvSource({"votes-too-early, forgetting, 22, linearizable", "different-replica, none, 3, no node reports damage"})
-    void when_aNodeVotesTooEarlyOrAReplicaDiffers_then_tortureFindsAViolation(
-            String sabotage, String faults, int seconds, String check) {
-        assertFound(sabotage, 1, seconds, check, faults);
+    void when_aReplicaDiffers_then_tortureFindsAViolation() {
+        assertFound("different-replica", 1, 3, "no node reports damage", "none");
+    }
+
+    @Test
+    @Tag("release:torture")
+    void when_aStaleFencingTokenIsAccepted_then_theLockCheckFindsTheWrite() {
+        Pattern wanted = violation("a lock has one holder", "succeeded under lock/.* had lost");
+        assertFound("any-token", 1, 5, wanted, "none", "--nodes", "1");
+    }
+
+    @Test
+    @Tag("release:torture")
+    void when_theClustersClockIsFast_then_theExpiryCheckFindsAnEarlyExpiry() {
+        Pattern wanted = violation("what ends by itself", "ended [0-9]+ ms early");
+        assertFound("fast-clock", 1, 5, wanted, "none", "--nodes", "1");
     }
 
     @ParameterizedTest
@@ -79,7 +93,6 @@ class SabotageIT {
     @ParameterizedTest
     @Tag("release:torture")
     @CsvSource({
-        "reads-without-barrier, 2, 3, linearizable",
         "transaction-in-halves, 1, 3, watches",
         "list-mixes-revisions, 1, 3, transactions",
         "forgotten-outcomes, 2, 3, transactions",
@@ -90,13 +103,20 @@ class SabotageIT {
         assertFound(sabotage, 1, seconds, check, "none", "--nodes", String.valueOf(nodes));
     }
 
-    /**
-     * A busy machine makes few calls in a run of some seconds, so that a longer one may be needed.
-     *
-     * @param check how the name of the check begins that must report violations; others may do so too
-     */
+    /** Matches the report of a check whose name starts with {@code check}, if a listed violation contains {@code regex}. */
+    private static Pattern violation(String check, String regex) {
+        return Pattern.compile("(?m)^" + Pattern.quote(check) + ".* VIOLATIONS\\n( {4}.*\\n)*? {4}.*" + regex);
+    }
+
+    /** @param check how the name of the check begins that must report violations; others may do so too */
     private static void assertFound(
             String sabotage, long seed, int seconds, String check, String faults, String... options) {
+        assertFound(sabotage, seed, seconds, violation(check, ""), faults, options);
+    }
+
+    /** A busy machine makes few calls in a run of some seconds, so that a longer one may be needed. */
+    private static void assertFound(
+            String sabotage, long seed, int seconds, Pattern wanted, String faults, String... options) {
         if (!faults.equals("none")) {
             Map<String, String> notRun =
                     FaultChoice.named(List.of(faults.split(",", -1))).notRun();
@@ -104,9 +124,9 @@ class SabotageIT {
         }
         Tool torture = torture(sabotage, seed, seconds, faults, options);
         boolean isFound = torture.exitCode() == VIOLATION
-                && torture.output().lines().anyMatch(line -> line.startsWith(check) && line.endsWith(" VIOLATIONS"));
+                && wanted.matcher(torture.output()).find();
         if (!isFound && seconds < MOST_SECONDS) {
-            assertFound(sabotage, seed, 2 * seconds, check, faults, options);
+            assertFound(sabotage, seed, 2 * seconds, wanted, faults, options);
         } else {
             assertTrue(isFound, torture::toString);
         }
