@@ -18,6 +18,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Tests the comparison: two etcds do not differ, unless one of them is made to lie. */
 @Tag("release:etcd")
+@Tag("once")
 class EtcdTwiceIT {
 
     private static final int LIES = Rounds.count(10);

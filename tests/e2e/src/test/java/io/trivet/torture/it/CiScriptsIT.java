@@ -55,7 +55,14 @@ class CiScriptsIT {
 
     @Test
     void when_theArgumentsAreWrong_then_nothingRuns() {
-        for (String arguments : List.of("slice", "slice raft nothing", "release nothing", "quick raft", "nothing")) {
+        for (String arguments : List.of(
+                "slice",
+                "slice raft nothing",
+                "release nothing",
+                "release once tls",
+                "release commit mutants",
+                "quick raft",
+                "nothing")) {
             assertEquals(2, bash(".ci/run " + arguments).exitCode(), arguments);
         }
         assertFalse(Files.exists(repository.resolve(".ci/logs")));

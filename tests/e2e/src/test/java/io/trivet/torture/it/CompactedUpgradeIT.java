@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node before 0.7.0 does not store the cluster's time of a compaction with a token. Each one here is upgraded right after such an entry. */
 @Tag("release:upgrades")
+@Tag("once")
 class CompactedUpgradeIT {
     @Test
     void when_nodesAreUpgradedAfterACompaction_then_noReplicaDiffers() {

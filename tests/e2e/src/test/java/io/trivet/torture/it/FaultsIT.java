@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each fault does to a cluster what it says. What the machine does not permit is skipped, with the reason. */
 @Tag("release:torture")
+@Tag("once")
 class FaultsIT {
 
     private static final int OUT_OF_SPACE = 507;

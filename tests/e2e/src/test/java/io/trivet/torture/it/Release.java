@@ -4,15 +4,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
-/** Earlier releases, built from the repository's history below {@code target} of this module. */
+/** Earlier releases, built from the repository's history by {@code .ci/build-release}. */
 public enum Release {
     V0_1("0c91bb4168519097ee03b934c8cbe533ad3db374", 1),
     V0_2("95d12e7fe8af8743abb96fe915ba4c00dfe72754", 4),
@@ -24,21 +22,6 @@ public enum Release {
     V0_8("9114b73993eaeb991f860dd9531c929fb8380828", 9);
 
     private static final Duration LIMIT = Duration.ofMinutes(15);
-
-    /** Only a node's JARs. Tests and checks would double the time, and a class archive costs more than it saves in five starts. */
-    private static final String BUILD = """
-            mkdir -p "$FOLDER"
-            git archive "$COMMIT" -- . ':(top,exclude)*/src/test' | tar -x -C "$FOLDER"
-            cd "$FOLDER"
-            module=server
-            [ ! -d cli ] || module=cli
-            mvn --batch-mode --quiet -pl $module -am -P-static-analysis -DskipTests -Dexec.skip \\
-              -Denforcer.skip -Dforbiddenapis.skip -Dspotless.check.skip package
-            touch .built
-            """;
-
-    private static final String MAVEN_OPTIONS =
-            Clusters.QUICK_JVM + " -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
 
     private final String commit;
     private final int level;
@@ -59,15 +42,13 @@ public enum Release {
                 .orElseThrow();
     }
 
-    static List<Release> beforeLast() {
-        return List.of(values()).subList(0, values().length - 1);
+    static Release beforeLast() {
+        return values()[values().length - 2];
     }
 
-    /** The releases to upgrade from besides the last: the one before it and an older one in turn, or all if the level is new. */
-    static List<Release> toUpgradeFrom(int todaysLevel, int turn) {
-        List<Release> earlier = beforeLast();
-        int previous = earlier.size() - 1;
-        return todaysLevel > last().level ? earlier : List.of(earlier.get(turn % previous), earlier.get(previous));
+    /** All releases but the last two. */
+    static List<Release> older() {
+        return List.of(values()).subList(0, values().length - 2);
     }
 
     /** The highest level that it knows. */
@@ -75,23 +56,12 @@ public enum Release {
         return level;
     }
 
-    /** Builds it if that has not been done yet. Skips the test where the history is missing. */
+    /** Builds the release unless it is cached. Other test runs share the result. Skips the test where the history is missing. */
     public ProjectRoot build() {
-        Path folder = Path.of("target", "release-" + commit).toAbsolutePath();
         assumeTrue(
-                bash("git cat-file -e $COMMIT^{commit}", folder).exitCode() == 0,
+                Tool.of("git", "cat-file", "-e", commit + "^{commit}").exitCode() == 0,
                 "skipped: the repository's history, which has the release to upgrade from, is not here");
-        synchronized (this) { // test classes that run at the same time may need the same release
-            if (!Files.exists(folder.resolve(".built"))) {
-                bash(BUILD, folder).checked();
-            }
-        }
-        return new ProjectRoot(folder);
-    }
-
-    private Tool bash(String command, Path folder) {
-        Map<String, String> variables =
-                Map.of("COMMIT", commit, "FOLDER", folder.toString(), "MAVEN_OPTS", MAVEN_OPTIONS);
-        return Tool.run(LIMIT, variables, List.of("bash", "-e", "-o", "pipefail", "-c", command));
+        Tool build = Tool.project(LIMIT, ".ci/build-release", "jars", commit).checked();
+        return new ProjectRoot(Path.of(build.output().strip()));
     }
 }

@@ -9,7 +9,6 @@ import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.ProjectRoot;
-import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.history.History;
 import io.trivet.torture.workload.Seed;
 import io.trivet.torture.workload.Workload;
@@ -42,20 +41,18 @@ class RollingUpgradeIT {
         upgrade(Release.last());
     }
 
-    @ParameterizedTest
-    @MethodSource("earlierReleases")
+    @Test
     @Tag("release:upgrades")
-    void when_nodesOfAnEarlierReleaseAreUpgraded_then_nothingIsLost(Release release) {
-        upgrade(release);
+    void when_nodesOfTheReleaseBeforeTheLastAreUpgraded_then_nothingIsLost() {
+        upgrade(Release.beforeLast());
     }
 
-    /** Each commit is a turn. */
-    static List<Release> earlierReleases() {
-        if ("all".equals(System.getProperty("trivet.upgrades"))) {
-            return Release.beforeLast();
-        }
-        String commits = Tool.system("git", "rev-list", "--count", "HEAD");
-        return Release.toUpgradeFrom(TODAYS_LEVEL, Integer.parseInt(commits.strip()));
+    @ParameterizedTest
+    @MethodSource("io.trivet.torture.it.Release#older")
+    @Tag("release:upgrades")
+    @Tag("once")
+    void when_nodesOfAnEarlierReleaseAreUpgraded_then_nothingIsLost(Release release) {
+        upgrade(release);
     }
 
     private void upgrade(Release release) {

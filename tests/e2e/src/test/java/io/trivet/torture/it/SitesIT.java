@@ -84,6 +84,7 @@ class SitesIT {
 
     @Test
     @Tag("release:upgrades")
+    @Tag("once")
     void when_theOthersRunTheSixthRelease_then_theyHaveTheDefaultPriority() {
         ProjectRoot old = Release.V0_6.build();
         try (LocalCluster cluster = Clusters.layOut(spec("sites-mixed"))) {

@@ -76,6 +76,7 @@ class TakeoverIT {
     @Test
     @Tag("release:takeover")
     @Tag("release:upgrades")
+    @Tag("once")
     void when_aNodeOfTheFourthReleaseIsLeft_then_itIsRefused_butOnceThatIsLostToo_itWorks() throws IOException {
         ProjectRoot release = Release.V0_4.build();
         try (LocalCluster cluster = LocalCluster.layOut(PARENT, ClusterSpec.of("takeover-old-release", 3))) {

@@ -37,6 +37,7 @@ class LargeHistoryTest {
      */
     @Test
     @Tag("release:torture")
+    @Tag("once")
     void when_aLargeHistoryLies_then_itIsDecided() {
         Random random = Seed.announce("LargeHistoryTest.largeLies", LIES_SEED).stream(5);
         int caught = 0;
