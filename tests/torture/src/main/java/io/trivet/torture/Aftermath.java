@@ -25,10 +25,13 @@ final class Aftermath {
     /** How soon after the last fault every node must serve again. */
     static final Duration LIVENESS = Duration.ofSeconds(60);
 
-    /** Of one request. On a busy machine, a node that serves takes over a second for it. */
+    /** The timeout of one request. On a busy machine, even a healthy node may need over a second. */
     private static final Duration TRY = Duration.ofSeconds(3);
 
-    /** On a busy machine, the load starves a JVM that starts. So it pauses if the nodes have not served after this time. */
+    /**
+     * On a busy machine, the load starves a starting JVM. So the load pauses if the nodes have not served after this
+     * time.
+     */
     private static final Duration UNDER_LOAD = Duration.ofSeconds(15);
 
     private static final Duration LAST_READ = Duration.ofSeconds(60);
@@ -44,7 +47,7 @@ final class Aftermath {
         this.firstProcess = firstProcess;
     }
 
-    /** The nodes that do not answer a write and a read in time. */
+    /** Reports the nodes that do not serve a write and a read in time. */
     List<String> liveness(Load load) {
         long start = System.nanoTime();
         List<String> late = new ArrayList<>();
@@ -71,7 +74,10 @@ final class Aftermath {
                 && client.get(key, ReadOptions.LINEARIZABLE.within(TRY)).ok();
     }
 
-    /** The records of the probes, written until now, whose {@code Kv-Modified} is another time, though all clocks are right again. */
+    /**
+     * Reports the probes' records whose {@code Kv-Modified} is far from now. The probes have just written them, and all
+     * clocks are correct again.
+     */
     List<String> wrongTimes() {
         Reply reply = cluster.nodes()
                 .get(0)
@@ -95,7 +101,7 @@ final class Aftermath {
     /**
      * Reads every key from every node, so that the history shows what each of them has in the end.
      *
-     * @return the nodes that do not answer in time
+     * @return the nodes that do not respond in time
      */
     List<String> readAll() {
         Set<String> keys =

@@ -5,7 +5,7 @@ import io.trivet.torture.history.Operation.Outcome;
 import java.time.Duration;
 import java.util.Collection;
 
-/** The times at which a cluster served: a write, or a read that had to be linearizable, succeeded. */
+/** The times at which a cluster was available, as shown by a successful write or linearizable read. */
 public final class Availability {
 
     private final long[] answers;
@@ -19,10 +19,10 @@ public final class Availability {
     }
 
     /**
-     * The longest time without a successful answer that is within a span of time or continues after its end. Time
-     * before the span does not count.
+     * The longest gap between successful responses that overlaps the given span. A gap may continue after the span's
+     * end, but time before its start does not count.
      *
-     * @param last when the clients stopped; a time without an answer ends then at the latest
+     * @param last when the clients stopped; a gap ends then at the latest
      */
     public Duration longestSilence(long from, long to, long last) {
         long longest = 0;

@@ -48,7 +48,7 @@ final class CheckCommand implements ToolCommand {
         return reason == null ? "it cannot be read" : reason;
     }
 
-    /** Its components are the fields of the JSON output. */
+    /** The result of a check. Its components are the fields of the JSON output. */
     record Verdict(boolean correct, int operations, long keys, double seconds, List<String> violations) {
 
         static Verdict of(List<Operation> history) {

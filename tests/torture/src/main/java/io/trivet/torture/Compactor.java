@@ -32,12 +32,12 @@ final class Compactor {
         this.random = random;
     }
 
-    /** How many were acknowledged. */
+    /** The number of acknowledged compactions. */
     long compactions() {
         return compactions.sum();
     }
 
-    /** Compacts all that the watchers have received, again and again. */
+    /** Repeatedly compacts up to the revision that all watchers have received. */
     void run(BooleanSupplier stopped) {
         while (!stopped.getAsBoolean()) {
             long revision = watched();

@@ -12,9 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Repeatedly asks every node which one leads. Each node has its own thread, so that one that does not answer delays no
- * other. A leader that is cut off may still believe that it leads while its successor, with a higher term, already
- * does.
+ * Repeatedly asks every node which one leads. Each node has its own thread, so that one that does not respond delays no
+ * other. A partitioned leader may still believe that it leads while its successor, with a higher term, already does.
  */
 final class LeaderWatch implements AutoCloseable {
 
@@ -23,8 +22,8 @@ final class LeaderWatch implements AutoCloseable {
     /**
      * A time during which a node reported that it leads.
      *
-     * @param start when the first answer said so, by {@link System#nanoTime()}
-     * @param end when the last answer said so
+     * @param start when the first response said so, by {@link System#nanoTime()}
+     * @param end when the last response said so
      */
     record LeaderSpan(String node, long term, long start, long end) {}
 
@@ -67,7 +66,7 @@ final class LeaderWatch implements AutoCloseable {
         return current.isEmpty() ? "no leader" : "leader " + String.join(" and ", current.keySet());
     }
 
-    /** All of them so far. */
+    /** All spans so far, including those that are still open. */
     synchronized List<LeaderSpan> leaderSpans() {
         List<LeaderSpan> all = new ArrayList<>(ended);
         all.addAll(current.values());

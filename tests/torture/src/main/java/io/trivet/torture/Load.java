@@ -59,13 +59,14 @@ final class Load implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     /**
-     * How long to wait for an answer after its deadline. While a client is stuck at a frozen node, it measures nothing.
+     * How long a client waits for a response after the request's deadline. It is short, because a client that is stuck
+     * at a frozen node measures nothing.
      */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private static final int HTTP_THREADS = 2;
 
-    /** With those of the faults, so that the watcher keeps up during a pause. */
+    /** The prefixes of the one filtered watcher. They include the faults' keys, so that it keeps up during a pause. */
     private static final List<String> SOME_PREFIXES = Stream.concat(
                     MultiKeyClient.PREFIXES.stream(), Stream.of(FaultRunner.KEYS))
             .toList();
@@ -105,10 +106,9 @@ final class Load implements AutoCloseable {
     }
 
     /**
-     * Starts the clients, for each node one probe that writes and one that reads, a few clients whose calls are about
-     * several keys, those that watch, those whose records end by themselves, those that lock, and the Java client's
-     * recipes. Their numbers begin at 0,
-     * 1000, 2000 and so on.
+     * Starts all clients: those of single keys, a writing and a reading probe for each node, the multi-key clients, the
+     * watchers, the clients of expiring records and of locks, and the Java client's recipes. Each group's numbers begin
+     * at a multiple of 1000.
      */
     static Load start(LocalCluster cluster, Torture options, History history) {
         List<NodeProcess> nodes = cluster.nodes();
@@ -117,7 +117,7 @@ final class Load implements AutoCloseable {
         Load load = new Load(cluster, token, options, history);
         List<Node> named = load.nodes;
         for (int i = 0; i < options.clients; i++) {
-            // Every other client: so each API sees what the other has written.
+            // Every other client uses etcd's API, so each API sees what the other has written.
             boolean speaksEtcd = options.etcd && i % 2 == 1;
             List<RecordingClient> recorders = load.recorders(i, speaksEtcd, history);
             load.run(new TortureClient(new Steps(i, nodes.size(), options.random(i)), recorders, load::awaitTurn));
@@ -179,7 +179,7 @@ final class Load implements AutoCloseable {
         }
     }
 
-    /** Whether they all have finished their last call before the pause. */
+    /** Whether every client that pauses has finished its last call. */
     boolean hasPaused() {
         return waiting.get() == clients.size() - nodes.size();
     }
@@ -224,7 +224,7 @@ final class Load implements AutoCloseable {
         return counts;
     }
 
-    /** Makes a token that allows to write all keys, and nothing else. */
+    /** Creates a token that may write all keys, and nothing else. */
     private static String token(NodeProcess node) {
         Object wanted = Map.of("allow", List.of(Map.of("access", "write", "prefix", "")));
         Reply made = node.client().createTokenAsync(wanted, TOKEN_LIMIT).join();
@@ -234,17 +234,17 @@ final class Load implements AutoCloseable {
         throw new IllegalStateException("there is no token for the clients: " + made);
     }
 
-    /** Those whose records end by themselves. */
+    /** The records and leases that the expiring clients have created. */
     List<Lifetime> expiring() {
         return expiring.stream().flatMap(client -> client.lifetimes().stream()).toList();
     }
 
-    /** Those that lock. */
+    /** The locks that the lock clients were granted. */
     List<Holding> locking() {
         return locking.stream().flatMap(client -> client.holdings().stream()).toList();
     }
 
-    /** What the clients whose calls are about several keys were answered so far. */
+    /** The multi-key calls that have a response so far. */
     List<Call> multiKeyCalls() {
         return List.copyOf(multiKeyCalls);
     }
@@ -264,7 +264,7 @@ final class Load implements AutoCloseable {
     }
 
     /**
-     * Lets every client finish its call. Those who watch go on until they have heard of everything.
+     * Lets every client finish its call. The watchers continue until they have received every event.
      *
      * @throws IllegalStateException when a client has failed, or does not finish
      */
@@ -275,7 +275,8 @@ final class Load implements AutoCloseable {
     }
 
     /**
-     * Those who watch, one for each node and one more, once they have heard of everything. The load must have stopped.
+     * Waits until the watchers have received every event, and returns them: one for each node, and one more. The load
+     * must have stopped.
      *
      * @throws IllegalStateException when one has failed, or does not finish
      */

@@ -70,7 +70,10 @@ final class Pauses implements Clients, Prelude.Cutover {
         }
     }
 
-    /** The clients' leases expire in the pause, so the successor gets another one, with a long value. */
+    /**
+     * The clients' leases expire in the pause, so this creates another lease and a long value on it, which the
+     * successor must have.
+     */
     @Override
     public void during(Runnable succession) {
         Operator operator = cluster.operator();

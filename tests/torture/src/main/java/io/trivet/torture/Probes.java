@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
  */
 final class Probes {
 
-    /** Begins the keys of all probes. */
+    /** The prefix of all probes' keys. */
     static final String PREFIX = "probe/";
 
     private static final Duration TIMEOUT = Duration.ofMillis(250);
@@ -25,7 +25,7 @@ final class Probes {
                 .iterator();
     }
 
-    /** Reads, through one node, what is written through each of them in turn. */
+    /** Reads the key of each writing probe in turn, through one node. */
     static Iterator<Step> reads(int node, int nodes) {
         return LongStream.iterate(0, taken -> taken + 1)
                 .mapToObj(taken -> new Step(Kind.GET, key(taken % nodes), node, "", TIMEOUT))

@@ -31,7 +31,7 @@ final class Replicas {
     private final LocalCluster cluster;
     private final Path folder;
 
-    /** @param folder for the backups of the nodes' folders, which are deleted when all are equal */
+    /** @param folder for the backups of the nodes' data directories, which are deleted if all are equal */
     Replicas(LocalCluster cluster, Path folder) {
         this.cluster = cluster;
         this.folder = folder;

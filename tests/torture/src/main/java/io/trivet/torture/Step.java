@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * The next call of one client. All of it is chosen before any call is made, so that the same seed gives the same steps
- * whatever the answers are.
+ * whatever the responses are.
  *
  * @param kind of call
  * @param key that it concerns
@@ -26,7 +26,7 @@ record Step(Kind kind, String key, int node, String value, Duration timeout) {
         COMPARE_AND_DELETE(3),
         GET(22),
         HEAD(4),
-        /** A local read that must be at least as new as everything that this client has seen. */
+        /** A stale read that must be at least as new as everything that this client has seen. */
         GET_AT_LEAST(6),
         /** A read at a revision that this client has seen before. */
         GET_PAST(4),
@@ -35,7 +35,7 @@ record Step(Kind kind, String key, int node, String value, Duration timeout) {
         /** {@code GET /get}. */
         GET_MESSAGE(5);
 
-        /** Of 100 steps. */
+        /** The percentage of steps that are of this kind. */
         final int share;
 
         Kind(int share) {

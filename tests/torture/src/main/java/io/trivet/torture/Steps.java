@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** The endless sequence of steps of one client. It depends only on what is drawn. */
+/** The endless sequence of steps of one client. It depends only on the random generator. */
 final class Steps implements Iterator<Step> {
 
     private static final int HOT_KEYS = 5;
@@ -17,7 +17,7 @@ final class Steps implements Iterator<Step> {
     private static final int SHORTEST_MILLIS = 300;
     private static final int LONGEST_MILLIS = 3_000;
 
-    /** Each kind as often as its share says. */
+    /** Contains each kind as many times as its share. */
     private static final List<Kind> KINDS = Stream.of(Kind.values())
             .flatMap(kind -> Collections.nCopies(kind.share, kind).stream())
             .toList();

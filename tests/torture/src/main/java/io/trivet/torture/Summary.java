@@ -82,7 +82,7 @@ final class Summary {
         return result.faults().stream().filter(fault -> !fault.skipped());
     }
 
-    /** Whether no other fault overlaps with this one or its aftermath. Only then is it the cause of what happened. */
+    /** Whether no other fault overlaps with this one or its aftermath. Only then can an outage be attributed to it. */
     private boolean alone(FaultEvent one) {
         return struck().filter(other -> !other.equals(one))
                 .noneMatch(other ->

@@ -16,7 +16,10 @@ final class Timeline {
 
     private Timeline() {}
 
-    /** The seconds between two times. An operation counts in the second in which it was answered. */
+    /**
+     * Splits the time between two instants into seconds. An operation counts in the second of its response, or in that
+     * of its start if its outcome is unknown.
+     */
     static List<Second> of(Collection<Operation> operations, long from, long to) {
         int seconds = (int) ((to - from) / SECOND) + 1;
         List<List<Operation>> slots = new ArrayList<>();

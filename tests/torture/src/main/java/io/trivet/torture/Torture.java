@@ -125,7 +125,7 @@ public final class Torture implements ToolCommand {
 
     Torture() {}
 
-    /** Runs a command line and ends the process with its exit code. */
+    /** Runs a command line and exits with its code. */
     public static void main(String[] arguments) {
         try {
             System.exit(CommandLines.run(new Torture(), List.of(arguments), System.out, System.err));
@@ -180,7 +180,7 @@ public final class Torture implements ToolCommand {
         };
     }
 
-    /** Whether the prelude ends with another incarnation of the cluster. */
+    /** Whether the prelude results in a new cluster incarnation. */
     boolean hasSuccessor() {
         return !after.isEmpty();
     }
@@ -190,7 +190,7 @@ public final class Torture implements ToolCommand {
         return upgradeFrom != null;
     }
 
-    /** What a client draws its steps from. */
+    /** The random generator for a client's steps. */
     Random random(int client) {
         return new Random(seed * 1_000_003L + client);
     }

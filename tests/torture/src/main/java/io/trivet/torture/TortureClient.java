@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** One client: takes one step after the other, never repeats a call, and records the answers. */
+/** One client: runs its steps in order, never retries a call, and records the responses. */
 final class TortureClient implements Runnable {
 
     private static final Duration PAUSE = Duration.ofMillis(2);
@@ -82,7 +82,7 @@ final class TortureClient implements Runnable {
         }
     }
 
-    /** Whether an answer has both the current record and its entity tag. */
+    /** Whether the response to such a step has both the current record and its entity tag. */
     private static boolean showsPresentRecord(Step.Kind kind) {
         return kind != Step.Kind.GET_PAST && kind != Step.Kind.HEAD && kind != Step.Kind.SET_MESSAGE;
     }

@@ -12,8 +12,8 @@ import java.util.Map;
  *
  * @param start when the clients began
  * @param end when they stopped
- * @param operations all of them, including the last reads through every node
- * @param faults that happened
+ * @param operations all operations, including the last reads through every node
+ * @param faults the faults that were injected
  * @param notRun the requested faults that did not happen, with the reason
  * @param leaderSpans which nodes led when
  * @param checks the violations of each check; empty when it holds

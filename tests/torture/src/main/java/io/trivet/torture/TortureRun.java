@@ -46,7 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** One run: starts a cluster, puts load on it and breaks it, reads everything back, and checks all answers. */
+/** One run: starts a cluster, puts load on it and breaks it, reads everything back, and checks all responses. */
 final class TortureRun {
 
     private static final String NO_REPAIR = "no node reports damage or repairs itself without a fault";
@@ -60,25 +60,25 @@ final class TortureRun {
     /** How long the clients continue after the last fault. */
     private static final Duration AFTERMATH = Duration.ofSeconds(2);
 
-    /** What a bad line to another site loses. */
+    /** The packet loss of the first observer, as on a bad link to another site. */
     private static final int LOSS_PERCENT = 10;
 
-    /** So that members which restart or join often need a snapshot. */
+    /** Snapshots are frequent, so that members which restart or join often need one. */
     private static final String SNAPSHOT_ENTRIES = "500";
 
     /** How many writes precede a prelude. */
     private static final int FIRST_WRITES = 100;
 
-    /** The last quiet moment lasts this part of the run. */
+    /** The last quiet moment lasts the run's length divided by this number. */
     private static final int QUIET_PART = 4;
 
-    /** Draws the archiver's faults, as a client's number draws its steps. */
+    /** Selects the random generator for the archiver's faults, as a client's number does for its steps. */
     private static final int ARCHIVER = 8000;
 
-    /** Draws the nodes' leader priorities. */
+    /** Selects the random generator for the nodes' leader priorities. */
     private static final int PRIORITIES = 8001;
 
-    /** Begin the keys that change also without a recorded call. */
+    /** The prefixes of keys that can change without a recorded call. */
     private static final List<String> UNRECORDED = List.of(
             MultiKeyClient.FILLER,
             ExpiringClient.PREFIX,
@@ -151,7 +151,7 @@ final class TortureRun {
         return options.holdLevel ? possible.atAHeldLevel() : possible;
     }
 
-    /** With few values, so that some nodes are equal. */
+    /** Gives each node a random leader priority. There are few values, so that some nodes are equal. */
     private void prioritize(LocalCluster cluster) {
         Random random = options.random(PRIORITIES);
         Map<String, Integer> priorities = new LinkedHashMap<>();
@@ -183,7 +183,7 @@ final class TortureRun {
     }
 
     private ClusterSpec spec() {
-        // By its age the past would outlive most runs, and nothing be compacted.
+        // With the default minimum age, history would outlive most runs, and nothing would be compacted.
         ClusterSpec plain = ClusterSpec.of("cluster", options.nodes).with("retention.min_age", "0ms");
         ClusterSpec encrypted = options.tls ? plain.withTls() : plain;
         ClusterSpec spec = options.tokens ? encrypted.withTokens() : encrypted;
@@ -230,7 +230,7 @@ final class TortureRun {
         }
     }
 
-    /** A step at which the cluster fails is a violation. */
+    /** Runs a step, and records its failure as a violation of the named check. */
     private void attempt(String check, Runnable step) {
         try {
             step.run();
@@ -240,7 +240,7 @@ final class TortureRun {
         }
     }
 
-    /** Whatever the plan had time for: a member change, and restarts in a quiet moment. */
+    /** Injects a member change and restarts in a quiet moment, whether or not the plan had time for them. */
     private void lastFaults(FaultRunner faults) {
         faults.strike(new FaultPlan.Planned(
                 Duration.ZERO, Duration.ZERO, MemberChange.FAULT, MemberChange.ROLE, options.seed));
@@ -265,7 +265,7 @@ final class TortureRun {
         checks.put("every feature was used", usage.unused());
     }
 
-    /** Returns when the clients stopped. */
+    /** Runs the faults and then all checks. Returns the time at which the clients stopped. */
     private long strikeAndCheck(LocalCluster cluster, Load load, FaultRunner faults, LeaderWatch leaders)
             throws IOException {
         Usage before = Usage.of(cluster, load, history.operations());
@@ -330,7 +330,10 @@ final class TortureRun {
         return end;
     }
 
-    /** A node that the cluster has left behind may give the archiver the write that was lost. */
+    /**
+     * The maximum number of timelines in the archive. Each rollback may add one: the node that the cluster has left
+     * behind may give the archiver the write that was lost.
+     */
     private long mostTimelines(FaultRunner faults) {
         long rollbacks = faults.events().stream()
                 .filter(event -> event.kind().equals(OlderCopy.FAULT.name()))
@@ -339,8 +342,8 @@ final class TortureRun {
     }
 
     /**
-     * Has the leader change under load, whatever the faults were: the writes that clients repeat in the end are of an
-     * earlier term, and watches go on through the change.
+     * Changes the leader under load, whatever the faults were. So the writes that clients repeat at the end are from an
+     * earlier term, and watches must continue through a leader change.
      */
     private void moveLeader(LocalCluster cluster) {
         try {

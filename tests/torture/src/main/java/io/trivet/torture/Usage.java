@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  */
 record Usage(Map<String, Long> counts) {
 
-    /** From which on a value is stored apart from its row. */
+    /** The length from which the store keeps a value apart from its row. */
     private static final int LONG = 1_024;
 
     /** Counts from the start of the run. */
@@ -58,7 +58,7 @@ record Usage(Map<String, Long> counts) {
         return new Usage(more);
     }
 
-    /** The same with one more count. */
+    /** A copy with one more count. */
     Usage with(String what, long count) {
         Map<String, Long> more = new LinkedHashMap<>(counts);
         more.put(what, count);

@@ -1,4 +1,4 @@
-/** {@code bin/torture}: breaks a real cluster under load and checks all of its answers. */
+/** {@code bin/torture}: breaks a real cluster under load and checks all of its responses. */
 @NullMarked
 package io.trivet.torture;
 

@@ -35,7 +35,7 @@ public final class Archive {
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Timeline(String id, int bases, List<Span> ranges, List<Span> gaps) {}
 
-    /** A range, which includes its ends, or a gap between two. */
+    /** A range of the archive, including both bounds, or a gap between two ranges. */
     public record Span(Point from, Point to) {}
 
     /** @param revision an upper bound, unless it is exact */
@@ -45,9 +45,9 @@ public final class Archive {
     private final Map<String, String> environment;
 
     /**
-     * Deletes what is in the folder.
+     * Deletes the directory's contents.
      *
-     * @param environment of the commands, in addition to that of this process
+     * @param environment variables for the commands, in addition to that of this process
      */
     public Archive(Path folder, Map<String, String> environment) {
         this.folder = folder.toAbsolutePath();
@@ -86,12 +86,12 @@ public final class Archive {
         }
     }
 
-    /** For the archiver: a link to the objects. */
+    /** The archiver's target: a symbolic link to the objects. */
     String url() {
         return file("target").toString();
     }
 
-    /** While it is broken, the URL leads to a regular file, below which not even root can write. */
+    /** While the target is broken, its URL leads to a regular file, below which not even root can write. */
     void setBroken(boolean isBroken) {
         Unchecked.run(() -> {
             Path link = Files.createSymbolicLink(file("target.new"), Path.of(isBroken ? KEY_FILE : OBJECTS));

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** {@code trivet archive run} as a process. Closing it kills the process; so does the end of this JVM. Thread-safe. */
+/** {@code trivet archive run} as a process. Closing it kills the process; so does this JVM's exit. Thread-safe. */
 public final class Archiver implements AutoCloseable {
     private static final Duration EXIT = Duration.ofSeconds(60);
     private static final int TAIL_LINES = 20;
@@ -74,7 +74,7 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    /** Starts it again after its exit. */
+    /** Starts the archiver again after its exit. */
     void restart() {
         process = Unchecked.get(builder::start);
     }
@@ -84,7 +84,7 @@ public final class Archiver implements AutoCloseable {
         return Unchecked.get(() -> Files.readAllLines(log));
     }
 
-    /** For error messages. */
+    /** The last lines of the log, for error messages. */
     public String logTail() {
         List<String> lines = logLines();
         return String.join("\n", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Kills the archiver and breaks its target, in turns. These faults are no part of the plan, so a seed has the same faults of nodes with and
- * without them. One thread causes them, and any may count them.
+ * Kills the archiver and breaks its target, in turns. These faults are no part of the plan, so a seed has the same
+ * faults of nodes with and without them. One thread injects them, and any thread may count them.
  */
 final class ArchiverFaults {
     private static final int PAUSE_STEP_MILLIS = 3_000;
@@ -62,7 +62,7 @@ final class ArchiverFaults {
         kills.incrementAndGet();
     }
 
-    /** It counts once the archiver has named the target in its log. */
+    /** Breaks the target for a while. The outage counts only once the archiver has named the target in its log. */
     private void breakTarget(BooleanSupplier isOver) {
         long before = complaints();
         archive.setBroken(true);
@@ -85,7 +85,7 @@ final class ArchiverFaults {
         return archive.stored().size();
     }
 
-    /** The faults of the nodes may stop all writes for minutes. */
+    /** Waits without a timeout, as the nodes' faults may stop all writes for minutes. */
     private void await(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             archiver.requireAlive();
@@ -97,7 +97,7 @@ final class ArchiverFaults {
         Poll.pause(Duration.ofMillis(random.nextInt(LONGEST_FAULT_MILLIS)));
     }
 
-    /** Whether both kinds have struck. */
+    /** Whether both kinds of fault have been injected. An outage always precedes the first kill. */
     boolean haveStruck() {
         return kills.get() > 0;
     }

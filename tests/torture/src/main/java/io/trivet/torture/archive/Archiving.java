@@ -25,7 +25,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 
-/** The archive of a run: its archiver, the faults of that, samples of the cluster's store, and the checks. One thread calls it. */
+/**
+ * The archive of a run: its archiver, the archiver's faults, samples of the cluster's store, and the checks. One thread
+ * calls it.
+ */
 public final class Archiving implements AutoCloseable {
     private static final String GOES_ON = "the archiver outlasts the faults, and catches up";
     private static final String EQUAL = "extracts have the cluster's digest at their index";
@@ -36,7 +39,7 @@ public final class Archiving implements AutoCloseable {
     private static final List<String> OFTEN = List.of("--interval", "500ms", "--base-every", "20s");
     private static final Duration SAMPLE_EVERY = Duration.ofSeconds(1);
 
-    /** A run gets about so many samples, unless it is short. */
+    /** The approximate number of samples in a run, unless it is short. */
     private static final int SAMPLES = 30;
 
     private static final int FEWEST_SAMPLES = 8;
@@ -121,7 +124,10 @@ public final class Archiving implements AutoCloseable {
         });
     }
 
-    /** Ends the archiver's faults, once each kind has struck and there are enough samples. That needs writes. */
+    /**
+     * Stops the archiver's faults, once each kind has been injected and there are enough samples. The clients must
+     * still be writing.
+     */
     public void endFaults() {
         attempt(GOES_ON, () -> {
             try {
@@ -170,7 +176,7 @@ public final class Archiving implements AutoCloseable {
         return checks;
     }
 
-    /** Leases go on to expire without clients, so the archive may be past a backup when it has reached it. */
+    /** Leases keep expiring without clients, so the archive may already be past a backup by the time it contains it. */
     private boolean hasCaughtUp() {
         Backup last = Poll.untilPresent(
                 "a backup of the leader",
@@ -232,8 +238,7 @@ public final class Archiving implements AutoCloseable {
     public void close() {
         isOver = true;
         threads.shutdownNow();
-        Poll.until(
-                "the archiver's faults have ended", Operator.TIMEOUT, striking::isDone); // or one could start it again
+        Poll.until("the archiver's faults have ended", Operator.TIMEOUT, striking::isDone); // or one could restart it
         archiver.close();
     }
 }

@@ -66,7 +66,7 @@ final class Extracts {
                 .findAny();
     }
 
-    /** Returns whether the archive ends at the backup's index. */
+    /** Compares the archive's latest state with a backup. Returns whether the archive ends at the backup's index. */
     boolean compareLatest(Backup backup, Timeline timeline) {
         return compare(backup, extract(backup, timeline, "--latest"), "--latest");
     }

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Samples {
     private static final String LOG = "/v1/log?consistency=stale";
 
-    /** @param proposed the leader's clock at the backup's last entry; empty if the node has not told it */
+    /** @param proposed the leader's clock at the backup's last entry; empty if the node did not report it */
     record Sample(Backup backup, Optional<Instant> proposed) {}
 
     private final Path folder;
@@ -53,7 +53,10 @@ public final class Samples {
                 : Optional.empty();
     }
 
-    /** A page names the entry before it, after its version, two texts, three numbers and its flags. */
+    /**
+     * A log page describes the entry before it. That follows the page's version, two strings, three numbers and its
+     * flags.
+     */
     private static Optional<Instant> proposed(ByteBuffer page, long index) {
         int at = 1;
         for (int text = 0; text < 2; text++) {
@@ -65,7 +68,7 @@ public final class Samples {
                 : Optional.empty();
     }
 
-    /** Oldest first. */
+    /** All samples, oldest first. */
     List<Sample> all() {
         return List.copyOf(all);
     }

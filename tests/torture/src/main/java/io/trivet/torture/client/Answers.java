@@ -8,7 +8,7 @@ import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Turns HTTP responses into {@link Reply.Answered}. */
+/** Converts the JDK's HTTP responses to {@link Reply.Answered}. */
 final class Answers {
 
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster as one node sees it: the answer of {@code GET /v1/cluster}. */
+/** The cluster as one node sees it: the response of {@code GET /v1/cluster}. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ClusterView(
         @JsonProperty("cluster_id") String clusterId,
@@ -16,7 +16,7 @@ public record ClusterView(
         @JsonProperty("members") List<Member> members,
         @JsonProperty("takeover") @Nullable Takeover takeover) {
 
-    /** Whether this answer comes from the node and says that the node itself leads. */
+    /** Whether this response comes from the given node, and says that the node is the leader. */
     public boolean isLedBy(String node) {
         return node.equals(leader)
                 && members.stream()
@@ -25,9 +25,9 @@ public record ClusterView(
     }
 
     /**
-     * The takeover that the cluster has come from.
+     * The takeover that created this cluster.
      *
-     * @param revision the old and the new cluster agree on all up to it
+     * @param revision the old and the new cluster have the same history up to this revision
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Takeover(

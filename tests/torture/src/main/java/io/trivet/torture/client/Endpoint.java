@@ -4,6 +4,6 @@ package io.trivet.torture.client;
 public interface Endpoint {
     String id();
 
-    /** Usable whether or not the node runs. */
+    /** A client of the node, which is usable whether or not the node runs. */
     KvClient client();
 }

@@ -13,13 +13,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The same calls by etcd's API, as its JSON gateway has them. Their answers are told in the terms of ours, so that one history has both. What etcd's API cannot
- * ask for goes by ours: reads of another revision, and writes with headers. Safe for use by many threads.
+ * Makes the record calls through etcd's JSON gateway. It translates the responses into those of Trivet's API, so that
+ * one history has both. What etcd's API cannot express goes through Trivet's: reads with a past or minimum revision,
+ * and writes with headers. Safe for use by many threads.
  */
 final class EtcdRecords implements RecordCalls {
     private static final byte[] NOTHING = {};
 
-    /** What stands for an unknown outcome. All other failures say that nothing was done. */
+    /**
+     * The message of an unknown outcome; status 500 is unknown too. All other failures mean that the write was not
+     * applied.
+     */
     private static final String UNKNOWN = "etcdserver: request timed out";
 
     private static final int OUT_OF_SPACE = 8;

@@ -5,7 +5,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 
-/** Trivet's Java client, with a switch that keeps all its requests from leaving. */
+/** Trivet's Java client, with a switch that blocks all its new requests. */
 public final class JavaClient implements AutoCloseable {
     private final TrivetClient client;
     private volatile boolean isOffline;

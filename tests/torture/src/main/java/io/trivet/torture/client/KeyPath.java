@@ -9,7 +9,7 @@ final class KeyPath {
     private KeyPath() {}
 
     static String encode(String key) {
-        // Forms have other rules for these four.
+        // Form encoding has other rules for these four characters.
         return URLEncoder.encode(key, StandardCharsets.UTF_8)
                 .replace("+", "%20")
                 .replace("*", "%2A")

@@ -20,11 +20,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of one node. Each call sends exactly one request and never retries. If there is no answer, the result is a
+ * A client of one node. Each call sends exactly one request and never retries. If there is no response, the result is a
  * {@link Reply} that says so, not an exception. Safe for use by many threads.
  *
- * <p>It stands beside the Java client because that repeats, queues and times its calls, while a checker must know how each
- * request ended, and a load generator can spend little on one.
+ * <p>The Java client does not serve here, because it retries, queues and times its calls. A checker must know the
+ * outcome of each request, and a load generator can spend little CPU time on one.
  */
 public final class KvClient implements RecordCalls {
 
@@ -34,7 +34,7 @@ public final class KvClient implements RecordCalls {
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(1500);
 
     static {
-        // The JDK's client repeats a failed GET, and a failed connect. That would hide how a request ended.
+        // The JDK's client retries a failed GET, and a failed connect. That would hide a request's outcome.
         System.setProperty("jdk.httpclient.redirects.retrylimit", "1");
         System.setProperty("jdk.httpclient.disableRetryConnect", "true");
     }
@@ -43,10 +43,10 @@ public final class KvClient implements RecordCalls {
     private final URI base;
     private final Duration grace;
 
-    /** Empty where the node asks for none. */
+    /** The bearer token; empty if the node requires none. */
     private final String token;
 
-    /** A patient client of the node at {@code base}, such as {@code http://127.0.0.1:8001}. */
+    /** A client of the node at {@code base}, such as {@code http://127.0.0.1:8001}, with a long grace period. */
     public KvClient(HttpClient http, URI base) {
         this(http, base, GRACE);
     }
@@ -54,7 +54,7 @@ public final class KvClient implements RecordCalls {
     /**
      * A client of the node at {@code base}.
      *
-     * @param grace how long to wait for an answer after the server's own deadline
+     * @param grace how long to wait for a response after the server's own deadline
      */
     public KvClient(HttpClient http, URI base, Duration grace) {
         this(http, base, grace, "");
@@ -67,18 +67,18 @@ public final class KvClient implements RecordCalls {
         this.token = token;
     }
 
-    /** The same client, which shows a token with each request; an empty one is none. */
+    /** A copy that sends this token with each request, or no token if it is empty. */
     public KvClient with(String other) {
         return new KvClient(http, base, grace, other);
     }
 
-    /** The same client for another port of the node. */
+    /** A copy that uses another port of the node. */
     public KvClient at(int port) {
         return new KvClient(http, URI.create(base.getScheme() + "://" + base.getHost() + ":" + port), grace, token);
     }
 
     /**
-     * Single records of the same node by etcd's API.
+     * A client for single records of the same node, through etcd's API.
      *
      * @param succeeded runs for each successful response of that API
      */
@@ -161,7 +161,7 @@ public final class KvClient implements RecordCalls {
         return postAsync("/v1/locks/" + KeyPath.encode(key), body, idempotencyKey, timeout);
     }
 
-    /** {@code PUT /v1/locks/key?token=}: lets the time of a lock begin anew. */
+    /** {@code PUT /v1/locks/key?token=}: restarts a lock's TTL. */
     public CompletableFuture<Reply> renewLockAsync(String key, long token, String idempotencyKey, Duration timeout) {
         return send(lock(key, token, idempotencyKey, timeout).PUT(BodyPublishers.noBody()));
     }
@@ -232,7 +232,7 @@ public final class KvClient implements RecordCalls {
         return send(post("/set", Map.of("key", key, "value", value), null));
     }
 
-    /** {@code POST /v1/auth/tokens}: makes a token. */
+    /** {@code POST /v1/auth/tokens}: creates a token. */
     public CompletableFuture<Reply> createTokenAsync(Object token, Duration timeout) {
         return send(post("/v1/auth/tokens", token, timeout));
     }
@@ -242,7 +242,10 @@ public final class KvClient implements RecordCalls {
         return send(post("/v1/cluster/leader", Map.of("to", to), null)).join();
     }
 
-    /** Has all members read their files and compare their replicas. Returns the index of that check; empty when it has not begun. */
+    /**
+     * Starts a check in which all members read their files and compare their replicas. Returns the check's index; empty
+     * if it did not start.
+     */
     public Optional<Long> check() {
         return send(post("/v1/cluster/check", Map.of(), null)).join() instanceof Reply.Answered answer && answer.ok()
                 ? Optional.of(answer.json().path("index").asLong())
@@ -298,12 +301,12 @@ public final class KvClient implements RecordCalls {
                 .join();
     }
 
-    /** Whether {@code /readyz} answers 200 within a moment. */
+    /** Whether {@code /readyz} responds with 200 within the probe timeout. */
     public boolean ready() {
         return probe("/readyz").ok();
     }
 
-    /** {@code GET /v1/cluster}; empty when there is no answer within a moment. */
+    /** {@code GET /v1/cluster}; empty when there is no response within the probe timeout. */
     public Optional<ClusterView> cluster() {
         if (!(probe("/v1/cluster") instanceof Reply.Answered answer) || !answer.ok()) {
             return Optional.empty();
@@ -316,7 +319,8 @@ public final class KvClient implements RecordCalls {
     }
 
     /**
-     * A sample of {@code /metrics}; empty when it does not exist, or when there is no answer within a moment.
+     * A sample of {@code /metrics}; empty when it does not exist, or when there is no response within the probe
+     * timeout.
      *
      * @param sample its name, with its labels if it has any, as in the output of {@code /metrics}
      */
@@ -360,7 +364,7 @@ public final class KvClient implements RecordCalls {
         return path + (path.contains("?") ? "&" : "?") + parameter;
     }
 
-    /** A request that tells the server its timeout, if it has one. */
+    /** A request that passes its timeout, if it has one, to the server. */
     private HttpRequest.Builder timed(String path, @Nullable Duration timeout) {
         return request(timeout == null ? path : withQuery(path, "timeout=" + timeout.toMillis() + "ms"), timeout);
     }

@@ -20,7 +20,7 @@ public record ReadOptions(
     /** A linearizable read of the present with the server's default timeout. */
     public static final ReadOptions LINEARIZABLE = new ReadOptions(false, 0, 0, null);
 
-    /** A local read of a node that has reached the given revision. */
+    /** A stale read from a node that has reached the given revision. */
     public static ReadOptions staleAtLeast(long minRevision) {
         return new ReadOptions(true, 0, minRevision, null);
     }
@@ -30,7 +30,7 @@ public record ReadOptions(
         return new ReadOptions(false, revision, 0, null);
     }
 
-    /** The same read with another timeout. */
+    /** A copy with another timeout. */
     public ReadOptions within(Duration newTimeout) {
         return new ReadOptions(stale, revision, minRevision, newTimeout);
     }

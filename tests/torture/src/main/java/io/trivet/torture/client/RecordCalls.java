@@ -2,7 +2,7 @@ package io.trivet.torture.client;
 
 import java.util.concurrent.CompletableFuture;
 
-/** What clients do with single records, whichever API they speak. Each call sends one request, and never repeats it. */
+/** The calls on single records, through either API. Each call sends one request, and never retries it. */
 public interface RecordCalls {
     CompletableFuture<Reply> getAsync(String key, ReadOptions options);
 

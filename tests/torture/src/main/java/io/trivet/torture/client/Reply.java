@@ -9,22 +9,22 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The end of one request, with or without an answer. */
+/** The outcome of one request, with or without a response. */
 public sealed interface Reply permits Reply.Answered, Reply.Unanswered {
 
     /** What this reply means for the request if that was a write. */
     WriteResult writeResult();
 
-    /** The status, or 0 when there was no answer. */
+    /** The status, or 0 when there was no response. */
     int status();
 
-    /** Whether this is an answer with a status from 200 to 299. */
+    /** Whether this is a response with a status from 200 to 299. */
     default boolean ok() {
         return status() >= 200 && status() < 300;
     }
 
     /**
-     * The answer of the server.
+     * The server's response.
      *
      * @param etag the revision of the record, 0 when absent
      * @param storeRevision the value of {@code Kv-Revision}, 0 when absent
@@ -32,7 +32,7 @@ public sealed interface Reply permits Reply.Answered, Reply.Unanswered {
      * @param code the {@code code} of a problem, null when the body is not a problem
      * @param outcome the {@code outcome} of a problem, null when absent
      */
-    @SuppressWarnings("ArrayRecordComponent") // answers are never compared
+    @SuppressWarnings("ArrayRecordComponent") // responses are never compared
     record Answered(
             int status,
             byte[] body,
@@ -48,7 +48,7 @@ public sealed interface Reply permits Reply.Answered, Reply.Unanswered {
             return new String(body, StandardCharsets.UTF_8);
         }
 
-        /** The {@code message} in the answer of {@code /get} or {@code /set}. */
+        /** The {@code message} in the response of {@code /get} or {@code /set}. */
         public String message() {
             return json().path("message").asText();
         }
@@ -81,7 +81,7 @@ public sealed interface Reply permits Reply.Answered, Reply.Unanswered {
         }
     }
 
-    /** No answer: the connection was refused or reset, or the client gave up waiting. */
+    /** No response: the connection was refused or reset, or the client timed out. */
     record Unanswered(IOException cause) implements Reply {
 
         /** Not applied when there was no connection, as nothing was sent; otherwise unknown. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param condition {@link #ANY}, {@link #ABSENT}, or the revision the record must have ({@code If-Match})
  * @param timeout the time the server may take, null for its default
- * @param headers further ones
+ * @param headers additional request headers
  */
 public record WriteOptions(long condition, @Nullable Duration timeout, Map<String, String> headers) {
 
@@ -23,17 +23,17 @@ public record WriteOptions(long condition, @Nullable Duration timeout, Map<Strin
     /** No condition, and the server's default timeout. */
     public static final WriteOptions PLAIN = new WriteOptions(ANY, null, Map.of());
 
-    /** The same write under a condition. */
+    /** A copy with this condition. */
     public WriteOptions when(long newCondition) {
         return new WriteOptions(newCondition, timeout, headers);
     }
 
-    /** The same write with another timeout. */
+    /** A copy with another timeout. */
     public WriteOptions within(Duration newTimeout) {
         return new WriteOptions(condition, newTimeout, headers);
     }
 
-    /** The same write with one more header. */
+    /** A copy with one more header. */
     public WriteOptions with(String header, String value) {
         Map<String, String> all = new TreeMap<>(headers);
         all.put(header, value);

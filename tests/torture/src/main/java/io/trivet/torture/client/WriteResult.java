@@ -1,6 +1,6 @@
 package io.trivet.torture.client;
 
-/** What a client knows about a write after its call has ended. */
+/** What a client knows about a write after its call has completed. */
 public enum WriteResult {
     /** The write was acknowledged: every later read shows it or something newer. */
     APPLIED,

@@ -1,4 +1,4 @@
-/** The HTTP client of the tools and tests. Each call sends one request, and reports exactly how it ended. */
+/** The HTTP client of the tools and tests. Each call sends one request, and reports its exact outcome. */
 @NullMarked
 package io.trivet.torture.client;
 

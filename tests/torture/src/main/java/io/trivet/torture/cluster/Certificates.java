@@ -12,12 +12,12 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** What the nodes of a cluster need for TLS, between them and with clients. */
+/** The certificates and keys of a cluster's nodes, for TLS between them and with clients. */
 record Certificates(Path folder) {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** Makes them with {@code bin/trivet certs}, and has every client in this JVM trust the nodes. */
+    /** Creates them with {@code bin/trivet certs}, and makes every client in this JVM trust the nodes. */
     static Certificates make(Path folder, List<NodeAddress> members) throws IOException {
         Files.createDirectories(folder);
         Path list = Files.writeString(folder.resolve("members.yaml"), NodeConfigFile.members(members));
@@ -49,7 +49,7 @@ record Certificates(Path folder) {
         return folder.resolve("ca.crt");
     }
 
-    /** The same cluster, with the settings of this node for TLS. */
+    /** A copy of the spec with this node's TLS settings. */
     ClusterSpec configure(ClusterSpec spec, NodeAddress node) {
         String own = "{certificate: \"" + folder.resolve(node.id() + ".crt") + "\", key: \""
                 + folder.resolve(node.id() + ".key") + '"';

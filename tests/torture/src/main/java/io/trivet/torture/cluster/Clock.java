@@ -21,7 +21,7 @@ public final class Clock implements Preload {
 
     private final Path file;
 
-    /** Creates a clock that is right. The library reads from the file how much it is off. */
+    /** Creates a clock that is correct. The preloaded library reads the offset from the file. */
     public Clock(Path file) {
         this.file = file;
         set(Duration.ZERO);

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a cluster's files into a folder: {@code node1.yaml}, {@code node1.log} and the data in {@code node1}, or in
+ * Writes a cluster's files into a directory: {@code node1.yaml}, {@code node1.log} and the data in {@code node1}, or in
  * {@code node1.disk/node1} if each node has its own file system.
  */
 final class ClusterLayout {
@@ -31,7 +31,7 @@ final class ClusterLayout {
         this.folder = parent.toAbsolutePath().resolve(spec.name());
     }
 
-    /** Deletes what an earlier cluster left in the folder, and creates the files of the nodes. */
+    /** Deletes what an earlier cluster left in the directory, and creates the files of the nodes. */
     List<NodeProcess> nodes(Executor clientThreads, @Nullable Namespaces namespaces) throws IOException {
         Disk.unmountBelow(folder);
         LocalCluster.deleteTree(folder);
@@ -50,7 +50,7 @@ final class ClusterLayout {
         return nodes;
     }
 
-    /** Those of the {@link #nodes}, if they have any. */
+    /** The host names of the {@link #nodes}, if they have any. */
     Optional<HostNames> names() {
         return names;
     }
@@ -95,7 +95,7 @@ final class ClusterLayout {
         return spec.gives(own) ? Optional.of(new Switch(library, file(node, "." + library.name()))) : Optional.empty();
     }
 
-    /** For the tools, which take a token from a file. */
+    /** Writes the root token to a file, from which the tools read it. */
     private Optional<Path> token(NodeAddress self) throws IOException {
         return spec.rootToken().isEmpty()
                 ? Optional.empty()

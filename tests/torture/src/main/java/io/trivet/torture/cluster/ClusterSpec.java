@@ -10,7 +10,7 @@ import java.util.Set;
 /**
  * The properties of a cluster to start.
  *
- * @param name the name of its folder and its cluster id
+ * @param name the name of its directory and its cluster id
  * @param nodes how many nodes
  * @param javaOptions the value of {@code TRIVET_JAVA_OPTS} for each node
  * @param settings further configuration by path, such as {@code raft.snapshot_interval} to {@code 1s}
@@ -60,48 +60,48 @@ public record ClusterSpec(
     }
 
     /**
-     * The same cluster, which keeps its leader while the machine stands still for some seconds: an election could fail a call. A
-     * leader whose process ends is replaced at once all the same. For tests in which no node hangs or is cut off.
+     * A copy that keeps its leader while the machine stalls for some seconds, as an election could fail a call. A
+     * leader whose process exits is still replaced at once. Use it for tests in which no node hangs or is partitioned.
      */
     public ClusterSpec steady() {
         return with("raft.election_timeout", "30s");
     }
 
-    /** The same cluster with JVMs that compile as they do in production. */
+    /** A copy whose JVMs compile as they do in production. */
     public ClusterSpec longLived() {
         return new ClusterSpec(name, nodes, SMALL_HEAP, settings, own, preloads, tls);
     }
 
-    /** The same cluster with further options for its JVMs. */
+    /** A copy with further JVM options. */
     public ClusterSpec withJavaOptions(String more) {
         return new ClusterSpec(name, nodes, javaOptions + " " + more, settings, own, preloads, tls);
     }
 
-    /** The same cluster with one more setting of the form {@code section.key}. */
+    /** A copy with one more setting of the form {@code section.key}. */
     public ClusterSpec with(String path, String value) {
         Map<String, String> more = new LinkedHashMap<>(settings);
         more.put(path, value);
         return new ClusterSpec(name, nodes, javaOptions, Map.copyOf(more), own, preloads, tls);
     }
 
-    /** The same cluster with one more resource that each node has for itself. */
+    /** A copy with one more resource that each node has for itself. */
     public ClusterSpec withOwn(Own one) {
         Set<Own> more = EnumSet.of(one);
         more.addAll(own);
         return new ClusterSpec(name, nodes, javaOptions, settings, Set.copyOf(more), preloads, tls);
     }
 
-    /** The same cluster, whose nodes speak TLS, with each other and with clients. */
+    /** A copy whose nodes use TLS, with each other and with clients. */
     public ClusterSpec withTls() {
         return new ClusterSpec(name, nodes, javaOptions, settings, own, preloads, true);
     }
 
-    /** The same cluster, whose nodes ask clients for tokens. */
+    /** A copy whose nodes require tokens. */
     public ClusterSpec withTokens() {
         return with("auth.root_token", ROOT_TOKEN);
     }
 
-    /** The token that allows everything; empty where nodes ask for none. */
+    /** The token that allows everything; empty if the nodes require none. */
     String rootToken() {
         return settings.getOrDefault("auth.root_token", "");
     }
@@ -111,7 +111,7 @@ public record ClusterSpec(
         return own.contains(one) && one.missing().isEmpty();
     }
 
-    /** The same cluster with one more library, which is loaded before the others. */
+    /** A copy with one more library, which is loaded before the others. */
     public ClusterSpec withPreload(Preload preload) {
         List<Preload> more = new ArrayList<>(List.of(preload));
         more.addAll(preloads);

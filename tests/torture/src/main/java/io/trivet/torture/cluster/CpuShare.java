@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A control group of Linux that gives a process no more than a part of a core. Closing it gives back the whole machine; a process that
- * has ended needs none.
+ * A Linux control group that limits a process to a fraction of a core. Closing it lifts the limit; the process may have
+ * exited by then.
  */
 public final class CpuShare implements AutoCloseable {
 
@@ -26,7 +26,7 @@ public final class CpuShare implements AutoCloseable {
         this.group = group;
     }
 
-    /** Why this machine has no such groups, in one sentence; empty when it has. This makes one. */
+    /** Why this machine has no such groups, in one sentence; empty when it has. This creates one to find out. */
     public static Optional<String> missing() {
         try {
             limit(ProcessHandle.current().pid(), 100 * Runtime.getRuntime().availableProcessors())
@@ -37,7 +37,7 @@ public final class CpuShare implements AutoCloseable {
         }
     }
 
-    /** Limits a process to so many hundredths of a core. */
+    /** Limits a process to a percentage of one core. */
     public static CpuShare limit(long pid, int percent) {
         int micros = PERIOD_MICROS / 100 * percent;
         try {
@@ -65,7 +65,7 @@ public final class CpuShare implements AutoCloseable {
         Poll.until(group + " can be deleted", DELETION, this::delete);
     }
 
-    /** Returns false while the group is busy: a thread that is ending cannot be moved, and counts until it has ended. */
+    /** Returns false while the group is busy: an exiting thread cannot be moved, and counts until it is gone. */
     private boolean delete() {
         try {
             for (String pid : Files.readAllLines(group.resolve("cgroup.procs"))) {
@@ -81,7 +81,7 @@ public final class CpuShare implements AutoCloseable {
         try {
             Files.writeString(parent.resolve("cgroup.procs"), pid);
         } catch (IOException e) {
-            if (Files.readAllLines(group.resolve("cgroup.procs")).contains(pid)) { // it has not ended meanwhile
+            if (Files.readAllLines(group.resolve("cgroup.procs")).contains(pid)) { // it is still running
                 throw e;
             }
         }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds back the packets that a node sends to some hosts. Many kernels lack netem, so routes lead the packets to a TUN
- * device, and {@code delayline.c} sends them on. The program runs in the node's namespace, and ends with it.
+ * Delays the packets that a node sends to some hosts. Many kernels lack netem, so routes lead the packets to a TUN
+ * device, and {@code delayline.c} forwards them. The program runs in the node's namespace, and exits with it.
  */
 public final class DelayLine {
 
@@ -28,11 +28,12 @@ public final class DelayLine {
                 .or(PROGRAM::missing);
     }
 
-    /** A node can have one line. */
+    /** Delays a node's packets to these hosts. A node can have only one delay line. */
     static void install(Namespaces namespaces, int node, List<String> hosts, Duration delay) {
         String micros = Long.toString(TimeUnit.MICROSECONDS.convert(delay));
         namespaces.inside(node, PROGRAM.file().toString(), DEVICE, Namespaces.DEVICE, micros);
-        // The answers of these hosts come through another device than the routes to them name.
+        // These hosts' packets arrive on another device than the route to them uses, so reverse path filtering must be
+        // off.
         StringBuilder script = new StringBuilder("echo 0 | tee /proc/sys/net/ipv4/conf/*/rp_filter");
         script.append("; ip link set " + DEVICE + " up");
         hosts.forEach(

@@ -17,7 +17,10 @@ public final class Disk {
     private static final Path MOUNTS = Path.of("/proc/self/mounts");
     private static final String ROOMY = "2g";
 
-    /** For a power loss, each file that was ever synced is kept with a note: 10,000 inodes would last for four minutes. */
+    /**
+     * To simulate a power loss, each file that was ever synced is kept, with a note. 10,000 inodes would last only four
+     * minutes.
+     */
     private static final int INODES = 1_000_000;
 
     private static final int FEW_INODES = 10_000;
@@ -51,7 +54,7 @@ public final class Disk {
         }
     }
 
-    /** Mounts an empty one at a folder, which is created. */
+    /** Creates a directory, and mounts an empty file system on it. */
     static Disk mount(Path folder) {
         Unchecked.run(() -> Files.createDirectories(folder));
         Tool.system(
@@ -59,7 +62,7 @@ public final class Disk {
         return new Disk(folder);
     }
 
-    /** Unmounts everything that is mounted below a folder, such as by a process that was killed. */
+    /** Unmounts everything that is mounted below a directory, such as by a process that was killed. */
     static void unmountBelow(Path folder) throws IOException {
         Files.readAllLines(MOUNTS).stream()
                 .map(line -> line.split(" ", -1)[1])
@@ -82,12 +85,12 @@ public final class Disk {
         throw new IllegalStateException(mount + " fills faster than it can be shrunk");
     }
 
-    /** Leaves so much free space. */
+    /** Shrinks the file system so that the given space stays free. */
     public void leave(int mebibytes) {
         resize(usedKib() + ((long) mebibytes << 10) + "k").checked();
     }
 
-    /** Makes space again. */
+    /** Restores the file system's full size. */
     public void free() {
         resize(ROOMY).checked();
     }
@@ -97,7 +100,7 @@ public final class Disk {
         Files.write(file, new byte[Math.toIntExact(mount.toFile().getUsableSpace())]);
     }
 
-    /** Makes empty files until there is no free inode. */
+    /** Creates empty files until there is no free inode. */
     public void takeInodes() {
         remount("nr_inodes=" + FEW_INODES).checked();
         try {
@@ -116,7 +119,7 @@ public final class Disk {
         Unchecked.run(() -> LocalCluster.deleteTree(mount.resolve(INODE_TAKERS)));
     }
 
-    /** Unmounts it. Processes can still use files that they have open. */
+    /** Unmounts the file system. Processes can still use files that they have open. */
     void unmount() {
         Tool.system("umount", "--lazy", mount.toString());
     }

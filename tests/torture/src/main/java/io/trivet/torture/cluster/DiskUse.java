@@ -10,12 +10,12 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The disk space that the files in a folder take. A file with several names counts once. */
+/** The disk space that the files in a directory take. A file with several names counts once. */
 public final class DiskUse {
 
     private DiskUse() {}
 
-    /** The bytes in all files below a folder, while others may write to it. */
+    /** The total size of all files below a directory. Other processes may write to it meanwhile. */
     public static long bytes(Path folder) {
         Map<Object, Long> sizes = new HashMap<>();
         FileVisitor<Path> visitor = new SimpleFileVisitor<>() {

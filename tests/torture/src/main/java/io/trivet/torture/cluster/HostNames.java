@@ -45,22 +45,25 @@ public final class HostNames {
                 .toList();
     }
 
-    /** The same cluster, with the settings of one node. It listens at its own address, even if its name resolves to another. */
+    /**
+     * A copy of the spec with one node's settings. The node listens at its own address, even if its name resolves to
+     * another.
+     */
     ClusterSpec configure(ClusterSpec spec, int node) {
         return spec.with("raft.listen", address(node) + ":" + port()).withJavaOptions("-Djdk.net.hosts.file=" + file);
     }
 
-    /** Has the name of each node lead to the node that many places after it. */
+    /** Resolves each node's name to the node that many places after it. */
     public void rotate(int places) {
         point(node -> (node + places) % hosts.size());
     }
 
-    /** Has each name lead to its own node. */
+    /** Resolves each name to its own node. */
     public void correct() {
         rotate(0);
     }
 
-    /** @param target for the position of a node, that of the node to which its name leads */
+    /** @param target maps the position of a node to that of the node to which its name resolves */
     public void point(IntUnaryOperator target) {
         StringBuilder lines = new StringBuilder(NodeAddress.LOOPBACK + " localhost\n");
         for (int node = 0; node < hosts.size(); node++) {

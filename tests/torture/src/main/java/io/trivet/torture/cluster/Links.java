@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 public final class Links {
 
-    /** What the queue of a router would hold. */
+    /** The burst that a router's queue would hold. */
     private static final int BURST_KILOBYTES = 64;
 
     private static final int HANDSHAKES = 3;
@@ -35,7 +35,10 @@ public final class Links {
         return lose(between(from, to), 100);
     }
 
-    /** Drops what a node sends over the connections that it opens to the others. It still hears them, and answers them. */
+    /**
+     * Drops what a node sends over the connections that it opens to the others. It still receives their requests, and
+     * responds to them.
+     */
     public synchronized void mute(NodeProcess node) {
         String own = from(namespaces.host(nodes.indexOf(node))) + " tcp dport " + Namespaces.RAFT_PORT;
         for (int other = 0; other < nodes.size(); other++) {
@@ -55,7 +58,10 @@ public final class Links {
         return lose(around(node), percent);
     }
 
-    /** Lets each link from and to a node carry so much a second. What comes beyond that is dropped, as by a full router. */
+    /**
+     * Limits each link from and to a node to {@code kilobytes} a second. The excess is dropped, as by a congested
+     * router.
+     */
     public Loss slow(NodeProcess node, int kilobytes) {
         return lose(
                 around(node), " limit rate over " + kilobytes + " kbytes/second burst " + BURST_KILOBYTES + " kbytes");
@@ -76,7 +82,7 @@ public final class Links {
 
     /**
      * Delays all packets between two sites by half of the round trip, until the cluster is closed. A loss also hits the
-     * packets that are under way. {@link DelayLine#missing} tells whether the machine permits it.
+     * packets that are in flight. {@link DelayLine#missing} tells whether the machine permits it.
      */
     public void delay(List<NodeProcess> site, List<NodeProcess> other, Duration roundTrip) {
         site.forEach(node -> DelayLine.install(namespaces, nodes.indexOf(node), hosts(other), roundTrip.dividedBy(2)));
@@ -170,7 +176,6 @@ public final class Links {
             return receivers;
         }
 
-        /** Ends the loss. */
         public void heal() {
             synchronized (Links.this) {
                 if (losses.remove(this)) {

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Real server processes in their own folder, on free loopback ports or each in a network namespace. Closing it kills
- * them all; so does the end of this JVM. The folder keeps the configuration and the logs. It keeps the data too, unless
+ * Real server processes in their own directory, on free loopback ports or each in a network namespace. Closing it kills
+ * them all; so does this JVM's exit. The directory keeps the configuration and the logs. It keeps the data too, unless
  * each node has its own file system.
  */
 public final class LocalCluster implements AutoCloseable {
@@ -85,7 +85,7 @@ public final class LocalCluster implements AutoCloseable {
         return links;
     }
 
-    /** Empty when the members know each other by IP address. */
+    /** The members' host names; empty if they know each other by IP address. */
     public Optional<HostNames> names() {
         return names;
     }
@@ -108,7 +108,7 @@ public final class LocalCluster implements AutoCloseable {
         return operator;
     }
 
-    /** The cluster's level, as its leader tells it. */
+    /** The cluster's level, as its leader reports it. */
     public int level() {
         return operator.call("the leader tells the level", leader -> leader.call("GET", "/v1/cluster"))
                 .json()
@@ -127,7 +127,10 @@ public final class LocalCluster implements AutoCloseable {
         observers.set(count);
     }
 
-    /** Has the first nodes of a cluster that is only laid out form it, and waits until they are ready. The others can {@link #join}. */
+    /**
+     * Forms the cluster from its first {@code count} nodes, and waits until they are ready. No node may have started
+     * yet. The others can {@link #join}.
+     */
     public void found(int count, Duration limit) {
         List<String> later = nodes.subList(count, nodes.size()).stream()
                 .map(node -> "{id: " + node.id() + ",")
@@ -175,7 +178,7 @@ public final class LocalCluster implements AutoCloseable {
     /**
      * Waits until every process runs and reports that it is ready.
      *
-     * @throws IllegalStateException when one ends, or is not ready in time; the message has the end of its log
+     * @throws IllegalStateException when one exits, or is not ready in time; the message has the end of its log
      */
     public void awaitReady(Duration limit) {
         long start = System.nanoTime();
@@ -193,7 +196,10 @@ public final class LocalCluster implements AutoCloseable {
         return node.client().cluster().stream().anyMatch(view -> view.level() > FIRST_LEVEL);
     }
 
-    /** The node that reports to be the leader, with the highest term if there are several; empty when there is none. */
+    /**
+     * The node that reports that it is the leader, with the highest term if there are several; empty when there is
+     * none.
+     */
     public Optional<NodeProcess> leader() {
         return nodes.stream()
                 .filter(NodeProcess::responsive)
@@ -212,7 +218,7 @@ public final class LocalCluster implements AutoCloseable {
         return Poll.untilPresent("a leader of " + nodes, limit, () -> leader().filter(accepted));
     }
 
-    /** Hands the leadership to another node, and waits until one has it. */
+    /** Transfers the leadership, and waits until another node is the leader. */
     public void moveLeader(Duration limit) {
         NodeProcess old = awaitLeader(limit);
         NodeProcess next = others(old).get(0);

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * One network namespace for each node. A pair of virtual interfaces connects each to one bridge in the namespace of
  * this process. So this process reaches all nodes, whatever packets they lose between each other. All names begin with
- * {@code tv} and the id of this process. What processes that have ended left behind is removed before new namespaces
+ * {@code tv} and the id of this process. The leftovers of processes that have exited are removed before new namespaces
  * are created.
  */
 public final class Namespaces implements AutoCloseable {
@@ -114,14 +114,14 @@ public final class Namespaces implements AutoCloseable {
         filter(node, others);
     }
 
-    /** Ends {@link #isolate}. */
+    /** Undoes {@link #isolate}. */
     public void reconnect() {
         for (int node = 0; node < names.size(); node++) {
             filter(node, List.of());
         }
     }
 
-    /** Ends everything that still runs in the namespaces, and removes them. */
+    /** Kills everything that still runs in the namespaces, and removes them. */
     @Override
     public void close() {
         names.stream().filter(name -> Files.exists(MOUNTED.resolve(name))).forEach(Namespaces::removeNamespace);
@@ -163,7 +163,7 @@ public final class Namespaces implements AutoCloseable {
                 .map(InetAddress::getHostAddress)
                 .toList();
         for (int i = 0; i < SUBNETS; i++) {
-            int number = NEXT_SUBNET.getAndIncrement() % SUBNETS; // another test may be about to use those before
+            int number = NEXT_SUBNET.getAndIncrement() % SUBNETS; // another test may soon use the earlier ones
             String subnet = "10." + (128 + number / 256) + "." + number % 256 + ".";
             if (used.stream().noneMatch(address -> address.startsWith(subnet))) {
                 return subnet;
@@ -184,8 +184,8 @@ public final class Namespaces implements AutoCloseable {
     }
 
     /**
-     * Also removes its processes, which keep it alive, and its interfaces, which the kernel would otherwise remove
-     * later.
+     * Removes a namespace together with its processes, which keep it alive, and its interfaces, which the kernel would
+     * otherwise remove later.
      */
     private static void removeNamespace(String name) {
         Tool pids = Tool.run(Tool.SHORT, Map.of(), List.of("ip", "netns", "pids", name));

@@ -18,7 +18,7 @@ public record NodeAddress(String id, String host, String raftHost, int raftPort,
         this(id, host, host, raftPort, httpPort);
     }
 
-    /** This many members, on free ports of the loopback address. */
+    /** The addresses of {@code count} members, on free loopback ports. */
     public static List<NodeAddress> onLoopback(int count) {
         return IntStream.rangeClosed(1, count)
                 .mapToObj(i -> new NodeAddress("node" + i, LOOPBACK, FreePorts.one(), FreePorts.one()))

@@ -27,7 +27,7 @@ final class NodeConfigFile {
         Files.writeString(file, yaml);
     }
 
-    /** The part that all nodes have. */
+    /** The {@code members} section, which is the same for all nodes. */
     static String members(List<NodeAddress> members) {
         StringBuilder yaml = new StringBuilder("members:\n");
         for (NodeAddress member : members) {

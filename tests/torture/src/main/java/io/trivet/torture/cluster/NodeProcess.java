@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node as a process on this machine. It can be started and stopped repeatedly, always with the same data folder and
- * log file. Safe for use by many threads, one signal at a time.
+ * One node as a process on this machine. It can be started and stopped repeatedly, always with the same data directory
+ * and log file. Safe for use by many threads, one signal at a time.
  */
 public final class NodeProcess implements Endpoint {
 
@@ -64,7 +64,7 @@ public final class NodeProcess implements Endpoint {
         return setup.http();
     }
 
-    /** The options with which a tool asks this node. */
+    /** The command-line options with which a tool connects to this node. */
     public List<String> endpoint() {
         List<String> options = new ArrayList<>(List.of("--endpoint", http().toString()));
         setup.authority().ifPresent(file -> options.addAll(List.of("--ca", file.toString())));
@@ -87,12 +87,12 @@ public final class NodeProcess implements Endpoint {
         return setup.clock();
     }
 
-    /** Lets its disk hang, if it can. */
+    /** The switch that makes its disk hang, if it has one. */
     public Optional<Switch> hangingDisk() {
         return setup.hangingDisk();
     }
 
-    /** Holds back its threads, if it can. */
+    /** The switch that stalls its threads, if it has one. */
     public Optional<Switch> handover() {
         return setup.handover();
     }
@@ -107,12 +107,15 @@ public final class NodeProcess implements Endpoint {
         return release.equals(ProjectRoot.find());
     }
 
-    /** Sets the words before its command line, from its next start on. That program must keep the process id. */
+    /**
+     * Sets a wrapper command that precedes its command line, from its next start on. The wrapper must keep the process
+     * id.
+     */
     public synchronized void wrap(List<String> words) {
         wrapper = words;
     }
 
-    /** Sets further words for its command line, from its next start on. */
+    /** Sets further arguments for its command line, from its next start on. */
     public synchronized void configure(List<String> options) {
         configured = options;
     }
@@ -132,7 +135,7 @@ public final class NodeProcess implements Endpoint {
         start(List.of());
     }
 
-    /** The same with further words for its command line. */
+    /** Starts the process with further arguments; does not wait until it serves. */
     public synchronized void start(List<String> options) {
         if (alive()) {
             throw new IllegalStateException(id() + " runs already");
@@ -165,7 +168,7 @@ public final class NodeProcess implements Endpoint {
     }
 
     /**
-     * Returns this node. It ends a wait for a node that nothing starts again.
+     * Returns this node. Call it while polling, to fail at once if the node has exited and nothing will restart it.
      *
      * @throws IllegalStateException when its process has exited
      */
@@ -208,7 +211,7 @@ public final class NodeProcess implements Endpoint {
         }
     }
 
-    /** Deletes the data folder, as if the machine was lost. The process must not run. */
+    /** Deletes the data directory, as if the machine was lost. The process must not run. */
     public synchronized void destroyData() {
         if (alive()) {
             throw new IllegalStateException(id() + " runs");
@@ -221,7 +224,7 @@ public final class NodeProcess implements Endpoint {
         running().destroy();
     }
 
-    /** Waits for the end of the process. Returns its exit status, or nothing when it still runs after {@code limit}. */
+    /** Waits until the process exits. Returns its exit status, or nothing when it still runs after {@code limit}. */
     public OptionalInt awaitExit(Duration limit) {
         Process target = running();
         return exited(target, limit) ? OptionalInt.of(target.exitValue()) : OptionalInt.empty();
@@ -233,7 +236,9 @@ public final class NodeProcess implements Endpoint {
         paused = true;
     }
 
-    /** Its exit status, which is 128 plus the signal's number if a signal ended it; empty when it runs or never ran. */
+    /**
+     * Its exit status, which is 128 plus the signal's number if a signal killed it; empty when it runs or never ran.
+     */
     public synchronized OptionalInt exitStatus() {
         return process == null || process.isAlive() ? OptionalInt.empty() : OptionalInt.of(process.exitValue());
     }

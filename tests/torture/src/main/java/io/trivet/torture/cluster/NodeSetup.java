@@ -10,13 +10,13 @@ import java.util.Optional;
 /**
  * The properties of a node that stay the same in all its runs.
  *
- * @param prefix the words before the launcher in its command line
+ * @param prefix the arguments before the launcher in its command line
  * @param environment variables in addition to those of this process
  * @param log receives standard output and standard error
  * @param raft the address for other members, {@code host:port}
  * @param http the address for clients
  * @param authority the certificate of the CA, if the node speaks TLS
- * @param token the file with a token that allows everything, if the node asks for one
+ * @param token the file with a token that allows everything, if the node requires one
  */
 record NodeSetup(
         String id,

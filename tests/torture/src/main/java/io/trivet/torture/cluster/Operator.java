@@ -16,21 +16,24 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * What an operator does to a cluster. Each step is repeated until it is done, and throws {@link IllegalStateException} if
- * that takes too long or its node exits. Safe for use by many threads.
+ * What an operator does to a cluster. Each step is retried until it succeeds, and throws {@link IllegalStateException}
+ * if that takes too long or its node exits. Safe for use by many threads.
  */
 public final class Operator {
 
-    /** Faults may keep the cluster from a quorum for long. */
+    /** The timeout of a step. Faults may leave the cluster without a quorum for a long time. */
     public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final int TERMINATED = 143;
     private static final int REMOVED = 7;
 
-    /** From which on replicas can be compared. */
+    /** The level from which replicas can be compared. */
     private static final int CHECK_LEVEL = 8;
 
-    /** Without the nodes' own options: a sabotage of the nodes must not affect the tool that looks for it. */
+    /**
+     * The tools' environment. It lacks the nodes' own options: a sabotage of the nodes must not affect the tool that
+     * looks for it.
+     */
     private static final Map<String, String> TOOLS = Map.of("TRIVET_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
 
     private final LocalCluster cluster;

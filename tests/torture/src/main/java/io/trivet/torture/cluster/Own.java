@@ -18,7 +18,7 @@ public enum Own {
     CLOCK,
     /** A disk that can hang: {@link NodeProcess#hangingDisk}. */
     SYNCS,
-    /** Threads that can be held back: {@link NodeProcess#handover}. */
+    /** Threads that can be stalled: {@link NodeProcess#handover}. */
     THREADS;
 
     private static final Map<Own, Optional<String>> TRIED = new ConcurrentHashMap<>();

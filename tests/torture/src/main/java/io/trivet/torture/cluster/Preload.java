@@ -12,7 +12,7 @@ public interface Preload {
     /**
      * The environment variables for the library. Called once for each node, before its first start.
      *
-     * @param dataDir the data folder of the node, which may not exist yet; files beside it belong to the node too
+     * @param dataDir the data directory of the node, which may not exist yet; files beside it belong to the node too
      */
     Map<String, String> environment(Path dataDir);
 }

@@ -8,7 +8,7 @@ import java.time.Duration;
  * The kernel's figures for a process.
  *
  * @param residentKib resident memory in KiB
- * @param peakKib the most resident memory since its start
+ * @param peakKib the peak resident memory since its start
  * @param threads number of threads
  * @param cpu CPU time since its start, to a hundredth of a second
  */
@@ -17,7 +17,7 @@ public record ProcessFigures(long residentKib, long peakKib, int threads, Durati
     /** A tick in the kernel's reports to programs: a hundredth of a second on every Linux. */
     private static final Duration TICK = Duration.ofMillis(10);
 
-    /** Position after the command in parentheses, as the command may contain anything. */
+    /** The field's position, counted from the command in parentheses, as the command may contain anything. */
     private static final int USER_TICKS = 11;
 
     private static final int SYSTEM_TICKS = 12;
@@ -32,7 +32,7 @@ public record ProcessFigures(long residentKib, long peakKib, int threads, Durati
                 cpu(read(pid, "stat")));
     }
 
-    /** How many bytes a process has had written to disks, also those that the kernel has still to write. */
+    /** How many bytes a process has written to disks, including those that the kernel has not flushed yet. */
     public static long writtenBytes(long pid) {
         return number(read(pid, "io"), "write_bytes:");
     }

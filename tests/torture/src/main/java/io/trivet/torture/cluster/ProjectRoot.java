@@ -4,12 +4,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The folder that holds {@code bin/trivet} and the built server. */
+/** The directory that holds {@code bin/trivet} and the built server. */
 public record ProjectRoot(Path folder) {
 
     /**
-     * Finds the folder in {@code -Dtrivet.root=}. Without that property, it is the first folder with {@code bin} and
-     * {@code pom.xml}, from the working folder upwards.
+     * Finds the directory named by {@code -Dtrivet.root=}. Without that property, it is the first directory with
+     * {@code bin} and {@code pom.xml}, from the working directory upwards.
      *
      * @throws IllegalStateException when there is none, or when the server has not been built
      */

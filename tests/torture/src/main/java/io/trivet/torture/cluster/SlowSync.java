@@ -11,7 +11,7 @@ public final class SlowSync {
     private SlowSync() {}
 
     /**
-     * The words to put before a command; none for no delay. The command keeps the process id.
+     * The wrapper to put before a command; empty for no delay. The command keeps the process id.
      *
      * @throws IllegalStateException when there is no compiler
      */

@@ -2,7 +2,10 @@ package io.trivet.torture.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** Asks whether a node's files are sound, and its replica differs from no other, as {@code bin/trivet check} does. Used by one thread. */
+/**
+ * Asks whether a node's files are intact, and its replica differs from no other, as {@code bin/trivet check} does. Used
+ * by one thread.
+ */
 public final class SoundnessProbe {
     private final NodeProcess node;
     private long index;
@@ -11,7 +14,7 @@ public final class SoundnessProbe {
         this.node = node;
     }
 
-    /** Begins a check unless one runs. Has to be called again and again. */
+    /** Starts a check unless one is running. Poll this until it returns true. */
     public boolean isSound() {
         if (!node.responsive() || !node.client().ready()) {
             index = 0;

@@ -6,13 +6,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.Locale;
 import java.util.Map;
 
-/** Makes calls of one node to its operating system slow while it is on. The preloaded library says which. */
+/** While on, slows or blocks some system calls of one node. The preloaded library determines which. */
 public final class Switch implements Preload {
 
     /** Calls that sync a file do not return; other modes make them slow, or let other calls hang. */
     static final NativeLibrary HANGING_DISK = new NativeLibrary("hangingdisk");
 
-    /** A thread that has woken another one, or sent something, stands still for some milliseconds, now and then. */
+    /** Now and then stalls a thread for some milliseconds, after it has woken another thread or sent something. */
     static final NativeLibrary HANDOVER = new NativeLibrary("handover");
 
     private final NativeLibrary library;
@@ -34,7 +34,7 @@ public final class Switch implements Preload {
         Unchecked.run(() -> Files.move(Files.writeString(beside, mode), file, StandardCopyOption.ATOMIC_MOVE));
     }
 
-    /** Lets all go on that waits. */
+    /** Turns the switch off, which releases all waiting calls. */
     public void off() {
         Unchecked.run(() -> Files.deleteIfExists(file));
     }

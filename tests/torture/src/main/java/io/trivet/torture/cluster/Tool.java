@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 public record Tool(int exitCode, String output, String messages, Duration took) {
 
-    /** For a command of the operating system. */
+    /** The timeout for a command of the operating system. */
     static final Duration SHORT = Duration.ofSeconds(20);
 
     /** Whether a command is on the path. */
@@ -30,14 +30,16 @@ public record Tool(int exitCode, String output, String messages, Duration took) 
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, command)));
     }
 
-    /** Runs a command of the project, such as {@code bin/snapshot}, in the project's folder. */
+    /** Runs a command of the project, such as {@code bin/snapshot}, in the project's directory. */
     public static Tool project(Duration limit, String command, String... arguments) {
         List<String> words = new ArrayList<>(List.of(command));
         words.addAll(List.of(arguments));
         return run(limit, Map.of(), words);
     }
 
-    /** Runs a command in the project's folder, for as long as an operator waits. Paths and addresses are words too. */
+    /**
+     * Runs a command in the project's directory, with {@link Operator#TIMEOUT}. Arguments may be paths or addresses.
+     */
     public static Tool of(Object... words) {
         return run(
                 Operator.TIMEOUT,
@@ -51,10 +53,10 @@ public record Tool(int exitCode, String output, String messages, Duration took) 
     }
 
     /**
-     * Runs a command in the project's folder and waits for its end.
+     * Runs a command in the project's directory, and waits until it exits.
      *
      * @param environment variables in addition to those of this process
-     * @throws IllegalStateException when it has not ended within the limit; it is killed then
+     * @throws IllegalStateException when it has not exited within the limit; it is killed then
      */
     public static Tool run(Duration limit, Map<String, String> environment, List<String> command) {
         try {

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * Runs work whose failure no caller can mend. An I/O error becomes an {@link UncheckedIOException}. An interrupt becomes an
- * {@link IllegalStateException}, and the thread stays interrupted.
+ * Runs work whose failure no caller can handle. An I/O error becomes an {@link UncheckedIOException}. An interrupt
+ * becomes an {@link IllegalStateException}, and the thread stays interrupted.
  */
 public final class Unchecked {
 
@@ -14,7 +14,7 @@ public final class Unchecked {
         T get() throws IOException, InterruptedException;
     }
 
-    /** Work that has none. */
+    /** Work that has no result. */
     public interface Action {
         void run() throws IOException, InterruptedException;
     }

@@ -16,10 +16,10 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** One client: writes records with a ttl or a lease, renews them for a while, and leaves them. */
+/** One client: writes records with a TTL or a lease, renews them for a while, and lets them expire. */
 public final class ExpiringClient implements Runnable {
 
-    /** Begins the keys that these clients alone write. */
+    /** The prefix of the keys that only these clients write. */
     public static final String PREFIX = "expiring/";
 
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -44,7 +44,7 @@ public final class ExpiringClient implements Runnable {
         this.stopped = stopped;
     }
 
-    /** All that it has begun. Read once the client has ended. */
+    /** All records and leases that this client has created. Read them only after it has stopped. */
     public List<Lifetime> lifetimes() {
         return lifetimes;
     }
@@ -122,7 +122,10 @@ public final class ExpiringClient implements Runnable {
         return true;
     }
 
-    /** Sends a call until it is answered; null when the answer says that the time is over. */
+    /**
+     * Retries a call until it gets a response. Returns null if the call is refused, as it is after the record or lease
+     * has expired.
+     */
     private Reply.@Nullable Answered send(Lifetime one, BiFunction<KvClient, String, CompletableFuture<Reply>> call) {
         String id = session.process() + "-" + calls++;
         Reply reply = session.untilAnswered(node -> call.apply(node, id));

@@ -13,27 +13,31 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Checks when records ended, by the first message that said so: never before their time was over, and soon after it. Leases have their whole
- * ttl again whenever a leader begins. What came due without a leader, or while the leader could not write, may stay for another 5 s.
+ * Checks when records expired, by the first event that reported it: never before their TTL had passed, and soon after
+ * that. A new leader restarts the TTL of every lease. A record that came due without a leader, or while the leader
+ * could not write, may stay for another 5 s.
  */
 public final class ExpiryCheck {
 
     /**
-     * When nothing changes for so long, the store may count that as a time without a leader: it does after 2.5 s without
-     * the time in the log, which is written at least once in 1.25 s.
+     * If nothing changes for this long, the store may count it as a time without a leader. The store does so after 2.5
+     * s without a time in the log, and the time is written at least every 1.25 s.
      */
     private static final long STANDSTILL = Duration.ofMillis(1_250).toNanos();
 
-    /** A second is promised, while there is a leader. One that hangs for a moment is still the leader afterwards. */
+    /**
+     * How late a record may expire. One second is promised while there is a leader, but a leader that stalls briefly
+     * stays the leader.
+     */
     private static final long LATE = Duration.ofSeconds(3).toNanos();
 
-    /** How long before a new leader something may have come due, or after it, and count as due without a leader. */
+    /** A record that comes due within this time before or after a leader change counts as due without a leader. */
     private static final long AROUND = Duration.ofMillis(1_500).toNanos();
 
-    /** How much longer it may then stay, unless its ttl is shorter. */
+    /** How much longer a record that came due without a leader may stay, unless its TTL is shorter. */
     private static final long GRACE = Duration.ofSeconds(5).toNanos();
 
-    /** A time in which records need not end. */
+    /** A period in which records need not expire. */
     private record Outage(long from, long to, Kind kind) {}
 
     private enum Kind {
@@ -41,7 +45,7 @@ public final class ExpiryCheck {
         STANDSTILL,
         /** The moment before a new leader was known. */
         ELECTION,
-        /** Nodes had hardly any processor time. Each entry may then take seconds, and a record needs two to end. */
+        /** Nodes had hardly any processor time. Each entry may then take seconds, and a record needs two to expire. */
         STARVATION
     }
 
@@ -56,9 +60,9 @@ public final class ExpiryCheck {
     }
 
     /**
-     * Describes every violation. Empty when everything ended on time.
+     * Describes every violation. Empty when everything expired on time.
      *
-     * @param events what all watches were told
+     * @param events the events of all watches
      * @param leaders when a node began to lead; times are by {@link System#nanoTime()}
      * @param starved the faults that took processor time from nodes
      * @param end until when events were awaited
@@ -78,7 +82,10 @@ public final class ExpiryCheck {
         return check.violations;
     }
 
-    /** In the order in which they began. A new leader first commits what is left in the log, and is known a moment later. */
+    /**
+     * The outages, ordered by their start. A new leader first commits what is left in the log, and is known a moment
+     * later.
+     */
     private static List<Outage> outages(
             Collection<Event> events, List<Long> leaders, List<FaultEvent> starved, long end) {
         List<Long> changes = new ArrayList<>(events.stream()
@@ -125,7 +132,7 @@ public final class ExpiryCheck {
         }
     }
 
-    /** An outage excuses nothing that should have ended before it began. */
+    /** The latest permitted expiry. An outage excuses nothing that should have expired before it began. */
     private long latestEnd(Lifetime one) {
         long ttl = one.ttl.toNanos();
         long latest = one.due() + LATE;

@@ -5,20 +5,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a client knows of a record that ends by itself, or of a lease and its records. Times are by {@link System#nanoTime()}. Only its
- * client uses it; the check reads it when that has stopped.
+ * What a client knows of a record with a TTL, or of a lease and its records. Times are by {@link System#nanoTime()}.
+ * Only its client uses it; the check reads it after that client has stopped.
  */
 public final class Lifetime {
 
     final Duration ttl;
 
-    /** Of its records. */
+    /** The keys of its records. */
     public final List<String> keys = new ArrayList<>();
 
-    /** The id of the lease; empty for a record with a ttl of its own. */
+    /** The id of the lease; empty for a record with a TTL of its own. */
     public String lease = "";
 
-    /** The last revision of the record, if it has a ttl of its own. */
+    /** The last revision of the record, if it has a TTL of its own. */
     long revision;
 
     /** How many times it will be renewed. */
@@ -38,7 +38,7 @@ public final class Lifetime {
         return ttl;
     }
 
-    /** Its time has begun anew, at some moment within a call. */
+    /** Records that the TTL was restarted at some time between a request and its response. */
     public void renewed(long sentAt, long answeredAt) {
         sent = sentAt;
         answered = answeredAt;
@@ -49,12 +49,12 @@ public final class Lifetime {
         return now - sent > ttl.toNanos() / 3;
     }
 
-    /** Until then it must not end; never before it has begun. */
+    /** The time before which it must not expire; {@code Long.MAX_VALUE} until it has been created. */
     public long earliestEnd() {
         return earliestEnd;
     }
 
-    /** From then on its time is over, whenever within the last call it began. */
+    /** The time by which its TTL has certainly passed, wherever within the last call the TTL was restarted. */
     long due() {
         return answered + ttl.toNanos();
     }

@@ -1,4 +1,4 @@
-/** Clients whose records end by themselves, and the check of when they did. */
+/** Clients whose records expire, and the check of when they did. */
 @NullMarked
 package io.trivet.torture.expiry;
 

@@ -17,20 +17,20 @@ public final class Alarms {
     private static final Pattern ALARM = Pattern.compile(
             "repairs itself|repaired itself|data is (damaged|corrupt)|replica differs|has forgotten what");
 
-    /** Shows a repair whatever the log says. */
+    /** This file shows that a node has repaired itself, whatever its log says. */
     private static final String REPAIRS = "raft/repairs.json";
 
-    /** The lines of a node's log from one on, and before another. */
+    /** A range of lines in a node's log: {@code from} is inclusive, and {@code before} exclusive. */
     private record Excuse(NodeProcess node, int from, int before) {}
 
     private final Queue<Excuse> excuses = new ConcurrentLinkedQueue<>();
 
-    /** Excuses the lines of a node's log from one on, up to its present end. */
+    /** Excuses the lines of a node's log from line {@code from} up to its current end. */
     void excuse(NodeProcess node, int from) {
         excuses.add(new Excuse(node, from, node.logLines().size()));
     }
 
-    /** Those of these nodes that nothing excuses. */
+    /** The alarms of these nodes that no fault excuses. */
     public List<String> unexcused(List<NodeProcess> nodes) {
         List<String> alarms = new ArrayList<>();
         for (NodeProcess node : nodes) {

@@ -82,7 +82,7 @@ final class Casualties {
         nodes.forEach(taken::remove);
     }
 
-    /** Holds the node if it has ended and no fault holds it. */
+    /** Holds the node if it has exited and no fault holds it. */
     synchronized boolean takeIfDead(NodeProcess node) {
         return node.exitStatus().isPresent() && taken.add(node);
     }

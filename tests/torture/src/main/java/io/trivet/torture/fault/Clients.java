@@ -3,7 +3,7 @@ package io.trivet.torture.fault;
 /** What a fault can ask of the load. Each method throws {@link IllegalStateException} if it takes too long. */
 public interface Clients {
 
-    /** Of a cluster without load. */
+    /** The clients of a cluster without load. */
     Clients NONE = new Clients() {
         @Override
         public void pause() {}
@@ -20,7 +20,7 @@ public interface Clients {
     /** Stops all writes, and waits until the clients' records, leases and locks have expired. Reads and watches continue. */
     void pause();
 
-    /** Ends a pause, also one that has failed. */
+    /** Resumes the writes, also after a pause that has failed. */
     void resume();
 
     /** Waits until all watches have a revision that changed one of {@link FaultRunner#KEYS}, and compacts up to it with etcd's API. */

@@ -10,16 +10,16 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A way to break a cluster, and to repair it. Stateless: the same object can strike any number of times.
+ * A way to break a cluster, and to repair it. Stateless: the same object can be injected any number of times.
  *
  * @param name its name in {@code --faults}
  * @param strike breaks something, waits with {@link Injection#hold}, and repairs it. Runs on its own thread, at the same
  *     time as other faults. Throws {@link Injection.Skipped} when there is nothing to break at this moment
- * @param variants its forms; a plan chooses one by its seed
+ * @param variants its variants; a plan chooses one by its seed
  * @param needs what it needs of a cluster and of the machine
  * @param mending for the plan: about how long the repair takes after the planned time
  * @param takesData whether a node is without its data during the fault; a plan has only one such fault at a time
- * @param alone whether no other fault may overlap, as it would be taken for what this one does
+ * @param alone whether no other fault may overlap, as its effects would be mistaken for this one's
  */
 public record Fault(
         String name,
@@ -31,25 +31,25 @@ public record Fault(
         boolean alone) {
 
     /**
-     * What makes a fault possible.
+     * A fault's requirements.
      *
      * @param prepare changes a cluster for it
      * @param missing tells why this machine does not permit it, in one sentence; empty when it does
      */
     public record Needs(UnaryOperator<ClusterSpec> prepare, Supplier<Optional<String>> missing) {
 
-        /** Only settings, which every machine permits. */
+        /** Requires only settings, which every machine permits. */
         public static Needs settings(UnaryOperator<ClusterSpec> prepare) {
             return new Needs(prepare, Optional::empty);
         }
 
-        /** A resource for each node. */
+        /** Requires a resource that each node has for itself. */
         public static Needs own(Own resource) {
             return new Needs(spec -> spec.withOwn(resource), resource::missing);
         }
     }
 
-    /** One that is possible in every cluster, may overlap with any other, and is repaired at once. */
+    /** A fault that is possible in every cluster, may overlap with any other, and is repaired at once. */
     public static Fault of(String name, Consumer<Injection> strike, List<Variant> variants) {
         return new Fault(name, strike, variants, Needs.settings(spec -> spec), Duration.ZERO, false, false);
     }
@@ -70,7 +70,7 @@ public record Fault(
         return new Fault(name, strike, variants, needs, mending, takesData, true);
     }
 
-    /** Its forms that are possible in a cluster with that many nodes. */
+    /** The variants that are possible in a cluster with that many nodes. */
     List<Variant> variantsFor(int nodes) {
         return variants.stream().filter(variant -> variant.target().fits(nodes)).toList();
     }

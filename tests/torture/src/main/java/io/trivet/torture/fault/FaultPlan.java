@@ -18,11 +18,14 @@ import java.util.stream.Collectors;
  * no other, and no two take data from a node at the same time.
  *
  * @param seed that it was created from
- * @param faults ordered by their begin
+ * @param faults ordered by their start
  */
 public record FaultPlan(long seed, List<Planned> faults) {
 
-    /** Only with one lane, so that each fault hits a cluster that has recovered from the previous one. */
+    /**
+     * The pause after a fault if there is only one lane, so that each fault hits a cluster that has recovered from the
+     * previous one.
+     */
     private static final Duration RECOVERY = Duration.ofSeconds(3);
 
     private static final Duration QUIET = Duration.ofMillis(1500);
@@ -34,7 +37,7 @@ public record FaultPlan(long seed, List<Planned> faults) {
     /**
      * One fault of the plan.
      *
-     * @param at when it begins, from the begin of the run
+     * @param at when it begins, from the start of the run
      * @param lasting how long it lasts before it is repaired; repairing takes time too
      * @param seed of the random choices that are made when it strikes
      */
@@ -77,7 +80,7 @@ public record FaultPlan(long seed, List<Planned> faults) {
                 .collect(Collectors.joining("\n", "faults of seed " + seed + "\n", ""));
     }
 
-    /** Fills the lanes from the begin of the run on. */
+    /** Fills the lanes from the start of the run on. */
     private static final class Planner {
 
         private final Random random;

@@ -19,12 +19,12 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * Runs a plan on a cluster, each fault on its own thread, and monitors the processes. A node that ends without a fault
+ * Runs a plan on a cluster, each fault on its own thread, and monitors the processes. A node that exits without a fault
  * of its own is a violation, and is started again. Safe for use by many threads.
  */
 public final class FaultRunner implements AutoCloseable {
 
-    /** Begins the keys that faults write, without recording it. */
+    /** The prefix of the keys that faults write. These writes are not recorded in the history. */
     public static final String KEYS = "fault/";
 
     private static final Duration WATCH = Duration.ofMillis(50);
@@ -59,7 +59,7 @@ public final class FaultRunner implements AutoCloseable {
         return start(cluster, plan, Clients.NONE);
     }
 
-    /** The same on a cluster under load. */
+    /** Starts the plan now, on a cluster under load whose nodes all run. */
     public static FaultRunner start(LocalCluster cluster, FaultPlan plan, Clients clients) {
         FaultRunner runner = new FaultRunner(cluster, plan, clients);
         runner.strikes.forEach(Thread::start);
@@ -98,7 +98,7 @@ public final class FaultRunner implements AutoCloseable {
         }
     }
 
-    /** The faults that are over, in the order of their end. */
+    /** The completed faults, in the order of their completion. */
     public List<FaultEvent> events() {
         return List.copyOf(events);
     }
@@ -108,7 +108,7 @@ public final class FaultRunner implements AutoCloseable {
         return List.copyOf(problems);
     }
 
-    /** Behaviour that no fault excuses, such as a node that ended by itself. */
+    /** Behaviour that no fault excuses, such as a node that exited by itself. */
     public List<String> violations() {
         return List.copyOf(violations);
     }
@@ -118,13 +118,13 @@ public final class FaultRunner implements AutoCloseable {
         return alarms.unexcused(cluster.nodes());
     }
 
-    /** Causes no more faults; the threads end soon. */
+    /** Injects no more faults; the threads exit soon. */
     @Override
     public void close() {
         stop.countDown();
     }
 
-    /** Waits for the time of a fault, causes it, and returns when it is over. */
+    /** Waits for a fault's planned time, injects it, and returns when it is over. */
     public void strike(FaultPlan.Planned planned) {
         if (stopsWithin(planned.at().minusNanos(System.nanoTime() - start))) {
             return;
@@ -159,7 +159,9 @@ public final class FaultRunner implements AutoCloseable {
         }
     }
 
-    /** Causes each of these faults that has not struck yet, one at a time, and whenever all nodes are ready. */
+    /**
+     * Injects each of these faults that has not happened yet. They run one at a time, each once all nodes are ready.
+     */
     public void strikeMissing(List<Fault> kinds, Random random) {
         for (Fault kind : kinds) {
             List<Variant> variants = kind.variantsFor(cluster.nodes().size());

@@ -82,7 +82,7 @@ public final class Injection {
         return planned.variant();
     }
 
-    /** For random choices when the fault strikes. */
+    /** The generator for the fault's random choices. */
     public Random random() {
         return random;
     }
@@ -105,7 +105,7 @@ public final class Injection {
     /**
      * Takes one node as {@link #take} does, whose data may be lost until {@link #restored}.
      *
-     * @throws Skipped when a majority of the nodes would then be without its data
+     * @throws Skipped when more than a minority of the voters would then be without their data
      */
     public NodeProcess takeWithData() {
         NodeProcess node = take().get(0);
@@ -113,14 +113,14 @@ public final class Injection {
         return node;
     }
 
-    /** The same for a node that is taken already. */
+    /** As {@link #takeWithData}, for a node that is already taken. */
     public void riskData(NodeProcess node) {
         if (!casualties.mayLoseData(node)) {
             throw new Skipped("as many nodes are without their data as a majority can do without");
         }
     }
 
-    /** From now until this fault ends, the node may say that its data is damaged. */
+    /** From now until this fault is over, the node may report that its data is corrupt. */
     public void damages(NodeProcess node) {
         damagedAtLine.putIfAbsent(node, node.logLines().size());
     }
@@ -188,7 +188,7 @@ public final class Injection {
         return stop.getCount() == 0;
     }
 
-    /** Starts a node that has ended; its exit status must be one of those that the fault allows. */
+    /** Restarts a node if it has exited. Its exit status must be one of those that the fault allows. */
     public void bringBack(NodeProcess node, int... allowed) {
         OptionalInt status = node.exitStatus();
         if (status.isEmpty()) {

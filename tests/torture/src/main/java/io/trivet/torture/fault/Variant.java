@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * One form of a fault.
+ * One variant of a fault.
  *
  * @param target the nodes that it hits
- * @param detail the difference to other forms with the same target; empty if there are none
+ * @param detail the difference to other variants with the same target; empty if there are none
  * @param shortest the shortest time for which it lasts
  * @param longest the longest time for which it lasts
  */
@@ -21,7 +21,7 @@ public record Variant(Target target, String detail, Duration shortest, Duration 
         return new Variant(target, detail, Duration.ofMillis(shortestMillis), Duration.ofMillis(longestMillis));
     }
 
-    /** One form for the leader, and the same for a follower. */
+    /** One variant for the leader, and one for a follower. */
     public static List<Variant> anyNode(long shortestMillis, long longestMillis) {
         return List.of(
                 of(Target.LEADER, shortestMillis, longestMillis), of(Target.FOLLOWER, shortestMillis, longestMillis));

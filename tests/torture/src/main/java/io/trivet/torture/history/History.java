@@ -25,7 +25,7 @@ public final class History {
     private final LongAdder acknowledged = new LongAdder();
     private final AtomicLong compacted = new AtomicLong();
 
-    /** Announces that the past before a revision may be compacted from now on. */
+    /** Announces that the history before a revision may be compacted from now on. */
     public void compacting(long revision) {
         compacted.accumulateAndGet(revision, Math::max);
     }
@@ -53,10 +53,10 @@ public final class History {
     }
 
     /**
-     * Adds an answer that breaks the contract by itself, such as an acknowledgement without a revision.
+     * Records a response that breaks the contract by itself, such as an acknowledgement without a revision.
      *
      * @param kind groups the complaints
-     * @param answer the call and its answer
+     * @param answer the call and its response
      */
     public void complain(String kind, String answer) {
         complaints
@@ -85,7 +85,7 @@ public final class History {
                 .toList();
     }
 
-    /** The writes that took effect, according to their answers. */
+    /** The writes that took effect, according to their responses. */
     public List<Operation> appliedWrites() {
         return operations.stream().filter(Operation::isAppliedWrite).toList();
     }
@@ -97,7 +97,7 @@ public final class History {
                 .toList();
     }
 
-    /** Each kind of complaint, with the number of times and its first answer. */
+    /** Each kind of complaint, with the number of times and its first response. */
     public List<String> complaints() {
         return complaints.entrySet().stream()
                 .map(kind -> kind.getKey() + ", " + kind.getValue().size() + " times, first: "

@@ -12,7 +12,7 @@ import java.util.List;
  *   <li>Each key is linearizable.
  *   <li>Every write with a revision has its own one, and a write that was declared not applied is never seen.
  *   <li>The order of revisions agrees with real time, across all keys.
- *   <li>Every answer with a revision of the store shows the last write of its key up to there. This includes reads of
+ *   <li>Every response with a revision of the store shows the last write of its key up to there. This includes reads of
  *       the past, and of a node that may lag behind.
  * </ul>
  */

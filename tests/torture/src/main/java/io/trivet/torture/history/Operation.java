@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's operation on one key, and its answer. Fields that do not apply to the kind of operation, or are unknown,
- * are null or 0, and a {@link HistoryFile} leaves them out.
+ * One client's operation on one key, and its response. Fields that do not apply to the kind of operation, or are
+ * unknown, are null or 0, and a {@link HistoryFile} leaves them out.
  *
  * @param process the client; it has one call at a time
  * @param node the node that received the request
@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param from the value that a compare-and-set expects; null for none, so that it creates the key
  * @param to the value that a compare-and-set writes; null for none, so that it deletes the key
  * @param found whether a read found the key, or a delete removed one
- * @param succeeded whether a compare-and-set that was answered took effect; if not, the value was not {@code from}
+ * @param succeeded whether a compare-and-set that got a response took effect; if not, the value was not {@code from}
  * @param revision of the write, or of the record that was read
- * @param storeRevision the revision of the store that the answer reflects
+ * @param storeRevision the revision of the store that the response reflects
  * @param atRevision the requested past state
  * @param minRevision the oldest state that the client would accept
- * @param stale true for a local read, which may lag behind
+ * @param stale true for a stale read, which may lag behind
  * @param start when the request was about to be sent, in nanoseconds of one monotonic clock
- * @param end when the answer had arrived; {@link #NEVER} for an unknown outcome
+ * @param end when the response had arrived; {@link #NEVER} for an unknown outcome
  */
 @JsonInclude(Include.NON_NULL)
 public record Operation(
@@ -43,7 +43,7 @@ public record Operation(
         Outcome outcome,
         long start,
         long end) {
-    /** What makes a value long. */
+    /** The padding of a long value. */
     private static final Pattern PADDING = Pattern.compile("~{20,}");
 
     /** The end of an operation that may still take effect. */
@@ -58,9 +58,9 @@ public record Operation(
         DELETE
     }
 
-    /** How a call ended. */
+    /** The outcome of a call. */
     public enum Outcome {
-        /** It was answered, even if a compare-and-set was refused. */
+        /** The call got a definite response, even if a compare-and-set was refused. */
         OK,
         /** It certainly had no effect. */
         FAIL,
@@ -68,12 +68,12 @@ public record Operation(
         UNKNOWN
     }
 
-    /** Whether it is an answered read of the present that must not lag behind. */
+    /** Whether this is a successful read of the current state that must not lag behind. */
     public boolean isLinearizableRead() {
         return op == Kind.READ && outcome == Outcome.OK && !stale && atRevision == 0;
     }
 
-    /** Whether it was answered and took effect. */
+    /** Whether this is a write that was acknowledged and took effect. */
     public boolean isAppliedWrite() {
         return op != Kind.READ
                 && outcome == Outcome.OK
@@ -86,7 +86,7 @@ public record Operation(
         return op == Kind.CAS ? to : op == Kind.WRITE ? value : null;
     }
 
-    /** Starts to build an operation; until more is set, it has no answer. */
+    /** Starts to build an operation; until more is set, it has no response. */
     public static OperationBuilder asked(int process, String node, String key, Kind op, long start) {
         return new OperationBuilder(process, node, key, op, start);
     }

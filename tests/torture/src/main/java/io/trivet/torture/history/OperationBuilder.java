@@ -56,7 +56,7 @@ public final class OperationBuilder {
         return this;
     }
 
-    /** A read has found the key; null when its answer does not show the value. */
+    /** Records that a read has found the key, with its value; null if the response does not show the value. */
     public OperationBuilder shows(@Nullable String text) {
         return found(true).value(text);
     }

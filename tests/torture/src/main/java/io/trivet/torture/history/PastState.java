@@ -48,7 +48,7 @@ public final class PastState {
                 : -1;
     }
 
-    /** Whether a read's answer, including the record's revision, is possible for the key. */
+    /** Whether a read's response, including the record's revision, is possible for the key. */
     public boolean allows(String key, Reply reply) {
         if (!(reply instanceof Reply.Answered answer)) {
             return false;

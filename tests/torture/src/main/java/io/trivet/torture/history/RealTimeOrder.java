@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that the order of revisions agrees with real time in the whole store: a call that had completed before another
- * one was sent must not come after it. A write is placed at its revision. An answer that changed nothing is placed
- * right after the write with the store revision that it reflects. Answers at the same revision have no order among
+ * one was sent must not come after it. A write is placed at its revision. A response that changed nothing is placed
+ * right after the write with the store revision that it reflects. Responses at the same revision have no order among
  * themselves.
  *
  * <p>One pass in the order of revisions is enough: of all calls strictly before a call, take the one that was sent
@@ -41,7 +41,7 @@ final class RealTimeOrder {
         List<Place> places = new ArrayList<>();
         writes.forEach(write -> places.add(new Place(write, write.revision(), true)));
         answers.forEach(answer -> places.add(new Place(answer, answer.storeRevision(), false)));
-        // the sort is stable, so a write stays before the answers at its revision
+        // the sort is stable, so a write stays before the responses at its revision
         places.sort(Comparator.comparingLong(Place::revision));
         RealTimeOrder order = new RealTimeOrder();
         int from = 0;

@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares answers with the writes of their key, by revision. An answer must show the last write up to the revision
+ * Compares responses with the writes of their key, by revision. A response must show the last write up to the revision
  * that it reflects, whether that is the present, the past, or the state of a node that lags behind. A client that asks
  * for a minimum revision must get it. A successful compare-and-set must have found what it expected. Reads of one key
  * must never go back.
@@ -41,7 +41,7 @@ final class StateChecks {
         return checks.violations;
     }
 
-    /** Whether an answer shows a record, or that there is none, and changed nothing. */
+    /** Whether a response shows a record, or that there is none, and changed nothing. */
     static boolean showsState(Operation operation) {
         return operation.outcome() == Outcome.OK && !operation.isAppliedWrite() && operation.storeRevision() > 0;
     }
@@ -89,7 +89,7 @@ final class StateChecks {
     }
 
     /**
-     * Whether a delete without a known revision may have removed the record, or a later one, before the answer came.
+     * Whether a delete without a known revision may have removed the record, or a later one, before the response came.
      */
     private boolean mayBeDeleted(Operation record, Operation answer) {
         return timeline.unplacedOf(record.key()).stream()
@@ -105,8 +105,8 @@ final class StateChecks {
     }
 
     /**
-     * For histories whose reads have only one revision. Goes through the reads once, ordered by their start and by
-     * their end.
+     * Checks that reads never go back, for histories whose reads have only one revision. Goes through the reads once,
+     * ordered by their start and by their end.
      */
     private void checkOrderOfReads(Collection<Operation> operations) {
         Map<String, List<Operation>> byKey = new HashMap<>();

@@ -93,7 +93,7 @@ final class Timeline {
 
     /**
      * In some systems a read returns the revision of the store instead of the record's. That may be larger, if no
-     * client wrote the key in between. An answer with both revisions is unambiguous.
+     * client wrote the key in between. A response with both revisions is unambiguous.
      */
     private boolean isRevisionOfTheStore(Operation read, long written) {
         return read.storeRevision() == 0

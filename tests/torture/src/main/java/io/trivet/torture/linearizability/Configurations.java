@@ -8,7 +8,7 @@ final class Configurations {
 
     private static final int FIRST_SIZE = 1 << 10;
 
-    /** How many comparisons count as much as adding one, which also costs memory. */
+    /** How many comparisons count as much as adding one configuration, which also costs memory. */
     private static final int COMPARISONS = 16;
 
     private long[] numbers = new long[2 * FIRST_SIZE];

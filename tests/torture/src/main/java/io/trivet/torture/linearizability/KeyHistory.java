@@ -21,7 +21,7 @@ import java.util.OptionalLong;
  */
 final class KeyHistory {
 
-    /** For a window that begins with the history, where the key is absent. */
+    /** The start of a window that begins with the history, where the key is absent. */
     private static final long BEGINNING = Long.MIN_VALUE;
 
     private static final Comparator<Operation> BY_START =
@@ -73,7 +73,10 @@ final class KeyHistory {
         return Optional.of(new Window(key, inside(from, ends[last]), from != BEGINNING));
     }
 
-    /** The first end at which the history is not linearizable. It is not before {@code least}, and hardly after it. */
+    /**
+     * The first end time at which the history is not linearizable. It is not before index {@code least}, and usually
+     * close to it.
+     */
     private int earliestEnd(long[] ends, int least) {
         int from = least;
         int to = least;
@@ -92,7 +95,9 @@ final class KeyHistory {
         return to;
     }
 
-    /** The last end from which on the history is not linearizable up to another end; less than 0 for none. */
+    /**
+     * The last end time from which the history up to {@code ends[last]} is not linearizable; negative if there is none.
+     */
     private int latestBeginning(long[] ends, int last) {
         int from = last;
         int to = last + 1;

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  */
 public final class LinearizabilityChecker {
 
-    /** No history of a server has reached this so far. It takes a gigabyte or two. */
+    /** The search's limit, which takes a gigabyte or two. No history of a real server has reached it. */
     private static final int CONFIGURATIONS = 20_000_000;
 
     private static final int SHOWN_OPERATIONS = 40;

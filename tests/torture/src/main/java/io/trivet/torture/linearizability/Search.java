@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Searches for an order of one key's operations that agrees with real time and with every answer. This is Wing and
- * Gong's algorithm ("Testing and verifying concurrent objects", 1993), with Lowe's memory of the configurations that
- * led nowhere ("Testing for linearizability", 2017). A configuration is the set of operations that are already ordered,
- * and the state after them.
+ * Searches for an order of one key's operations that agrees with real time and with every response. This is Wing and
+ * Gong's algorithm ("Testing and verifying concurrent objects", 1993), with Lowe's memoization of the configurations
+ * that led nowhere ("Testing for linearizability", 2017). A configuration is the set of operations that are already
+ * ordered, and the state after them.
  *
  * <p>The next operation can be any that started before the first end among the remaining ones. Two observations keep
  * the search short:
@@ -36,7 +36,7 @@ import java.util.List;
  */
 final class Search {
 
-    /** The unknown state before a window of a history: it is whatever the first answer says. */
+    /** The unknown state before a window of a history: it is whatever the first response says. */
     static final int ANYTHING = -2;
 
     /** The search has reached its limit. */
@@ -82,7 +82,7 @@ final class Search {
     /**
      * Creates a search.
      *
-     * @param known the operations that were answered, ordered by their start
+     * @param known the operations that got a response, ordered by their start
      * @param unknown the writes of unknown outcome
      * @param generous whether the unknown writes may do more than they really can; then only a failure means anything
      * @param limit how many configurations may be added and compared

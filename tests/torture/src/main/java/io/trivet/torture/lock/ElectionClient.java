@@ -23,12 +23,12 @@ public final class ElectionClient extends LockClient {
     private static final Duration STEP = Duration.ofMillis(100);
     private static final Duration CAMPAIGN = Duration.ofSeconds(4);
 
-    /** The Java client's threads may be so late on a busy machine. */
+    /** On a busy machine, the Java client's threads may be this late. */
     private static final Duration INTERRUPT_LIMIT = TTL.plusSeconds(8);
 
     private static final String OWN_KEY = PREFIX + "election";
 
-    /** Without rivals, it must lead again while so many writes get their response. */
+    /** Without rivals, the client must lead again within this many completed writes. */
     private static final int MAX_WRITES = 200;
 
     private final JavaClient client;

@@ -10,14 +10,14 @@ public final class Holding {
     /**
      * A write under the lock.
      *
-     * @param revision that it made; or of the state in which it was refused
+     * @param revision the revision that it created, or the store's revision when it was refused
      */
     public record Guarded(long revision, boolean accepted) {}
 
     public final String lock;
     public final long token;
 
-    /** Which no other client has written there. */
+    /** The lock's value, which no other client has written. */
     final String value;
 
     public final List<Guarded> writes = new ArrayList<>();
@@ -25,7 +25,7 @@ public final class Holding {
     private long entitledUntil;
 
     /**
-     * Begins with a grant.
+     * Records a grant.
      *
      * @param sentAt when the request was sent that got the lock
      */
@@ -37,22 +37,22 @@ public final class Holding {
         renewed(sentAt);
     }
 
-    /** Its time has begun anew, after this moment. */
+    /** Records that the TTL was restarted at some time after {@code sentAt}. */
     public void renewed(long sentAt) {
         entitledUntil = sentAt + ttl.toNanos();
     }
 
-    /** The Java client has claimed to hold it, after this moment. */
+    /** Records that the Java client claimed to hold the lock at some time after {@code askedAt}. */
     void claimed(long askedAt) {
         entitledUntil = askedAt;
     }
 
-    /** Its client gives it back. */
+    /** Records that the client releases the lock. */
     public void released(long sentAt) {
         entitledUntil = Math.min(entitledUntil, sentAt);
     }
 
-    /** Until then no other client may have the lock. */
+    /** The time until which no other client may hold the lock. */
     public long entitledUntil() {
         return entitledUntil;
     }

@@ -15,17 +15,17 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes locks with the Java client, with a TTL or on a lease, and ends them in each way in turn. What {@link Lock#isHeld} claims goes
- * into the {@link Holding}, which {@link LockCheck} compares with the watchers' events.
+ * Takes locks with the Java client, with a TTL or on a lease, and releases or loses them in each way in turn. What
+ * {@link Lock#isHeld} claims goes into the {@link Holding}, which {@link LockCheck} compares with the watchers' events.
  */
 public final class JavaLockClient extends LockClient {
     private static final Duration TTL = Duration.ofMillis(1_500);
     private static final Duration STEP = Duration.ofMillis(100);
 
-    /** The Java client's threads may be so late on a busy machine. */
+    /** On a busy machine, the Java client's threads may be this late. */
     private static final Duration INTERRUPT_LIMIT = TTL.plusSeconds(8);
 
-    /** A release must get through while so many writes do. */
+    /** A release must succeed within this many successful writes. */
     private static final int MAX_WRITES_AFTER_CLOSE = 100;
 
     private final JavaClient client;
@@ -66,7 +66,7 @@ public final class JavaLockClient extends LockClient {
             client.calls()
                     .tryLock(key, TTL, o -> (lease == null ? o.ttl(TTL) : o.lease(lease)).value(value))
                     .ifPresent(lock -> hold(lock, lease, new Holding(key, lock.token(), value, TTL, start), start));
-        } catch (TrivetException e) { // a fault; the client gives back what it may have got
+        } catch (TrivetException e) { // a fault; the client releases what it may have acquired
             Poll.pause(TTL);
         }
     }

@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks that no client loses a lock before its time is over or it is given back, and that writes under a lock succeed as long as it is
- * held, and never after that. The token of a holder is the revision that granted the lock; what watchers were told says when that was,
- * and until when.
+ * Checks that no client loses a lock before its TTL has passed or it releases the lock, and that writes under a lock
+ * succeed as long as it is held, and never after that. A holder's fencing token is the revision that granted the lock.
+ * The watchers' events show when the lock was granted, and when it was lost.
  */
 public final class LockCheck {
 
-    /** What has happened to each lock, by revision: the first who was told of it. */
+    /** The changes of each lock, by revision. For each revision, this is the event that a watcher received first. */
     private final Map<String, NavigableMap<Long, Event>> locks = new HashMap<>();
 
     private final List<String> violations = new ArrayList<>();
@@ -30,7 +30,7 @@ public final class LockCheck {
     /**
      * Describes every violation. Empty when each lock had one holder at a time.
      *
-     * @param events what those who watched everything were told
+     * @param events the events that the watchers received
      */
     public static List<String> check(Collection<Holding> holdings, Collection<Event> events) {
         LockCheck check = new LockCheck();
@@ -39,7 +39,7 @@ public final class LockCheck {
         return check.violations;
     }
 
-    /** How many there were, in words. */
+    /** The numbers of grants and writes, in words. */
     public static String summary(Collection<Holding> holdings) {
         List<Guarded> writes =
                 holdings.stream().flatMap(holding -> holding.writes.stream()).toList();

@@ -17,12 +17,12 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 /**
- * One client: takes a lock, writes under it, renews it, and gives it back; or forgets that it has a ttl and writes on when another may
- * have the lock.
+ * One client: takes a lock, writes under it, renews it, and releases it. Sometimes it ignores the TTL, and keeps
+ * writing when another client may hold the lock.
  */
 public sealed class LockClient implements Runnable permits JavaLockClient, ElectionClient {
 
-    /** Begins the keys of the locks. */
+    /** The prefix of the locks' keys. */
     public static final String PREFIX = "lock/";
 
     private static final int LOCKS = 3;
@@ -44,7 +44,7 @@ public sealed class LockClient implements Runnable permits JavaLockClient, Elect
         this.stopped = stopped;
     }
 
-    /** What it was granted. Read once the client has ended. */
+    /** The locks that this client was granted. Read them only after it has stopped. */
     public List<Holding> holdings() {
         return holdings;
     }

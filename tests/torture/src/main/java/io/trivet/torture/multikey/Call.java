@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A call that was answered.
+ * A call that got a response.
  *
- * @param revision that a write made, or that the answer reflects
+ * @param revision the revision that a write created, or that the response reflects
  * @param start when it was first sent, by {@link System#nanoTime()}
- * @param end when it was answered; a write is repeated until then
+ * @param end when the response arrived; a write is retried until then
  */
 public record Call(int process, String node, Action action, long revision, long start, long end) {
 
-    /** What a client wanted, and what the answer said. */
+    /** What a client requested, and what the response said. */
     public sealed interface Action {
 
-        /** Whether it made a revision. */
+        /** Whether the call created a revision. */
         default boolean hasChanged() {
             return true;
         }
@@ -83,7 +83,7 @@ public record Call(int process, String node, Action action, long revision, long 
      */
     public record Listing(String prefix, ReadOptions options, int pages, List<Item> items) implements Action {
 
-        /** The records came as lines of one answer. */
+        /** The number of pages if the records came as lines of one response. */
         static final int STREAM = 0;
 
         @Override
@@ -100,10 +100,10 @@ public record Call(int process, String node, Action action, long revision, long 
     }
 
     /**
-     * A write that was answered before, sent again with the same idempotency key.
+     * A write that already has a response, sent again with the same idempotency key.
      *
-     * @param first the write and its answer
-     * @param again what the answer said now
+     * @param first the write and its first response
+     * @param again what the second response said
      */
     public record Repeat(Call first, Action again) implements Action {
 
@@ -118,7 +118,7 @@ public record Call(int process, String node, Action action, long revision, long 
         }
     }
 
-    /** Whether the answer must reflect everything that was acknowledged before the call was sent. */
+    /** Whether the response must reflect everything that was acknowledged before the call was sent. */
     boolean isLinearizable() {
         if (action instanceof Listing list) {
             return !list.options().stale() && list.options().revision() == 0;

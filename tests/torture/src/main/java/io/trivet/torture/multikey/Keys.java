@@ -3,13 +3,13 @@ package io.trivet.torture.multikey;
 /** The keys of this load. */
 public final class Keys {
 
-    /** Accounts, whose sum never changes, and the counter. */
+    /** The prefix of the accounts, whose sum never changes, and of the counter. */
     public static final String BANK = "bank/";
 
-    /** How many transactions have changed the bank. */
+    /** The key that counts the transactions that have changed the bank. */
     public static final String COUNTER = BANK + "count";
 
-    /** Appended to, and deleted from the beginning. */
+    /** The prefix of the queue. Clients append to it, and delete from its head. */
     public static final String QUEUE = "queue/";
 
     /** How many records stand between the accounts and the queue; nodes read 1,000 at a time. */

@@ -19,7 +19,7 @@ final class ListReader {
     /**
      * Lists the records of a prefix, each page through another node.
      *
-     * @return empty without an answer
+     * @return empty if there was no response
      */
     List<Item> pages(String prefix, int limit, ReadOptions options) {
         long start = System.nanoTime();

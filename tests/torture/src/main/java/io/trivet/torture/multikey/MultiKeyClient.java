@@ -22,10 +22,10 @@ import java.util.function.BooleanSupplier;
  */
 public final class MultiKeyClient implements Runnable {
 
-    /** Begin the keys that these clients alone write. */
+    /** The prefixes of the keys that only these clients write. */
     public static final List<String> PREFIXES = List.of(Keys.BANK, Keys.QUEUE);
 
-    /** Begins the keys of records that no other client uses, and in no recorded call. */
+    /** The prefix of the filler records. No other client uses them, and no recorded call writes them. */
     public static final String FILLER = "filler/";
 
     private static final Duration PAUSE = Duration.ofMillis(5);
@@ -72,7 +72,9 @@ public final class MultiKeyClient implements Runnable {
         transact(absent, balances);
     }
 
-    /** A list of everything has so many other records between the accounts and the queue that nodes read it in pages. */
+    /**
+     * Puts enough records between the accounts and the queue that a node reads a list of everything in several pages.
+     */
     private void fill() {
         List<Object> puts = new ArrayList<>();
         for (int i = 0; i < Keys.FILLERS; i++) {
@@ -82,7 +84,10 @@ public final class MultiKeyClient implements Runnable {
         session.untilAnswered(node -> node.transactAsync(body, Keys.filler(0), session.timeout()));
     }
 
-    /** Everything is drawn before the first call, so that the same seed gives the same steps whatever the answers are. */
+    /**
+     * Makes all random choices before the first call, so that the same seed gives the same steps whatever the responses
+     * are.
+     */
     private void step() {
         int kind = random.nextInt(100);
         session.use(random.nextInt(nodes), Duration.ofMillis(random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS + 1)));

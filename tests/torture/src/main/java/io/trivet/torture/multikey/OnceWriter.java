@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Sends each write until it is answered, with the same idempotency key, so that it happens once. Some are also sent
- * when there is no need: through two nodes at the same time, or again much later, when another node may lead.
+ * Retries each write until it gets a response, with the same idempotency key, so that it happens once. Some are also
+ * sent when there is no need: through two nodes at the same time, or again much later, when another node may lead.
  */
 final class OnceWriter {
 
@@ -26,7 +26,7 @@ final class OnceWriter {
         CompletableFuture<Reply> send(KvClient node, String idempotencyKey);
     }
 
-    /** A write that was answered. */
+    /** A write that has a response. */
     private record Done(String key, Write write, Function<Reply.Answered, Action> result, Call call) {}
 
     private final Session session;
@@ -43,9 +43,10 @@ final class OnceWriter {
     }
 
     /**
-     * Sends a write to one node after the other until it is answered. Another node gets every fifth one at the same time.
+     * Sends a write to one node after the other until it gets a response. Another node gets every fifth one at the same
+     * time.
      *
-     * @param result reads what was done from an answer
+     * @param result reads what was done from a response
      */
     void write(Write write, Function<Reply.Answered, Action> result) {
         String key = session.process() + "-" + writes;
@@ -81,7 +82,7 @@ final class OnceWriter {
         }
     }
 
-    /** Sends the oldest writes that it knows once more: since then the leader has changed, if it ever did. */
+    /** Sends the oldest remembered writes once more. Any leader change of the run has happened since then. */
     void repeatOldest() {
         for (int i = 0; i < Math.min(REPEATED_LAST, done.size()); i++) {
             repeat(i);

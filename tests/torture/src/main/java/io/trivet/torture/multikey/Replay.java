@@ -23,10 +23,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether the answers are possible with one correct copy of the data. Every write was repeated until it was
- * answered, so all of them are known with their revisions: they are done again in that order on a map, and each answer
- * must be what the map says at its revision. The order must also agree with real time. A write that was repeated all the
- * same must be answered as before.
+ * Checks whether the responses are possible with one correct copy of the data. Every write was retried until it got a
+ * response, so all writes and their revisions are known. They are replayed in that order on a map, and each response
+ * must match the map at its revision. The order must also agree with real time. A write that was sent again after its
+ * response must get the same response.
  */
 public final class Replay {
 
@@ -41,7 +41,7 @@ public final class Replay {
 
     private Replay() {}
 
-    /** Describes every violation, with the calls that show it. Empty when the answers are correct. */
+    /** Describes every violation, with the calls that show it. Empty when the responses are correct. */
     public static List<String> check(Collection<Call> calls) {
         Replay replay = of(calls);
         replay.checkRealTime(calls);
@@ -215,7 +215,7 @@ public final class Replay {
         return call == null ? "nobody had written it" : "last changed by {" + call + "}";
     }
 
-    /** An answer must reflect all that was answered before its call was sent. */
+    /** A response must reflect every call that completed before its own call was sent. */
     private void checkRealTime(Collection<Call> calls) {
         List<Call> ended = new ArrayList<>(calls);
         ended.sort(Comparator.comparingLong(Call::end));

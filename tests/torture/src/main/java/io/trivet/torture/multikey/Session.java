@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Which node one client uses, and what it was answered so far. */
+/** One client's current node, and the responses that it has received so far. */
 public final class Session {
 
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(20);
@@ -29,11 +29,9 @@ public final class Session {
     private long earlierRevision;
 
     /**
-     * Begins without any answer.
-     *
      * @param process the client's number, which no other client has
-     * @param calls gets those that were answered
-     * @param complaints gets the answers that no server may give
+     * @param calls receives the calls that got a response
+     * @param complaints receives the responses that no server may send
      */
     public Session(int process, List<Node> nodes, Queue<Call> calls, History complaints) {
         this.process = process;
@@ -46,7 +44,7 @@ public final class Session {
         return process;
     }
 
-    /** Chooses what the next calls use. */
+    /** Sets the node and the timeout of the next calls. */
     public void use(int number, Duration newTimeout) {
         node = number;
         timeout = newTimeout;
@@ -68,17 +66,20 @@ public final class Session {
         node = (node + 1) % nodes.size();
     }
 
-    /** The newest revision that an answer has shown. */
+    /** The newest revision that a response has shown. */
     long seenRevision() {
         return seenRevision;
     }
 
-    /** One that an answer showed before; 0 if there is none. */
+    /** A revision that an earlier response has shown; 0 if there is none. */
     long earlierRevision() {
         return earlierRevision;
     }
 
-    /** Sends a call, which must have an idempotency key, to one node after the other. */
+    /**
+     * Sends a call to one node after the other, until it gets a definite response. The call must have an idempotency
+     * key.
+     */
     public Reply untilAnswered(Function<KvClient, CompletableFuture<Reply>> call) {
         Reply reply = call.apply(node().client()).join();
         while (isWithoutAnswer(reply)) {
@@ -89,12 +90,12 @@ public final class Session {
         return reply;
     }
 
-    /** Whether to send the same call again. */
+    /** Whether the call must be retried. */
     static boolean isWithoutAnswer(Reply reply) {
         return NO_ANSWER.contains(reply.status());
     }
 
-    /** Whether a call has succeeded. That no node may refuse it is a part of the contract. */
+    /** Whether a call has succeeded. A refusal is recorded as a complaint, as no node may refuse these calls. */
     boolean isExpected(Reply.Answered answer) {
         if (!answer.ok() && !isWithoutAnswer(answer)) {
             complain("a call on several keys was refused", answer + " " + answer.text());
@@ -111,7 +112,7 @@ public final class Session {
         complaints.complain(kind, answer);
     }
 
-    /** Records an answer that has just come. */
+    /** Records a response that has just arrived. */
     public Call answered(Node by, Action action, long revision, long start) {
         Call call = new Call(process, by.name(), action, revision, start, System.nanoTime());
         calls.add(call);

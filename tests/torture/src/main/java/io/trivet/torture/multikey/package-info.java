@@ -1,4 +1,4 @@
-/** A load of transactions, lists and deletions of ranges, and the check of its answers. */
+/** A load of transactions, lists and deletions of ranges, and the check of its responses. */
 @NullMarked
 package io.trivet.torture.multikey;
 

@@ -23,7 +23,7 @@ final class OptionValues {
 
     private OptionValues() {}
 
-    /** The same option, with the check and with its default in the description. */
+    /** A copy of the option that checks its value, and has its default in the description. */
     static OptionSpec checked(OptionSpec option) {
         String description = String.join(" ", option.description());
         String initial = text(option.initialValue());

@@ -26,7 +26,10 @@ public interface Prelude {
         /** Pauses the writes, and runs a step while a compaction is the last entry of the log. */
         void afterCompaction(Runnable step);
 
-        /** Pauses the writes, so that none is lost, while {@code succession} makes a cluster with higher revisions and no past. */
+        /**
+         * Pauses the writes, so that none is lost, while {@code succession} creates a cluster with higher revisions and
+         * no history.
+         */
         void during(Runnable succession);
     }
 }

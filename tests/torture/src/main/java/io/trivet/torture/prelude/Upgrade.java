@@ -17,7 +17,7 @@ public final class Upgrade implements Prelude {
 
     private static final List<String> HOLD = List.of("--set", "raft.hold_level=true");
 
-    /** A fault may remove one of them. */
+    /** How many nodes hold the level. A fault may remove one of them. */
     private static final int HOLDERS = 2;
 
     private final ProjectRoot old;

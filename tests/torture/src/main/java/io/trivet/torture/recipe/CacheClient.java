@@ -27,10 +27,10 @@ public final class CacheClient implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration STEP = Duration.ofMillis(200);
 
-    /** A cache must catch up while so many linearizable reads succeed. It leaves a frozen node after 30 s. */
+    /** A cache must catch up within this many successful linearizable reads. It leaves a frozen node after 30 s. */
     private static final int MAX_MISSES = 25;
 
-    /** The limit after the last fault. */
+    /** The maximum number of further misses after the last fault. */
     private static final int MAX_LAST_MISSES = 6;
 
     private final JavaClient client;

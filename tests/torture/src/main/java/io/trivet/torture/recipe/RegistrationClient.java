@@ -19,13 +19,13 @@ import java.util.function.BooleanSupplier;
  * record deleted, and closes one registration while offline. A fault ends the turn.
  */
 public final class RegistrationClient implements Runnable {
-    /** Begins its keys, which all expire. */
+    /** The prefix of this client's keys, which all expire. */
     public static final String PREFIX = "registered/";
 
     private static final Duration TTL = Duration.ofSeconds(2);
     private static final Duration STEP = Duration.ofMillis(100);
 
-    /** A recovery must succeed while so many writes do. */
+    /** A recovery must succeed within this many successful writes. */
     private static final int MAX_WRITES = 200;
 
     private final JavaClient client;

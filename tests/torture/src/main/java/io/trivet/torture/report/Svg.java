@@ -3,7 +3,7 @@ package io.trivet.torture.report;
 import java.util.Locale;
 
 /**
- * A drawing. x is the number of seconds since the begin of a run, or another quantity that starts at 0; y is pixels
+ * A drawing. x is the number of seconds since the start of a run, or another quantity that starts at 0; y is pixels
  * from the top.
  */
 public final class Svg {

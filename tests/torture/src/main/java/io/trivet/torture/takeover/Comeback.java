@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The lost nodes come back after a takeover. They must end and say why, and must not change the new cluster. */
+/** The lost nodes come back after a takeover. They must exit and say why, and must not change the new cluster. */
 final class Comeback {
 
     private static final int LEFT_OUT = 7;
@@ -53,7 +53,7 @@ final class Comeback {
         return violations;
     }
 
-    /** What all nodes of the new cluster tell, once they agree. */
+    /** The state that all nodes of the new cluster report, once they agree. */
     private static String state(Sites sites) {
         return Poll.untilPresent("the nodes that are left tell the same", Sites.PATIENCE, () -> {
             List<String> told = sites.left().stream()

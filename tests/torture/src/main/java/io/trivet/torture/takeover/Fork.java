@@ -13,21 +13,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Where the history of a cluster and that of its takeover part. The new cluster must have all of the old history up to one
- * revision, and nothing behind it. So the operations that saw or made a later revision are taken out, and the rest of both
- * histories must pass {@link HistoryChecker} as one.
+ * The point where the histories of a cluster and of its takeover diverge. The new cluster must have all of the old
+ * history up to one revision, and nothing after it. So the operations that saw or created a later revision are removed,
+ * and the rest of both histories must pass {@link HistoryChecker} as one.
  *
- * @param revision the last one of the old cluster that the new one has
- * @param lost the operations that were taken out
- * @param loss how long before the cut the first of them had ended; zero if none had
+ * @param revision the old cluster's last revision that the new one has
+ * @param lost the operations that were removed
+ * @param loss how long before the cut the first of them had completed; zero if none had
  * @param violations empty if nothing is wrong
  */
 public record Fork(long revision, List<Operation> lost, Duration loss, List<String> violations) {
 
-    /** A takeover raises the revision by at least so much. */
+    /** A takeover raises the revision by at least this much. */
     static final long JUMP = 1_000_000_000;
 
-    /** Each costs a check of the whole history. More are needed only if so many writes in a row leave no record. */
+    /**
+     * The maximum number of fork revisions to try. Each costs a check of the whole history. More would be needed only
+     * if this many writes in a row left no record.
+     */
     private static final int MOST_CANDIDATES = 20;
 
     /**
@@ -37,7 +40,7 @@ public record Fork(long revision, List<Operation> lost, Duration loss, List<Stri
      * @param after those on the new one, which read every key before they write it
      * @param promised a revision that the new cluster must have
      * @param cut when the old cluster was lost, by the clock of the operations
-     * @param allowed how long before the cut an operation may have ended that is taken out
+     * @param allowed how long before the cut an operation that is removed may have completed
      */
     public static Fork find(List<Operation> before, List<Operation> after, long promised, long cut, Duration allowed) {
         List<Operation> kept = after.stream()
@@ -58,7 +61,9 @@ public record Fork(long revision, List<Operation> lost, Duration loss, List<Stri
         return lost.stream().filter(Operation::isAppliedWrite).count();
     }
 
-    /** The new cluster may also have the writes right behind its newest record, if their keys were deleted in the end. */
+    /**
+     * The new cluster may also have the writes right after its newest record, if their keys were deleted in the end.
+     */
     private static List<Long> withoutTrace(List<Operation> before, List<Operation> kept, long shown) {
         Set<String> present = kept.stream().map(Operation::key).collect(Collectors.toSet());
         return before.stream()
@@ -91,7 +96,7 @@ public record Fork(long revision, List<Operation> lost, Duration loss, List<Stri
         return new Fork(revision, lost, loss, List.copyOf(violations));
     }
 
-    /** The newest revision that an operation saw or made; 0 without an answer. */
+    /** The newest revision that an operation saw or made; 0 without a response. */
     private static long reached(Operation operation) {
         return Math.max(operation.revision(), operation.storeRevision());
     }

@@ -12,7 +12,9 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 
-/** Begins a takeover, kills the command and some of the nodes that are left at a random moment, and starts the nodes again. */
+/**
+ * Begins a takeover, kills the command and some of the surviving nodes at a random moment, and starts the nodes again.
+ */
 final class Kills {
 
     /** About as long as the nodes need from the decision until they serve. */

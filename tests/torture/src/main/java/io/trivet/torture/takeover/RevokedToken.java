@@ -9,10 +9,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A token that may operate, and is revoked just before the majority is lost. It must neither plan a takeover, nor work after one. */
+/**
+ * A token that may operate, and is revoked just before the quorum is lost. It must neither plan a takeover, nor work
+ * after one.
+ */
 record RevokedToken(String secret) {
 
-    /** Returns once the nodes that are going to be left have the revocation. Empty if the cluster asks for no tokens. */
+    /**
+     * Creates and revokes a token, and returns once the nodes that will survive have the revocation. Empty if the
+     * cluster requires no tokens.
+     */
     static Optional<RevokedToken> make(Sites sites) {
         KvClient client = sites.lost().get(0).client();
         if (client.with("unknown").call("GET", "/v1/cluster").ok()) {
@@ -39,7 +45,7 @@ record RevokedToken(String secret) {
         return Optional.of(new RevokedToken(token.path("token").asText()));
     }
 
-    /** What is wrong with the response of a node to a call with it. */
+    /** Reports a violation if the node accepts a call with this token. */
     Optional<String> check(NodeProcess node, String path) {
         return node.client().with(secret).call("GET", path).ok()
                 ? Optional.of(node + " has allowed " + path + " for a revoked token")

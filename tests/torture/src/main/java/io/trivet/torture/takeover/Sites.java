@@ -17,14 +17,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A cluster whose majority is going to be lost. Closing it kills all nodes.
+ * A cluster whose quorum is going to be lost. Closing it kills all nodes.
  *
  * @param lost the nodes that are going to be lost
- * @param left those that take over
+ * @param left the surviving nodes, which take over
  */
 public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProcess> left) implements AutoCloseable {
 
-    /** How long anything may take that must happen at last. */
+    /** The timeout for anything that must happen eventually. */
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static final Duration ROUND_TRIP = Duration.ofMillis(20);
@@ -33,7 +33,7 @@ public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProce
     /**
      * Starts three voters in network namespaces. Three observers, 20 ms away, join with {@link #complete}.
      *
-     * @param spec makes the properties of a cluster of so many nodes
+     * @param spec creates the spec for a given number of nodes
      * @throws IllegalStateException when the machine does not permit it
      */
     public static Sites two(Path parent, Function<Integer, ClusterSpec> spec) {
@@ -43,7 +43,7 @@ public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProce
         return start(parent, spec.apply(2 * SITE).withOwn(Own.NETWORK), SITE);
     }
 
-    /** Starts two voters. The third, which is going to be left, joins with {@link #complete}. */
+    /** Starts two voters. The third, which will survive, joins with {@link #complete}. */
     public static Sites one(Path parent, Function<Integer, ClusterSpec> spec) {
         return start(parent, spec.apply(SITE), SITE - 1);
     }
@@ -62,7 +62,7 @@ public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProce
         }
     }
 
-    /** Adds the nodes that are going to be left. No store has them on disk for some time. Does nothing the second time. */
+    /** Adds the nodes that will survive. No store has them on disk for some time. Does nothing the second time. */
     public void complete() {
         if (left.get(0).alive()) {
             return;

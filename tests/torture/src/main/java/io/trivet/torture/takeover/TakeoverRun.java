@@ -29,10 +29,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
-/** One run: a cluster under load gets new members and loses its majority, the rest takes over and gets load, and the lost nodes come back. */
+/**
+ * One run: a cluster under load gets new members and loses its quorum, the rest takes over and gets load, and the lost
+ * nodes come back.
+ */
 public final class TakeoverRun {
 
-    /** Of two sites, only the lost one has this key, at least in its first node. */
+    /** With two sites, only the lost site has this key, at least on its first node. */
     public static final String ONLY_OLD = "behind-the-cut";
 
     /** About a thousand writes a second, if the machine keeps up. Most of the last writes are the newest of their key. */
@@ -59,7 +62,7 @@ public final class TakeoverRun {
     private long cut;
 
     /**
-     * A run on a cluster that serves, and stays open.
+     * Creates a run on a cluster that is serving. The run does not close it.
      *
      * @param length how long the load lasts before the quorum is lost
      * @param kills how often the takeover is killed
@@ -77,7 +80,7 @@ public final class TakeoverRun {
     }
 
     /**
-     * Loses the majority under load, and waits until the rest has taken over.
+     * Loses the quorum under load, and waits until the rest has taken over.
      *
      * @param command runs the takeover at a node, and throws if it fails
      */
@@ -120,7 +123,7 @@ public final class TakeoverRun {
         }
     }
 
-    /** Puts load on the new cluster, lets the lost nodes come back, and checks all answers. Returns what is wrong. */
+    /** Puts load on the new cluster, lets the lost nodes come back, and checks all responses. Returns what is wrong. */
     public List<String> check() throws IOException {
         new RecordingClient(sites.left().get(0), after).get(ONLY_OLD, ReadOptions.LINEARIZABLE);
         Workload.readAll(sites.left().subList(0, 1), LOAD, after, Sites.PATIENCE);
@@ -148,7 +151,10 @@ public final class TakeoverRun {
         return List.copyOf(violations);
     }
 
-    /** Calls through other nodes cost so much more that two cores would not reach the rate. */
+    /**
+     * The nodes for the load, which goes mostly to the leader. Calls through other nodes cost so much more that two
+     * cores would not reach the rate.
+     */
     private List<NodeProcess> mostlyLeader() {
         List<NodeProcess> nodes = new ArrayList<>(sites.lost());
         nodes.addAll(
@@ -156,7 +162,7 @@ public final class TakeoverRun {
         return nodes;
     }
 
-    /** The lost site has the majority and goes on for a moment, so at least one acknowledged write is lost. */
+    /** The lost site has the quorum and continues for a moment, so at least one acknowledged write is lost. */
     private void cutAndKill(Links links) {
         links.cut(sites.lost(), sites.left());
         cut = System.nanoTime();
@@ -184,7 +190,7 @@ public final class TakeoverRun {
         });
     }
 
-    /** The nodes that are left must be the voters, and must have the revision that their takeover names. */
+    /** The surviving nodes must be the voters, and must have the revision that their takeover names. */
     private void checkMembers() {
         NodeProcess node = sites.left().get(0);
         ClusterView view = Poll.untilPresent(node + " answers", Sites.PATIENCE, node.client()::cluster);

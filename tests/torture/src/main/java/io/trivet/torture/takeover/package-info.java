@@ -1,4 +1,4 @@
-/** A cluster loses its majority, and the nodes that are left take over: what may be lost, and what must not. */
+/** A cluster loses its quorum, and the surviving nodes take over. Checks what may be lost, and what must not. */
 @NullMarked
 package io.trivet.torture.takeover;
 

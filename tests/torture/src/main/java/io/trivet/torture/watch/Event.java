@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a watch told of a revision.
+ * The changes of one revision, as a watch received them.
  *
- * @param time when it came, by {@link System#nanoTime()}
- * @param values of the keys that it has changed; empty for those that it has deleted
- * @param expired the keys whose time was over
+ * @param time when the event arrived, by {@link System#nanoTime()}
+ * @param values the new values of the changed keys; empty for deleted keys
+ * @param expired the keys that have expired
  */
 public record Event(String node, long revision, long time, Map<String, Optional<String>> values, Set<String> expired) {
 

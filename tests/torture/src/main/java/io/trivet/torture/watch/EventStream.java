@@ -11,13 +11,13 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The server-sent events of one answer, as they come. */
+/** The server-sent events of one response, as they arrive. */
 final class EventStream implements Closeable {
 
-    /** Under load there is always something to say, so a node that says nothing for so long hangs. */
+    /** Under load there are always events, so a node that is silent for this long is hanging. */
     private static final int SILENCE_MILLIS = 1_500;
 
-    /** An event; what it does not have is empty. */
+    /** One event. Its missing fields are empty. */
     record Message(String id, String type, String data) {}
 
     private final HttpURLConnection connection;
@@ -29,7 +29,7 @@ final class EventStream implements Closeable {
      *
      * @param token empty for none
      * @param lastId the last id that the client has; empty for none
-     * @throws IOException when there is no answer
+     * @throws IOException when there is no response
      */
     EventStream(URI uri, String token, String lastId) throws IOException {
         connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
@@ -49,7 +49,7 @@ final class EventStream implements Closeable {
         refusal = status == HttpURLConnection.HTTP_OK ? "" : status + " " + lines.readLine();
     }
 
-    /** The status and what the server says of it; empty when there is a stream. */
+    /** The status and the first line of an error response; empty if there is a stream. */
     String refusal() {
         return refusal;
     }
@@ -62,7 +62,7 @@ final class EventStream implements Closeable {
     /**
      * The next event; null at the end.
      *
-     * @throws IOException when the stream is cut off, or there is nothing for too long
+     * @throws IOException when the stream is aborted, or silent for too long
      */
     @Nullable Message next() throws IOException {
         String id = "";

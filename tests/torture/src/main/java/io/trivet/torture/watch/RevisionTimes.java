@@ -7,8 +7,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * When the store had reached each revision at the latest, by the answers that clients got. A watch may tell of a change
- * seconds later, as all watches can be on a slow node at once.
+ * When the store had reached each revision at the latest, according to the clients' responses. A watch may report a
+ * change seconds later, as all watches can be on a slow node at once.
  */
 public final class RevisionTimes {
 
@@ -23,7 +23,7 @@ public final class RevisionTimes {
         }
     }
 
-    /** The event with the time of the first answer that had its revision or a later one, if that came earlier. */
+    /** The event with the time of the first response that had its revision or a later one, if that came earlier. */
     public Event backdate(Event event) {
         Map.Entry<Long, Long> reached = times.ceilingEntry(event.revision());
         long time = reached == null ? event.time() : Math.min(event.time(), reached.getValue());

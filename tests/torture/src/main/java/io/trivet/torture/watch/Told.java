@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What one client was told from the first revision to the last.
+ * The events that one watcher received, from the first revision to the last.
  *
- * @param prefixes of the keys that it watched; all keys if there is none
- * @param events in the order in which they came
+ * @param prefixes the prefixes that it watched; empty for all keys
+ * @param events in the order of their arrival
  * @param jumps the revisions after which it continued at a restored cluster, or one that took over
  */
 public record Told(List<String> prefixes, List<Event> events, Set<Long> jumps) {
 
-    /** Of a single cluster. */
+    /** The events of a run without a restore or takeover. */
     public Told(List<String> prefixes, List<Event> events) {
         this(prefixes, events, Set.of());
     }

@@ -15,13 +15,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks what watchers were told against what was written: each revision once, in order, with what it has changed. A write
- * that was never answered may be told of too, at one revision and the same to all. Each revision of the store but the
- * first changes something, so who watches everything hears of each.
+ * Checks the watchers' events against the writes: each revision must arrive once, in order, with its changes. A write
+ * that never got a response may appear too, at one revision, which is the same for all watchers. Each revision of the
+ * store but the first changes something, so a watcher of all keys must receive each one.
  */
 public final class WatchCheck {
 
-    /** That of a store without any write. */
+    /** The revision of a store without any write. */
     private static final long FIRST = 1;
 
     private record Write(String key, Optional<String> value) {}
@@ -30,7 +30,7 @@ public final class WatchCheck {
     private final List<String> unrecorded;
     private final Set<Write> unanswered = new HashSet<>();
 
-    /** What others were told of revisions that are not in {@link #written}. */
+    /** What earlier watchers received for the revisions that are not in {@link #written}. */
     private final Map<Long, Map<String, Optional<String>>> told = new HashMap<>();
 
     private final List<String> violations = new ArrayList<>();
@@ -41,11 +41,11 @@ public final class WatchCheck {
     }
 
     /**
-     * Describes every violation. Empty when the watchers were told the truth.
+     * Describes every violation. Empty when all events are correct.
      *
      * @param operations writes of single keys
      * @param written what other revisions have changed
-     * @param unrecorded begin the keys of which more may be told
+     * @param unrecorded the prefixes of keys that can change without a recorded write
      */
     public static List<String> check(
             Collection<Told> watchers,
@@ -58,7 +58,7 @@ public final class WatchCheck {
         return check.violations;
     }
 
-    /** How much the watchers were told, in words. */
+    /** The numbers of watches, events and streams, in words. */
     public static String summary(Collection<Watcher> watchers) {
         return String.format(
                 Locale.ROOT,
@@ -121,7 +121,10 @@ public final class WatchCheck {
         }
     }
 
-    /** Whether a write that was not answered explains an event. Each has a value of its own, and happens once; deletes look alike. */
+    /**
+     * Whether a write without a response explains an event. Each put has a unique value, and happens once; deletes look
+     * alike.
+     */
     private boolean happens(Write write) {
         return write.value().isPresent() ? unanswered.remove(write) : unanswered.contains(write);
     }

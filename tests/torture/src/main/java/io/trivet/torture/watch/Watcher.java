@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * One client that watches from the first revision to the last. It stays with a node for a moment, and goes on through the
- * next one from the last id that it has; also when a node ends the stream, dies, or says nothing.
+ * One client that watches from the first revision to the last. It stays with a node briefly, and then resumes at the
+ * next node from the last id that it has. It also does so when a node closes the stream, dies, or is silent.
  */
 public final class Watcher implements Runnable {
 
@@ -44,12 +44,10 @@ public final class Watcher implements Runnable {
     private volatile long position;
 
     /**
-     * Creates a client.
-     *
-     * @param token empty where the nodes ask for none
-     * @param prefixes what it watches; everything if there is none
-     * @param complaints gets the answers that no server may give
-     * @param ended whether nothing is written any more
+     * @param token empty if the nodes require none
+     * @param prefixes the prefixes to watch; empty for all keys
+     * @param complaints receives the responses that no server may send
+     * @param ended whether all writes have stopped
      */
     public Watcher(
             List<URI> nodes,
@@ -67,22 +65,22 @@ public final class Watcher implements Runnable {
         this.node = random.nextInt(nodes.size());
     }
 
-    /** What it was told of which keys. Read once it has ended. */
+    /** The received events, with the watched prefixes. Read them only after the watcher has stopped. */
     public Told told() {
         return new Told(prefixes, events, jumps);
     }
 
-    /** What it was told, in this order. Read once it has ended. */
+    /** The received events, in order. Read them only after the watcher has stopped. */
     public List<Event> events() {
         return events;
     }
 
-    /** The revision up to which it has received everything. Any thread may ask. */
+    /** The revision up to which it has received everything. Any thread may call this. */
     public long position() {
         return position;
     }
 
-    /** How many streams it took. */
+    /** How many streams it has opened. */
     int streams() {
         return streams;
     }
@@ -100,7 +98,7 @@ public final class Watcher implements Runnable {
     /**
      * Reads from the next node.
      *
-     * @param most how many messages
+     * @param most the maximum number of messages
      * @return whether it has everything that there was when the stream began
      */
     private boolean follow(String until, int most) {
@@ -110,7 +108,8 @@ public final class Watcher implements Runnable {
         try (EventStream stream = new EventStream(uri, token, lastId)) {
             streams++;
             if (stream.refusal().startsWith("410 ") && complaints.mayBeCompacted(position)) {
-                // Only a successor's revisions lie past a watcher. It compacts no further until all have moved.
+                // Only a restore or takeover compacts past a watcher. The new cluster compacts no further until all
+                // watchers have moved.
                 jumps.add(position);
                 from = "oldest";
                 lastId = "";
@@ -127,7 +126,7 @@ public final class Watcher implements Runnable {
         }
     }
 
-    /** A revision may come in parts, of which the last one has its id; without that they do not count. */
+    /** A revision may come in parts, and only the last part has its id. Parts count only once that has arrived. */
     private void read(EventStream stream, URI uri, int most) throws IOException {
         Map<String, Optional<String>> values = new HashMap<>();
         Set<String> expired = new HashSet<>();

@@ -1,4 +1,4 @@
-/** Clients that watch all changes, and the check of what they were told. */
+/** Clients that watch all changes, and the check of what they received. */
 @NullMarked
 package io.trivet.torture.watch;
 

@@ -18,7 +18,7 @@ public final class Burst {
      * Makes calls number 0 to {@code count - 1}, at most {@code inFlight} at a time, and waits for all of them.
      *
      * @return how long it took
-     * @throws IllegalStateException when no call ends for a minute
+     * @throws IllegalStateException when no call completes for a minute
      */
     public static Duration run(int count, int inFlight, IntFunction<CompletableFuture<?>> call) {
         Semaphore permits = new Semaphore(inFlight);

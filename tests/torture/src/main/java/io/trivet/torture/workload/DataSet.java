@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * A certain amount of data: keys with values of one length that do not compress. The values are derived from key and
  * version, so a check needs no record of what was written.
  *
- * @param name the beginning of the keys
+ * @param name the keys' prefix
  * @param keys how many keys, numbered from 0
  * @param valueBytes the length of each value
  */
@@ -49,7 +49,7 @@ public record DataSet(String name, int keys, int valueBytes) {
     /**
      * Puts a version of every key, spread over the nodes.
      *
-     * @param inFlight how many puts may be in progress
+     * @param inFlight how many puts may be in flight
      * @return how long it took
      * @throws IllegalStateException when a put is not acknowledged
      */

@@ -14,7 +14,7 @@ public final class Futures {
     private Futures() {}
 
     /**
-     * Waits for clients that have been told to stop.
+     * Waits for clients that have been asked to stop.
      *
      * @throws IllegalStateException when one has failed, or does not finish
      */

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of one node that records all its calls and their answers in a {@link History}, and also reports answers
+ * A client of one node that records all its calls and their responses in a {@link History}, and also reports responses
  * there that break the contract. The values of a key must be unique. Usable by any thread.
  */
 public final class RecordingClient {
@@ -41,7 +41,7 @@ public final class RecordingClient {
         this(process, node, client, client, history);
     }
 
-    /** @param records has the calls about single records, if not the client itself */
+    /** @param records makes the calls on single records, in place of the client itself */
     public RecordingClient(int process, String node, KvClient client, RecordCalls records, History history) {
         this.process = process;
         this.node = node;
@@ -110,7 +110,7 @@ public final class RecordingClient {
         return getAsync(key, options).join();
     }
 
-    /** Checks whether a key exists, and waits for the answer. */
+    /** Checks whether a key exists, and waits for the response. */
     public Reply head(String key, ReadOptions options) {
         Operation read = askedToRead(key, options);
         return client.headAsync(key, options)
@@ -191,7 +191,7 @@ public final class RecordingClient {
         };
     }
 
-    /** Reads the value from an answer; null when the answer does not show it. */
+    /** Reads the value from a response; null if the response does not show it. */
     private interface Shown {
         @Nullable String in(Reply.Answered answer);
     }

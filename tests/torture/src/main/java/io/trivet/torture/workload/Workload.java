@@ -40,7 +40,7 @@ public final class Workload implements AutoCloseable {
         return start(cluster.nodes(), spec, history, seed, firstClient);
     }
 
-    /** The same for some nodes of a cluster. */
+    /** Starts the clients on some nodes of a cluster. */
     public static Workload start(
             List<? extends Endpoint> nodes, WorkloadSpec spec, History history, Seed seed, int firstClient) {
         Workload load = new Workload(nodes, spec, history);
@@ -73,7 +73,7 @@ public final class Workload implements AutoCloseable {
     /**
      * Reads every key through every node, so that the history contains what each of them shows.
      *
-     * @throws IllegalStateException when a node does not answer a read in time
+     * @throws IllegalStateException when a node does not serve a read in time
      */
     public void readAll(Duration limit) {
         List<Future<?>> readers = new ArrayList<>();

@@ -19,7 +19,7 @@ public record WorkloadSpec(
     public static final WorkloadSpec MIXED =
             new WorkloadSpec(8, 4, 400, Duration.ofMillis(300), Duration.ofSeconds(2), Duration.ofMillis(1));
 
-    /** The same load with another number of clients. */
+    /** A copy with another number of clients. */
     public WorkloadSpec withClients(int number) {
         return new WorkloadSpec(number, hotKeys, coldKeys, shortest, longest, thinkTime);
     }

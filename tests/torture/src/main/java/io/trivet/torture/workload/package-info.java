@@ -1,4 +1,4 @@
-/** Load whose calls and answers are recorded. */
+/** Load whose calls and responses are recorded. */
 @NullMarked
 package io.trivet.torture.workload;
 

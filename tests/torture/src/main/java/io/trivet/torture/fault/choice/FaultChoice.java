@@ -97,12 +97,12 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
         return of(chosen);
     }
 
-    /** The same without the faults whose repair is confirmed by a check, which a held level may not have. */
+    /** A copy without the faults whose repair is confirmed by a check, which a held level may not have. */
     public FaultChoice atAHeldLevel() {
         return without(fault -> fault.takesData() && !fault.equals(MemberChange.FAULT), "the level is held");
     }
 
-    /** The same for a cluster whose configuration an earlier release must accept. */
+    /** A copy without the faults whose settings an earlier release would refuse. */
     public FaultChoice afterAnUpgrade() {
         return without(EmptyDisk.FAULT::equals, "the earlier release lacks cluster.rejoin");
     }

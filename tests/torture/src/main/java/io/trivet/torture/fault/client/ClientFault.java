@@ -5,7 +5,10 @@ import io.trivet.torture.fault.FaultRunner;
 import java.io.IOException;
 import java.util.List;
 
-/** What a client may do wrong over HTTP/2 without harm to others. It sends so little that it never has to wait for the node. */
+/**
+ * Misbehaviour of an HTTP/2 client that must not harm other clients. Each sends so little that it never has to wait for
+ * the node.
+ */
 enum ClientFault {
     /** Requests whose bodies never come. The last ones announce less and less, and so take whatever memory is left. */
     UNSENT_BODIES {
@@ -19,7 +22,7 @@ enum ClientFault {
             }
         }
     },
-    /** Requests for more than the window lets through, which never opens. */
+    /** Requests whose responses exceed the flow-control window, which the client never opens. */
     UNREAD_ANSWERS {
         @Override
         void send(RawHttp2 connection) throws IOException {
@@ -39,7 +42,7 @@ enum ClientFault {
             }
         }
     },
-    /** Uploads that end with the connection. */
+    /** Uploads that are aborted by closing the connection. */
     BROKEN_UPLOADS {
         @Override
         void send(RawHttp2 connection) throws IOException {
@@ -49,7 +52,9 @@ enum ClientFault {
             connection.close();
         }
     },
-    /** Uploads that are cancelled while a part is still on its way, and cancellations of requests that were never sent. */
+    /**
+     * Uploads that are cancelled while a part is still in flight, and cancellations of requests that were never sent.
+     */
     CANCELLED_UPLOADS {
         @Override
         void send(RawHttp2 connection) throws IOException {
@@ -69,7 +74,7 @@ enum ClientFault {
     /** The longest value that a node accepts by default. */
     private static final int LARGEST = 1 << 20;
 
-    /** Must exist, with its value, before anything is sent. */
+    /** This key must exist, with {@link #LARGE_VALUE}, before anything is sent. */
     static final String LARGE_KEY = FaultRunner.KEYS + "large";
 
     static final String LARGE_VALUE = "x".repeat(LARGEST);
@@ -77,12 +82,12 @@ enum ClientFault {
     private static final String SENT = "\0".repeat(512);
     private static final int NOT_YET_OPENED = 1_000;
 
-    /** Sends all that such a client sends, or less if the node ends the connection, as it may. */
+    /** Sends all that such a client sends, or less if the node closes the connection, as it may. */
     void sendOn(RawHttp2 connection) {
         try {
             send(connection);
         } catch (IOException e) {
-            // The node does not have to put up with it.
+            // The node may close the connection of such a client.
         }
     }
 

@@ -16,8 +16,8 @@ public final class Http2Clients {
     private static final Duration RECOVERY = Duration.ofSeconds(30);
 
     /**
-     * How long a client may be without answers because of others. A node takes back the memory of bodies that never come after
-     * {@code http.request_body_timeout}, 30 s, even if no client needs it: the check has to fail before.
+     * How long other clients may keep a client from being served. A node reclaims the memory of bodies that never come
+     * after {@code http.request_body_timeout}, 30 s, even if no client needs it, so the check has to fail before that.
      */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 

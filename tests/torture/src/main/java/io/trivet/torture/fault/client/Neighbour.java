@@ -6,12 +6,12 @@ import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.fault.FaultRunner;
 import java.time.Duration;
 
-/** A client without faults, which shares its node with others. */
+/** A well-behaved client, which shares its node with others. */
 final class Neighbour {
 
     static final String KEY = FaultRunner.KEYS + "value";
 
-    /** So long that the node counts the memory for it, as an upload and as an answer. */
+    /** The value is long enough for the node to account for its memory, as an upload and as a response. */
     private static final String VALUE = "x".repeat(200_000);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);

@@ -10,8 +10,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Flips a bit in a table file of a node, and has that node lead while another one needs a snapshot. The damaged node may exit with the code
- * for failed storage, and repairs itself. No other node may exit, and in the end all replicas are equal.
+ * Flips a bit in a table file of a node, and makes that node the leader while another one needs a snapshot. The corrupt
+ * node may exit with the code for failed storage, and repairs itself. No other node may exit, and in the end all
+ * replicas are equal.
  */
 public final class DamagedLeader {
 
@@ -60,7 +61,10 @@ public final class DamagedLeader {
         Supervisor.awaitRepair(injection, List.of(damaged), false);
     }
 
-    /** In the first half of the file, where its rows are. The last snapshot has the same file, unless the store has compacted it since. */
+    /**
+     * Flips a bit in the first half of the largest table file, where its rows are. The last snapshot has the same file,
+     * unless the store has compacted it since.
+     */
     private static void flip(Injection injection, NodeProcess node) {
         DataFiles.largestTable(node.dataDir().resolve("store")).ifPresent(file -> {
             long position = (long)

@@ -12,13 +12,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What the faults share that cost a node its data. The node then repairs itself, or is replaced in the documented way. */
+/**
+ * Shared code of the faults that cost a node its data. The node then repairs itself, or is replaced in the documented
+ * way.
+ */
 final class DataFault {
 
     private static final int VOTERS = 3;
     private static final Duration COMMAND = Duration.ofMinutes(2);
 
-    /** For each of the two steps: other faults may keep the cluster from a majority for long. */
+    /** The timeout of each of the two steps. Other faults may leave the cluster without a quorum for a long time. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private static final Duration MENDING = Duration.ofSeconds(9);
@@ -45,9 +48,8 @@ final class DataFault {
     }
 
     /**
-     * Does what docs/members.md says for a node that has lost its disk: {@code bin/trivet member replace}, then
-     * start it. While the cluster has no majority because of other faults, the command is repeated, as an operator
-     * would.
+     * Does what docs/members.md says for a node that has lost its disk: {@code bin/trivet member replace}, then start
+     * it. While the cluster has no quorum because of other faults, the command is retried, as an operator would.
      */
     static void replace(Injection injection, NodeProcess node) {
         replace(injection, node, () -> {});

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Damages a node's files, and puts them back to an earlier state. Stateless. */
+/** Corrupts a node's files, or rolls them back to an earlier state. Stateless. */
 public final class DataFiles {
 
     private static final List<String> WITHOUT_DATA = List.of("LOG", "OPTIONS", "IDENTITY");
@@ -84,13 +84,13 @@ public final class DataFiles {
         }
     }
 
-    /** Puts that copy in the place of the data directory. The node must not run. */
+    /** Replaces the data directory with the copy that {@link #keepCopy} made. The node must not run. */
     public static void putBack(NodeProcess node) {
         node.destroyData();
         Unchecked.run(() -> DurableData.keepAll(Files.move(copy(node), node.dataDir())));
     }
 
-    /** Deletes what a node that does not run knows of the others' progress. A power failure may do that too. */
+    /** Deletes the other members' acknowledged positions from a stopped node. A power failure may do that too. */
     public static void loseMarks(NodeProcess node) {
         Unchecked.run(() -> Files.deleteIfExists(node.dataDir().resolve("raft/meta/marks")));
     }

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Fills the file system of one node, while it runs or before it starts. The node may end with the exit code for failed
+ * Fills the file system of one node, while it runs or before it starts. The node may exit with the code for failed
  * storage, but it must not acknowledge anything that it has not written.
  */
 public final class DiskFull {
@@ -67,7 +67,9 @@ public final class DiskFull {
         injection.restored(node);
     }
 
-    /** RocksDB keeps the error of a flush until the next write, so a node may end some time after it has room again. */
+    /**
+     * RocksDB keeps the error of a flush until the next write, so a node may exit some time after it has space again.
+     */
     private static void awaitWriteOrEnd(NodeProcess node) {
         Poll.until(
                 node + " applies a write with room again",

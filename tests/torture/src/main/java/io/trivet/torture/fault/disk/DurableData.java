@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reduces the nodes' data folders to what a power loss would leave, based on what {@code powerloss.c} has recorded.
+ * Reduces the nodes' data directories to what a power loss would leave, based on what {@code powerloss.c} has recorded.
  * This takes POSIX literally:
  *
  * <ul>
  *   <li>A file keeps the bytes that it had when its last {@code fsync} or {@code fdatasync} began; none if it never was
  *       synced.
- *   <li>A folder keeps the names that it had when its last {@code fsync} began, each for the file that it named then;
- *       none if it never was synced. The name of the data folder itself stays.
+ *   <li>A directory keeps the names that it had when its last {@code fsync} began, each for the file that it named
+ *       then; none if it never was synced. The name of the data directory itself stays.
  * </ul>
  *
  * <p>Nothing else makes anything durable: neither time, nor a sync of another file, nor {@code sync_file_range}. Not
@@ -53,7 +53,7 @@ public final class DurableData implements Preload {
     }
 
     /**
-     * Changes the data folder to what a power loss would leave.
+     * Changes the data directory to what a power loss would leave.
      *
      * @throws IllegalStateException when a file has shrunk since its last sync, which is not covered
      */
@@ -72,7 +72,7 @@ public final class DurableData implements Preload {
         }
     }
 
-    /** Has all that is in the data folder now count as durable, as after a power loss. */
+    /** Treats everything that is now in the data directory as durable, as after a power loss. */
     public static void keepAll(Path dataDir) throws IOException {
         LocalCluster.deleteTree(notes(dataDir.toAbsolutePath().normalize()));
     }
@@ -81,7 +81,7 @@ public final class DurableData implements Preload {
         return data.resolveSibling(data.getFileName() + ".durable");
     }
 
-    /** The library's name for a file or folder: the inode, and the time of birth in seconds. */
+    /** The library's name for a file or directory: the inode, and the time of birth in seconds. */
     private static String key(Path path) {
         return Tool.system("stat", "--format=%i-%.9W", path.toString()).trim();
     }
@@ -107,7 +107,7 @@ public final class DurableData implements Preload {
         private void restoreFile(String key, Path target) throws IOException {
             Path kept = folder.resolve("files").resolve(key);
             if (!Files.exists(kept)) {
-                return; // deleted while the folder was synced
+                return; // deleted while the directory was synced
             }
             Files.createLink(target, kept);
             Path note = folder.resolve("sizes").resolve(key);

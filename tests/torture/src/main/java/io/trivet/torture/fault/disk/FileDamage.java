@@ -12,10 +12,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Damages a random file of a node, which runs or is stopped. The node must serve nothing wrong, and repair itself without an operator. */
+/**
+ * Corrupts a random file of a node, which runs or is stopped. The node must serve nothing wrong, and repair itself
+ * without an operator.
+ */
 public final class FileDamage {
 
-    /** Nodes have snapshots that can be damaged, and may repair themselves often. */
+    /** Nodes have snapshots that can be corrupted, and may repair themselves often. */
     static final Needs NEEDS = Needs.settings(spec -> Supervisor.prepare(SnapshotInstall.prepare(spec)));
 
     /** The large parts are listed twice, so that they are hit more often. */
@@ -56,10 +59,11 @@ public final class FileDamage {
     }
 
     /**
-     * Harms a file of a part of the data directory; if that is empty, as before the first snapshot, one of the store.
+     * Corrupts a file in one part of the data directory. If that part is empty, as before the first snapshot, it
+     * corrupts a file of the store.
      *
-     * @param from where in the file at the earliest, as a share of what it has before the zeros at its end
-     * @param to where at the latest
+     * @param from the earliest position in the file, as a fraction of its length without trailing zeros
+     * @param to the latest position, as such a fraction
      */
     static void damage(Injection injection, NodeProcess node, String part, Harm harm, double from, double to) {
         injection.damages(node);

@@ -13,8 +13,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Has one of three voters forget writes that only one other has, and takes that other one away. The node knows that it has forgotten, or was
- * told so. It must not form a quorum with the third, and must repair itself when all are back.
+ * Makes one of three voters lose writes that only one other voter has, and kills that other voter. The node detects its
+ * lost writes, or is notified of them. It must not form a quorum with the third voter, and must repair itself when all
+ * are back.
  */
 public final class Forgetting {
     private static final String LOST_LOG = "lost log";
@@ -22,7 +23,7 @@ public final class Forgetting {
     private static final String KEY = FaultRunner.KEYS + "forgetting";
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    /** For two starts, a repair and an election. */
+    /** The timeout for two starts, a repair and an election. */
     private static final Duration DECISION = Duration.ofMinutes(2);
 
     private static final Duration WRITING = Duration.ofSeconds(1);

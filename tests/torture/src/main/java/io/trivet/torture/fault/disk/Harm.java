@@ -14,7 +14,7 @@ enum Harm {
     BIT,
     /** A sector reads as zeros. */
     SECTOR,
-    /** The file ends early. */
+    /** The file is truncated. */
     CUT,
     LOST;
 

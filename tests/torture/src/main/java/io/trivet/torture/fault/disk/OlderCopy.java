@@ -17,9 +17,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Puts one of three voters back to an earlier copy of its data directory, as a restored virtual machine has it. It has acknowledged a write
- * in between, which only one other node has. That node must exit when it meets the cluster that has lost the write, and is replaced. While
- * that write is made, the two nodes listen at ports that no client knows, so no recorded write is lost.
+ * Rolls one of three voters back to an earlier copy of its data directory, as restoring a virtual machine would. It has
+ * acknowledged a write in between, which only one other node has. That node must exit when it meets the cluster that
+ * has lost the write, and is replaced. While that write is made, the two nodes listen at ports that no client knows, so
+ * no recorded write is lost.
  */
 public final class OlderCopy {
 

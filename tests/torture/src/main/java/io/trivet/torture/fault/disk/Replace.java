@@ -8,7 +8,7 @@ import io.trivet.torture.fault.Variant;
 import java.time.Duration;
 import java.util.List;
 
-/** Kills a node with SIGKILL and deletes its data folder. Its successor may stand still while it loads its data. */
+/** Kills a node with SIGKILL and deletes its data directory. Its successor may be paused while it loads its data. */
 public final class Replace {
 
     private static final String PAUSES = "with pauses";

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Does for damaged nodes what systemd does, and no more: it starts them again when they exit with the code for failed storage. It also kills
- * them now and then while they repair themselves. Used by one thread.
+ * Does for corrupt nodes what systemd does, and no more: it starts them again when they exit with the code for failed
+ * storage. It also kills them now and then while they repair themselves. Used by one thread.
  */
 final class Supervisor {
     static final int STORAGE_FAILED = 6;
@@ -21,7 +21,7 @@ final class Supervisor {
     private static final int MOST_KILLS = 2;
     private static final int LONGEST_LIFE_MILLIS = 400;
 
-    /** Other faults may keep the cluster from a quorum for long. */
+    /** The timeout of a repair. Other faults may leave the cluster without a quorum for a long time. */
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final Injection injection;
@@ -35,7 +35,7 @@ final class Supervisor {
         this.kills = injection.random().nextInt(MOST_KILLS + 1);
     }
 
-    /** Nodes are damaged far more often than a disk that is worth keeping. */
+    /** Raises the limit of repairs: these nodes are corrupted far more often than a disk that is worth keeping. */
     static ClusterSpec prepare(ClusterSpec spec) {
         return spec.with("storage.max_repairs_per_day", "1000");
     }

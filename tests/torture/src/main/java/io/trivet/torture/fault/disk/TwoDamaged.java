@@ -28,7 +28,10 @@ public final class TwoDamaged {
 
     private TwoDamaged() {}
 
-    /** Two nodes that may both have lost their last entry cannot know what they have acknowledged, so one end is spared. */
+    /**
+     * Two nodes that may both have lost their last entry cannot know what they have acknowledged, so the end of one log
+     * is spared.
+     */
     private static void strike(Injection injection) {
         List<NodeProcess> voters = DataFault.takeThreeVoters(injection);
         injection.riskData(voters.get(0));

@@ -21,12 +21,12 @@ public final class LinkFault {
     private static final int LONGEST_CUT_MILLIS = 1500;
     private static final int LONGEST_JOIN_MILLIS = 700;
 
-    /** The least is 2 Mbit/s. */
+    /** The lowest rate, 2 Mbit/s. */
     private static final int LEAST_KILOBYTES = 250;
 
     private static final int MOST_KILOBYTES = 1_000;
 
-    /** Cuts one node off from all others. */
+    /** Isolates one node from all others. */
     public static final Fault PARTITION = steady("partition", Variant.anyNode(500, 6000), LinkFault::isolate);
 
     /** One node receives nothing from the others, or they receive nothing from it. */
@@ -42,14 +42,14 @@ public final class LinkFault {
     /** Divides the nodes into two halves with one node in common. */
     public static final Fault BRIDGE = steady("bridge", Variant.anyNode(1000, 5000), LinkFault::bridge);
 
-    /** Cuts one node off and connects it again, over and over. */
+    /** Repeatedly isolates one node and reconnects it. */
     public static final Fault FLAP =
             Fault.of("flap", LinkFault::flap, Variant.anyNode(2000, 6000)).needing(Needs.own(Own.NETWORK));
 
     /** Drops packets from and to one node at random. */
     public static final Fault LOSS = steady("loss", Variant.anyNode(1000, 4000), LinkFault::dropSome);
 
-    /** Connects one node to the others by slow lines. */
+    /** Connects one node to the others by slow links. */
     public static final Fault SLOW_LINK = steady("slow-link", Variant.anyNode(2000, 8000), LinkFault::slow);
 
     private LinkFault() {}

@@ -22,7 +22,7 @@ enum LastEntry {
     RANGE_DELETE,
     /** A write whose condition fails. */
     MISMATCH,
-    /** One with an idempotency key. */
+    /** A transaction with an idempotency key. */
     TRANSACTION,
     EXPIRY,
     LEASE,
@@ -37,7 +37,7 @@ enum LastEntry {
     private static final int LONGEST = 200_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** Outlasts most restarts. */
+    /** This TTL outlasts most restarts. */
     private static final Map<String, String> LEASE_TTL = Map.of("ttl", "5s");
 
     /** Writes a record, and then this entry. */
@@ -101,7 +101,7 @@ enum LastEntry {
         return operator.call(toString(), request);
     }
 
-    /** A repeated request is refused if the first has succeeded. */
+    /** A refusal counts too, because a retry is refused if the first request has succeeded. */
     private static boolean isDecided(Reply.Answered reply) {
         return reply.status() < 500;
     }

@@ -19,10 +19,9 @@ import java.util.stream.Stream;
  */
 public final class Quiet {
 
-    /** Its name. */
     public static final String NAME = "quiet";
 
-    /** The form that begins with etcd's compaction. */
+    /** The variant that begins with etcd's compaction. */
     public static final Variant AFTER_COMPACTION = variant(LastEntry.COMPACTION);
 
     public static final Fault FAULT = Fault.of(

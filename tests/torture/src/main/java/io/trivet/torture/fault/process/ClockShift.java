@@ -25,14 +25,14 @@ public final class ClockShift {
 
     public static final Fault MINUTES = of("clock", Duration.ofMinutes(1), 10);
 
-    /** Longer than the outcome of a write with an {@code Idempotency-Key} is kept. */
+    /** Shifts the clock by more than the retention of an {@code Idempotency-Key}'s result. */
     public static final Fault DAYS = of("clock-days", Duration.ofDays(1), 30);
 
     private ClockShift() {}
 
     /**
-     * @param unit the least by which the clock is wrong
-     * @param most by how many units at most
+     * @param unit the minimum offset of the clock
+     * @param most the maximum offset, in units
      */
     private static Fault of(String name, Duration unit, int most) {
         List<Variant> variants = List.of(
@@ -69,7 +69,7 @@ public final class ClockShift {
         }
     }
 
-    /** Whether the node leads; if it does not yet, the leader is asked to let it. */
+    /** Whether the node is the leader. If it is not yet, this requests a transfer to it. */
     private static boolean leads(Injection injection, NodeProcess node) {
         Optional<NodeProcess> leader = injection.cluster().leader();
         if (leader.filter(other -> other != node).isPresent() && node.client().ready()) {

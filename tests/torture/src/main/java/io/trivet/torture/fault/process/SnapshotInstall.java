@@ -27,7 +27,7 @@ public final class SnapshotInstall {
 
     private SnapshotInstall() {}
 
-    /** Has the nodes take snapshots often. */
+    /** Makes the nodes take snapshots often. */
     public static ClusterSpec prepare(ClusterSpec spec) {
         return spec.with("raft.snapshot_log_entries", ENTRIES);
     }

@@ -15,7 +15,10 @@ import java.util.function.Function;
 /** The faults that turn a {@link Switch} of some nodes on for a while. A variant's detail is the switch's mode. */
 public final class SwitchFault {
 
-    /** Lets the disk of one node hang: whatever it syncs waits, or is slow. It answers its peers and clients as before. */
+    /**
+     * Makes the disk of one node hang: its syncs block, or are slow. The node responds to its peers and clients as
+     * before.
+     */
     public static final Fault DISK_HANG = Fault.of(
                     "disk-hang",
                     injection -> strike(injection, NodeProcess::hangingDisk),
@@ -27,8 +30,8 @@ public final class SwitchFault {
             .needing(Needs.own(Own.SYNCS));
 
     /**
-     * Holds back threads of one node, or of all, right after they have woken another thread or sent something. So what is nearly always
-     * done first comes second for once.
+     * Stalls threads of one node, or of all, right after they have woken another thread or sent something. So the
+     * thread that nearly always wins a race loses it for once.
      */
     public static final Fault HANDOVER = Fault.of(
                     "handover",
