@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The simulation notices services that are wrong. */
 @Tag("release:torture")
+@Tag("once")
 class SabotageIT {
     private static final int VIOLATION = 1;
     private static final int FAILING_RUNS = 5;
