@@ -39,8 +39,8 @@ public final class SegmentedLog implements RecordSource, Closeable {
     static final int DISCARDED = -1;
 
     private final Path folder;
-    /** Most appends fit into this buffer, and then allocate nothing. */
-    private final ByteBuffer appendBuffer = ByteBuffer.allocate(512 << 10);
+    /** All appends pass through this buffer. It is direct, or the JDK would copy each write once more. */
+    private final ByteBuffer appendBuffer = ByteBuffer.allocateDirect(512 << 10);
 
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final List<Segment> segments = new ArrayList<>();
