@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -131,6 +132,20 @@ class AuditTest {
         assertEquals("audit", lines.get(0).path("key").textValue());
         assertEquals("/v3/kv/put", lines.get(0).path("path").textValue());
         assertEquals("txn", lines.get(1).path("key").textValue());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET /v1/snapshot", "POST /v3/maintenance/snapshot", "POST /v3beta/maintenance/snapshot"})
+    void when_aBackupIsTakenThroughEitherApi_then_itHasLine(String call) throws Exception {
+        String method = call.split(" ")[0];
+        int before = lines().size();
+
+        HttpResponse<String> backup = node.send(method, call.split(" ")[1], method.equals("GET") ? null : "{}");
+
+        assertEquals(200, backup.statusCode());
+        List<JsonNode> lines = linesFrom(before);
+        assertEquals(1, lines.size(), lines::toString);
+        assertTrue(lines.get(0).path("path").textValue().endsWith("/snapshot"));
     }
 
     @Test

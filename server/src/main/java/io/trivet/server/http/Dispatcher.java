@@ -195,7 +195,7 @@ final class Dispatcher implements HttpHandler {
             countForRate(exchange, path, false);
             route = route(exchange, method, path);
             if (audit != null) {
-                audit.admit(exchange, path, route.write());
+                audit.admit(exchange, path, route.write(), route.rule() == Rule.BACKUP);
             }
         } catch (ProblemException problem) {
             count(exchange, NO_ROUTE, method, begun);

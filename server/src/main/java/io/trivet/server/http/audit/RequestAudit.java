@@ -32,9 +32,9 @@ import org.xnio.IoUtils;
 public final class RequestAudit {
     private static final Set<String> READ_METHODS = Set.of("GET", "HEAD", "OPTIONS");
     private static final Set<Integer> REFUSALS = Set.of(401, 403, 429);
-    private static final String BACKUP = "/v1/snapshot";
 
     private static final AttachmentKey<Boolean> IS_READ = AttachmentKey.create(Boolean.class);
+    private static final AttachmentKey<Boolean> IS_BACKUP = AttachmentKey.create(Boolean.class);
 
     private final AuditLog log;
     private final Predicate<String> isOfData;
@@ -51,22 +51,25 @@ public final class RequestAudit {
      * Must be called once the route of a request is known.
      *
      * @param mayWrite whether it may change something
+     * @param isForBackups whether it needs the permission for backups
      * @throws ProblemException 503 when the request could not be recorded now, and has to be
      */
-    public void admit(HttpServerExchange exchange, String path, boolean mayWrite) {
+    public void admit(HttpServerExchange exchange, String path, boolean mayWrite, boolean isForBackups) {
         String method = exchange.getRequestMethod().toString();
         // In etcd's API a POST may be a read, and the GET of a WebSocket a write.
         boolean isRead = EtcdApi.has(path) ? !mayWrite : READ_METHODS.contains(method);
         exchange.putAttachment(IS_READ, isRead);
-        if (log.isRefusing() && isRecorded(method, isRead, path, 200)) {
+        exchange.putAttachment(IS_BACKUP, isForBackups && !Polls.has(method, path));
+        if (log.isRefusing() && isRecorded(exchange, isRead, path, 200)) {
             throw ErrorAnswers.auditUnavailable();
         }
     }
 
-    private boolean isRecorded(String method, boolean isRead, String path, int status) {
+    private boolean isRecorded(HttpServerExchange exchange, boolean isRead, String path, int status) {
+        String method = exchange.getRequestMethod().toString();
         return !isRead
                 || REFUSALS.contains(status)
-                || path.equals(BACKUP)
+                || Boolean.TRUE.equals(exchange.getAttachment(IS_BACKUP))
                 || (Polls.has(method, path) && status < 400)
                 || (log.hasReads() && isOfData.test(path) && !method.equals("OPTIONS"));
     }
@@ -90,7 +93,7 @@ public final class RequestAudit {
         String method = exchange.getRequestMethod().toString();
         boolean isRead = Objects.requireNonNullElse(exchange.getAttachment(IS_READ), READ_METHODS.contains(method));
         boolean isPoll = Polls.has(method, path) && status < 400;
-        if (!isRecorded(method, isRead, path, status) || (isPoll && polls.hasRecentLine(caller, path))) {
+        if (!isRecorded(exchange, isRead, path, status) || (isPoll && polls.hasRecentLine(caller, path))) {
             send.accept(response);
             return;
         }
@@ -106,7 +109,7 @@ public final class RequestAudit {
             if (failure == null) {
                 send.accept(response);
             } else {
-                withhold(exchange, response, !READ_METHODS.contains(method), errors, send);
+                withhold(exchange, response, !isRead, errors, send);
             }
         }));
     }
