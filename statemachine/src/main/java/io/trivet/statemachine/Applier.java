@@ -161,7 +161,7 @@ final class Applier {
         }
         pending.begin(proposal, entry.term());
         if (writes.get(0).command() instanceof Command.Compact compact
-                && (pending.level() < Level.EIGHTH_RELEASE || pending.useToken(writes.get(0)))) {
+                && (pending.level() < Level.COMPACTION_TOKEN || pending.useToken(writes.get(0)))) {
             return List.of(compact(entry, compact, pending));
         } else if (writes.get(0).command() instanceof Command.TakeOver takeOver) {
             return List.of(takeOver(entry, takeOver, pending));
@@ -369,7 +369,7 @@ final class Applier {
         long revision = pending.state().revision();
         long target = Math.min(compact.revision(), revision);
         pending.advance(entry.index(), entry.term());
-        if (!compact.isAutomatic() && pending.level() >= Level.NINTH_RELEASE && target > published.clientCompacted()) {
+        if (!compact.isAutomatic() && pending.level() >= Level.AUTOMATIC_COMPACTION && target > published.clientCompacted()) {
             Meta.putClientCompacted(pending.batch(), target);
             published.publishClientCompacted(target);
         }
@@ -391,8 +391,8 @@ final class Applier {
 
     /** Applies a takeover. All earlier entries are already written. It is one batch, so it is atomic across a crash. */
     private Outcome takeOver(Entry entry, Command.TakeOver takeOver, ApplyBatch pending) {
-        if (pending.level() < Level.FIFTH_RELEASE) {
-            pending.raiseLevel(Level.FIFTH_RELEASE);
+        if (pending.level() < Level.TAKEOVER) {
+            pending.raiseLevel(Level.TAKEOVER);
         }
         pending.rebase(takeOver.bump());
         Membership next = takeOver.membership();

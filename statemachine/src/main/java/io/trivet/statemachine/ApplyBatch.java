@@ -123,7 +123,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     /** Begins an entry. Its writes get their timestamp from the clock of the leader that proposed it. */
     void begin(Proposal proposal, long term) {
         long clock = proposal.wallMillis();
-        now = level >= Level.THIRD_RELEASE ? clock : Math.max(state.wallMillis(), clock);
+        now = level >= Level.CLUSTER_TIME ? clock : Math.max(state.wallMillis(), clock);
         if (proposal.clusterMillis() > 0) {
             leases.begin(batch, proposal.clusterMillis(), term, level);
         }
@@ -308,7 +308,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
                         : following(Version.of(previous), revision, contentType, value),
                 lifetime,
                 replaced != null && RecordCodec.expires(replaced) ? RecordCodec.decodeWithoutValue(replaced) : null);
-        boolean isApart = level >= Level.SIXTH_RELEASE && value.length >= LongValues.MIN_BYTES;
+        boolean isApart = level >= Level.LONG_VALUES && value.length >= LongValues.MIN_BYTES;
         draft.row = isApart ? RecordCodec.encodeWithValueApart(record) : RecordCodec.encode(record);
         draft.valueApart = isApart ? value : null;
     }
@@ -320,7 +320,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         byte[] row = draft.row != null && ordinal > 0 ? RecordCodec.withOrdinal(draft.row, ordinal) : draft.row;
         if (row != null && draft.valueApart != null) {
             values.put(batch, row, draft.valueApart);
-        } else if (row != null && level >= Level.SIXTH_RELEASE) {
+        } else if (row != null && level >= Level.LONG_VALUES) {
             row = values.put(batch, row);
         }
         changes.add(new KeyChange(revision, ordinal, change, row));
@@ -334,7 +334,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
             batch.put(Family.LATEST, key, row);
         }
         leases.replaced(batch, key, previous, row);
-        if (level >= Level.SIXTH_RELEASE) {
+        if (level >= Level.LOCK_INDEX) {
             LockIndex.replaced(batch, key, previous, row);
         }
         changed.put(ByteBuffer.wrap(key), new Row(key, row));
@@ -364,9 +364,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return record;
     }
 
-    /** Indexes more of the locks from before {@link Level#SIXTH_RELEASE}. Requires {@link #isWritten}. */
+    /** Indexes more of the locks from before {@link Level#LOCK_INDEX}. Requires {@link #isWritten}. */
     void indexOlderLocks() {
-        if (level >= Level.SIXTH_RELEASE) {
+        if (level >= Level.LOCK_INDEX) {
             LockIndex.addOlder(database, batch);
         }
     }
@@ -409,13 +409,13 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     /** Deletes some expired idempotency results. At earlier levels only keyed writes do that. */
     void expireOutcomes() {
-        if (level >= Level.NINTH_RELEASE) {
+        if (level >= Level.OUTCOME_EXPIRY) {
             outcomes.expire(batch, ageClock());
         }
     }
 
     private long ageClock() {
-        return level >= Level.THIRD_RELEASE ? leases.time().millis() : now;
+        return level >= Level.CLUSTER_TIME ? leases.time().millis() : now;
     }
 
     Membership membership() {
@@ -433,16 +433,16 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     /**
-     * Raises the cluster's level. From {@link Level#THIRD_RELEASE} on there is no revision 0: an empty store moves to
+     * Raises the cluster's level. From {@link Level#FIRST_REVISION} on there is no revision 0: an empty store moves to
      * revision 1, which has no change.
      */
     void raiseLevel(int raised) {
-        if (level < Level.THIRD_RELEASE && raised >= Level.THIRD_RELEASE) {
+        if (level < Level.CLUSTER_TIME && raised >= Level.CLUSTER_TIME) {
             outcomes.followClusterTime(batch, leases.time().millis());
         }
         level = raised;
         Meta.putLevel(batch, raised);
-        if (raised >= Level.THIRD_RELEASE && state.revision() == 0) {
+        if (raised >= Level.FIRST_REVISION && state.revision() == 0) {
             nextRevision(0);
         }
     }

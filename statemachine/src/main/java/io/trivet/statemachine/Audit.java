@@ -73,7 +73,7 @@ final class Audit {
         this.progress = progress;
         this.view = view;
         this.state = Meta.state(view);
-        this.mayBeginEmpty = Meta.level(view) >= Level.THIRD_RELEASE;
+        this.mayBeginEmpty = Meta.level(view) >= Level.FIRST_REVISION;
     }
 
     /** @throws StoreException naming the first inconsistency */

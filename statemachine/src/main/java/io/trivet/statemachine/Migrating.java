@@ -42,7 +42,7 @@ final class Migrating {
     /** How many records, or leases, one step of an abort deletes. */
     private static final int ABORTED_AT_ONCE = 5_000;
 
-    /** From {@link Level#NINTH_RELEASE} on, a step of an abort also stops after this many bytes of keys. */
+    /** From {@link Level#ABORT_BYTE_LIMIT} on, a step of an abort also stops after this many bytes of keys. */
     private static final int ABORTED_KEY_BYTES = 8 << 20;
 
     private final Database database;
@@ -271,12 +271,12 @@ final class Migrating {
         Meta.forgetHistory(database, batch, pending.state());
         // Each step takes a revision, because a client may have read what the previous step left.
         boolean takesRevision =
-                pending.level() >= Level.EIGHTH_RELEASE && pending.state().keys() > 0;
+                pending.level() >= Level.ABORT_REVISION && pending.state().keys() > 0;
         moveTo(Migration.ABORTED, new Position(pending.state().revision() + (takesRevision ? 1 : 0), FIRST_KEY));
         try (View view = database.view();
                 Cursor rows = view.rows(Family.LATEST)) {
             if (rows.hasRow()) {
-                long bytes = pending.level() >= Level.NINTH_RELEASE ? ABORTED_KEY_BYTES : Long.MAX_VALUE;
+                long bytes = pending.level() >= Level.ABORT_BYTE_LIMIT ? ABORTED_KEY_BYTES : Long.MAX_VALUE;
                 for (int left = ABORTED_AT_ONCE; left > 0 && bytes > 0 && rows.hasRow(); left--) {
                     bytes -= rows.key().length;
                     pending.load(rows.key(), null);

@@ -155,7 +155,7 @@ final class PublishedState {
 
     /** See {@link Store#clientCompacted}. */
     long clientCompacted() {
-        return level >= Level.NINTH_RELEASE ? clientCompacted : Math.max(0, firstChange() - 1);
+        return level >= Level.AUTOMATIC_COMPACTION ? clientCompacted : Math.max(0, firstChange() - 1);
     }
 
     void publishClientCompacted(long revision) {

@@ -149,10 +149,10 @@ final class TransactionRun {
 
     /**
      * The changes in the order in which watches report them. Each key is placed by its last change, so a record that is
-     * written last is reported last. Before {@link Level#FOURTH_RELEASE} they are in key order.
+     * written last is reported last. Before {@link Level#ORDERED_CHANGES} they are in key order.
      */
     private Collection<KeyDraft> inOrder() {
-        if (Objects.requireNonNull(batch).level() < Level.FOURTH_RELEASE) {
+        if (Objects.requireNonNull(batch).level() < Level.ORDERED_CHANGES) {
             return changed.values();
         }
         List<KeyDraft> ordered = new ArrayList<>(changed.values());

@@ -37,7 +37,7 @@ class CheckTest {
 
     private static List<Entry> entries() {
         return List.of(
-                entry(1, new Command.RaiseLevel(Level.SIXTH_RELEASE)),
+                entry(1, new Command.RaiseLevel(Level.REPLICA_CHECKS)),
                 entry(2, put("short", "one")),
                 entry(3, put("long", "x".repeat(5_000))),
                 entry(4, put("short", "two")),

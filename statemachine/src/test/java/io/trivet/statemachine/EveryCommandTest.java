@@ -113,7 +113,7 @@ class EveryCommandTest {
         }
 
         private void apply(Entry entry, List<Write> writes) {
-            boolean keepsClock = alone.level() >= Level.THIRD_RELEASE;
+            boolean keepsClock = alone.level() >= Level.CLUSTER_TIME;
             List<Outcome> outcomes = alone.apply(List.of(entry)).get(0);
             // An archive links a backup to the log by these.
             assertEquals(List.of(entry.index(), entry.term()), List.of(alone.appliedIndex(), alone.appliedTerm()));

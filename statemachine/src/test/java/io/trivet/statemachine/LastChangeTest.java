@@ -137,7 +137,7 @@ class LastChangeTest {
         try {
             for (Entry entry : TestLog.of(seed, 700).entries) {
                 apply(entry);
-                if (model.level >= Level.NINTH_RELEASE) {
+                if (model.level >= Level.AUTOMATIC_COMPACTION) {
                     byte[] key = TestLog.KEYS.get(random.nextInt(TestLog.KEYS.size()));
                     byte[] other = TestLog.KEYS.get(random.nextInt(TestLog.KEYS.size()));
                     boolean isExact = key.length + other.length < 100; // the summary shortens long keys

@@ -73,7 +73,7 @@ class LeaderClockTest {
 
     @Test
     void when_itIsADayAhead_then_aRepeatedOrderIsBookedOnce() {
-        apply(NOW, SECOND, new Command.RaiseLevel(Level.THIRD_RELEASE));
+        apply(NOW, SECOND, new Command.RaiseLevel(Level.CLUSTER_TIME));
         apply(NOW, 2 * SECOND, ORDER);
         apply(NOW + DAY + SECOND, 3 * SECOND, put("k", "v"));
         apply(NOW + DAY + SECOND, 3 * SECOND, ORDER);
@@ -97,7 +97,7 @@ class LeaderClockTest {
 
     @Test
     void when_itIsRightAgain_then_recordsHaveTheRightTime() {
-        apply(NOW, SECOND, new Command.RaiseLevel(Level.THIRD_RELEASE));
+        apply(NOW, SECOND, new Command.RaiseLevel(Level.CLUSTER_TIME));
         apply(NOW + DAY, SECOND, put("k", "early"));
         assertEquals(NOW + DAY, record("k").modifiedMillis());
         apply(NOW + SECOND, SECOND, put("k", "right"));
@@ -110,7 +110,7 @@ class LeaderClockTest {
         apply(NOW, 0, new Command.RaiseLevel(Level.TOKENS));
         apply(NOW, 0, ORDER);
         apply(NOW + DAY + SECOND, 0, put("k", "v"));
-        apply(NOW, 5 * DAY, new Command.RaiseLevel(Level.THIRD_RELEASE));
+        apply(NOW, 5 * DAY, new Command.RaiseLevel(Level.CLUSTER_TIME));
         store.close();
         open();
         apply(NOW, 6 * DAY, ORDER);

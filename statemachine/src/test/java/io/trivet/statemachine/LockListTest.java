@@ -49,7 +49,7 @@ class LockListTest {
     @BeforeEach
     void open(@TempDir Path folder) {
         store = Store.open(folder.resolve("store"), "test", Rows.SMALL);
-        apply(new Command.RaiseLevel(Level.FIFTH_RELEASE));
+        apply(new Command.RaiseLevel(Level.LOCK_INDEX - 1));
         if (isIndexed) {
             apply(new Command.RaiseLevel(Level.NEWEST));
             apply(NOTHING_IS_OVER);

@@ -85,7 +85,7 @@ class LongValuesTest {
 
     @Test
     void when_theLevelIsOlder_then_valuesStayInTheirRows() {
-        apply(new Command.RaiseLevel(Level.FIFTH_RELEASE));
+        apply(new Command.RaiseLevel(Level.LONG_VALUES - 1));
         apply(put("old", LONG));
         assertEquals(Map.of(), rows().get(Family.VALUES));
         apply(new Command.RaiseLevel(Level.NEWEST));

@@ -104,7 +104,7 @@ final class MixedLog {
     }
 
     private Command draw() {
-        boolean mayMigrate = store.migration() != null || (store.keys() == 0 && store.level() >= Level.SIXTH_RELEASE);
+        boolean mayMigrate = store.migration() != null || (store.keys() == 0 && store.level() >= Level.MIGRATION);
         return mayMigrate && random.nextInt(4) > 0 ? migration.next(store) : deal();
     }
 
@@ -154,7 +154,7 @@ final class MixedLog {
     }
 
     private Command compact() {
-        boolean isAutomatic = store.level() >= Level.NINTH_RELEASE && random.nextBoolean();
+        boolean isAutomatic = store.level() >= Level.AUTOMATIC_COMPACTION && random.nextBoolean();
         return new Command.Compact(Math.max(0, store.revision() + 1 - random.nextInt(4)), isAutomatic);
     }
 

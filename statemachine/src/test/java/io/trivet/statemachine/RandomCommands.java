@@ -45,7 +45,7 @@ final class RandomCommands {
 
     void beginEntry(long entryIndex, long wallMillis) {
         index = entryIndex;
-        storeClock = level < Level.THIRD_RELEASE ? Math.max(storeClock, wallMillis) : wallMillis;
+        storeClock = level < Level.CLUSTER_TIME ? Math.max(storeClock, wallMillis) : wallMillis;
     }
 
     /** Replaces its guesses by what a store has. */
@@ -82,7 +82,7 @@ final class RandomCommands {
         if (random.nextInt(4) == 0) {
             return new Command.DeleteToken(token);
         }
-        Access access = level >= Level.EIGHTH_RELEASE && random.nextBoolean() ? Access.BACKUP : Access.READ;
+        Access access = level >= Level.BACKUP_PERMISSION && random.nextBoolean() ? Access.BACKUP : Access.READ;
         List<Permission> allow = List.of(new Permission(access, random.nextBoolean(), randomKey()));
         tokens.put(token, index);
         return random.nextInt(3) == 0
@@ -95,7 +95,7 @@ final class RandomCommands {
         byte[] key = KEYS.get(random.nextInt(KEYS.size()));
         int kind = random.nextInt(100);
         if (kind < 3) {
-            boolean isAutomatic = level >= Level.NINTH_RELEASE && random.nextInt(5) > 0;
+            boolean isAutomatic = level >= Level.AUTOMATIC_COMPACTION && random.nextInt(5) > 0;
             return new Command.Compact(random.nextLong(revisions + 5), isAutomatic);
         }
         if (kind == 3 && random.nextInt(5) == 0) {

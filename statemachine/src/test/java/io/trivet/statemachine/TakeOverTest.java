@@ -50,12 +50,12 @@ class TakeOverTest {
     }
 
     private static Entry timed(long index, long clusterMillis, Write write) {
-        byte[] data = ProposalCodec.encode(new Proposal(1_000, clusterMillis, List.of(write)), Level.FOURTH_RELEASE);
+        byte[] data = ProposalCodec.encode(new Proposal(1_000, clusterMillis, List.of(write)), Level.LEASE_RENEWAL);
         return new Entry(index, 1, ByteBuffer.wrap(data));
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {Level.OLDEST, Level.FOURTH_RELEASE})
+    @ValueSource(ints = {Level.OLDEST, Level.TAKEOVER - 1})
     void when_itIsApplied_then_recordsStayAndThePastIsCompacted(int level) {
         try (Store store = open("store")) {
             store.apply(List.of(entry(1, put("k", "one")), entry(2, put("k", "two")), entry(3, put("gone", ""))));
@@ -65,7 +65,7 @@ class TakeOverTest {
             assertEquals(
                     List.of(new Outcome.MembersChanged(3 + BUMP, true), new Outcome.Written(4 + BUMP, false)),
                     TestLog.apply(store, List.of(entry(5, TAKE_OVER), entry(6, put("k", "three")))));
-            assertEquals(Level.FIFTH_RELEASE, store.level());
+            assertEquals(Level.TAKEOVER, store.level());
             assertEquals(new Membership(5, LEFT, List.of("lost")), store.membership());
             assertEquals(3 + BUMP, store.revisionUpTo(5));
             for (long revision : List.of(1L, 3L, 4L, 2 + BUMP)) {
@@ -128,7 +128,7 @@ class TakeOverTest {
             List<Outcome> outcomes = TestLog.apply(
                     store,
                     List.of(
-                            entry(1, new Command.RaiseLevel(Level.FOURTH_RELEASE)),
+                            entry(1, new Command.RaiseLevel(Level.LEASE_RENEWAL)),
                             timed(2, 1_000, grant),
                             timed(3, 2_000, order),
                             entry(4, TAKE_OVER),

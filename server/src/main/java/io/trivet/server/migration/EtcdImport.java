@@ -79,7 +79,7 @@ public final class EtcdImport {
     }
 
     private void fill(EtcdFile file) throws IOException {
-        apply(new Command.RaiseLevel(Level.SIXTH_RELEASE)); // another level needs another VERSION
+        apply(new Command.RaiseLevel(Level.MIGRATION)); // another level needs another VERSION
         step(new MigrationStep.Begin(position.revision()));
         copyLeases(file);
         file.records(this::replay);

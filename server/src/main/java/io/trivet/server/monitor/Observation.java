@@ -27,7 +27,7 @@ record Observation(Instant time, long nanoTime, ClusterStatus status, Map<String
 
     /** Whether a member is reachable, and supports the request for a {@link Report}. */
     static boolean reports(MemberView member) {
-        return member.status().level() >= Level.FIFTH_RELEASE;
+        return member.status().level() >= Level.MEMBER_METRICS;
     }
 
     /** How many seconds a member is behind; NaN if unknown. */

@@ -382,7 +382,7 @@ class MonitorTest {
 
     @Test
     void when_memberIsOfAnEarlierRelease_then_itIsNotAsked_andRaisesNoAlert() {
-        c.level = Level.FOURTH_RELEASE;
+        c.level = Level.MEMBER_METRICS - 1;
         scheduler.advance(ofMinutes(5));
         assertEquals(0, c.asked);
         assertTrue(nextFigures(c).hasAnswered());

@@ -118,14 +118,14 @@ class ExpiryTest {
 
     @Test
     void when_aMemberMayBeOlder_then_noExpiryDeletesIdempotencyResults() {
-        log.apply(List.of(new Command.RaiseLevel(Level.EIGHTH_RELEASE)));
+        log.apply(List.of(new Command.RaiseLevel(Level.OUTCOME_EXPIRY - 1)));
         IdempotencyKey key = keyedWrite(1);
         expireAt(2 * DAY);
         log.apply(List.of(new Command.Expire(List.of(), List.of())));
         assertEquals(List.of(), log.proposed);
         assertTrue(store.mayHaveOutcome(key));
 
-        log.apply(List.of(new Command.RaiseLevel(Level.NINTH_RELEASE)));
+        log.apply(List.of(new Command.RaiseLevel(Level.OUTCOME_EXPIRY)));
         expireAt(2 * DAY);
         assertFalse(store.mayHaveOutcome(key));
     }

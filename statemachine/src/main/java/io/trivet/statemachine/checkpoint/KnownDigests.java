@@ -34,7 +34,7 @@ public final class KnownDigests {
      * formats are ignored.
      */
     public void learn(Path checkpoint, CheckpointManifest manifest) {
-        if (manifest.storeFormat() < Meta.format(Level.SIXTH_RELEASE)) {
+        if (manifest.storeFormat() < Meta.format(Level.REPLICA_CHECKS)) {
             return;
         }
         for (CheckpointManifest.Part part : manifest.parts()) {

@@ -26,13 +26,13 @@ public final class Rebase {
             Database database, Batch batch, StoreState state, Leases leases, int level, long bump) {
         StoreState rebased = state.rebased(bump);
         Meta.forgetHistory(database, batch, state);
-        if (level >= Level.SIXTH_RELEASE && bump > 0) {
+        if (level >= Level.WATCH_AFTER_RESTORE && bump > 0) {
             Meta.putRecalled(batch, rebased.revision()); // that revision has no changes, so a watch may begin there
         }
-        if (level >= Level.THIRD_RELEASE) {
+        if (level >= Level.LEASE_IDS) {
             leases.skipIds(batch);
         }
-        if (level >= Level.FOURTH_RELEASE) {
+        if (level >= Level.LEASE_RENEWAL) {
             leases.endTerm(batch);
         }
         return rebased;

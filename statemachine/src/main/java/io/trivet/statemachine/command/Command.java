@@ -177,7 +177,7 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            int least = answer == Answer.JSON ? Level.TRANSACTIONS : Level.FOURTH_RELEASE;
+            int least = answer == Answer.JSON ? Level.TRANSACTIONS : Level.PROTOBUF_RESPONSES;
             int level = own().mapToInt(Operation::level).reduce(least, Math::max);
             return compare.stream().mapToInt(Comparison::level).reduce(level, Math::max);
         }
@@ -369,7 +369,7 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            return lease == 0 ? Level.EXPIRY : Level.THIRD_RELEASE;
+            return lease == 0 ? Level.EXPIRY : Level.LEASE_IDS;
         }
     }
 
@@ -545,7 +545,7 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            return Level.FOURTH_RELEASE;
+            return Level.USERS;
         }
 
         @Override
@@ -582,7 +582,7 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            return isAutomatic ? Level.NINTH_RELEASE : Level.OLDEST;
+            return isAutomatic ? Level.AUTOMATIC_COMPACTION : Level.OLDEST;
         }
 
         @Override
@@ -609,7 +609,7 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            return membership.hasObservers() ? Level.THIRD_RELEASE : Level.OLDEST;
+            return membership.hasObservers() ? Level.OBSERVERS : Level.OLDEST;
         }
 
         @Override
@@ -620,7 +620,7 @@ public sealed interface Command {
 
     /**
      * Raises the cluster's level, and never lowers it. Changes no record, and takes no revision except revision 1: from
-     * {@link Level#THIRD_RELEASE} on no store is at revision 0. This is the only command that enters the log before the
+     * {@link Level#FIRST_REVISION} on no store is at revision 0. This is the only command that enters the log before the
      * cluster has the level that it needs: the leader proposes it when all members understand it.
      *
      * @param level the new level, above {@link Level#OLDEST}
@@ -653,7 +653,7 @@ public sealed interface Command {
 
     /**
      * Hands the store to a new cluster, formed by the surviving members of the old one. Raises the level to
-     * {@link Level#FIFTH_RELEASE} as {@link RaiseLevel} does, then raises the revision, compacts up to it, and sets the
+     * {@link Level#TAKEOVER} as {@link RaiseLevel} does, then raises the revision, compacts up to it, and sets the
      * members. Changes no record. No leader proposes it: a stopped node appends it to its own log, whatever level its
      * store has.
      *
@@ -674,7 +674,7 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            return Level.FIFTH_RELEASE;
+            return Level.TAKEOVER;
         }
 
         @Override
@@ -699,7 +699,7 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            return Level.SIXTH_RELEASE;
+            return Level.REPLICA_CHECKS;
         }
 
         @Override
@@ -728,7 +728,7 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            return Level.SIXTH_RELEASE;
+            return Level.MIGRATION;
         }
 
         @Override

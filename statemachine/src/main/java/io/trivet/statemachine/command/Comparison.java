@@ -81,7 +81,7 @@ public sealed interface Comparison {
 
         @Override
         public int level() {
-            return relation == Relation.EQUAL && range.isKey() ? Level.TRANSACTIONS : Level.THIRD_RELEASE;
+            return relation == Relation.EQUAL && range.isKey() ? Level.TRANSACTIONS : Level.ETCD_TRANSACTIONS;
         }
 
         @Override
@@ -116,7 +116,7 @@ public sealed interface Comparison {
 
         @Override
         public int level() {
-            return field != Field.LEASE && range.isKey() ? Level.TRANSACTIONS : Level.THIRD_RELEASE;
+            return field != Field.LEASE && range.isKey() ? Level.TRANSACTIONS : Level.ETCD_TRANSACTIONS;
         }
 
         @Override

@@ -1,63 +1,116 @@
 package io.trivet.statemachine.command;
 
 /**
- * What a build understands of log entries, of the store that they make, and of messages between members. A cluster has a level
- * too, which its store keeps: the leader raises it by {@link Command.RaiseLevel} once every member's build is as high, and only
- * then writes what needs it. Until then everything on disk is as the older builds write and read it.
+ * The versions of log entries, of the store, and of messages between members. Each build supports the levels up to
+ * {@link #NEWEST}. A cluster has a level too, which its store keeps. The leader raises it with
+ * {@link Command.RaiseLevel} once all members support the new level, and only then uses that level's features. Until
+ * then, older builds can read everything on disk.
  *
- * <ol>
- *   <li>the first release, whose messages do not tell a level
- *   <li>{@link Command.RaiseLevel}, {@link Command.Transaction}, {@link IdempotencyKey}, records with the time of their write
- *   <li>everything with a time limit: {@link Lifetime}, leases, locks, and the cluster's time in log entries
- *   <li>tokens, and writes that are done only while one is as it was
- *   <li>the third release: log entries that can all have the cluster's time, so that no wall clock decides anything; a store
- *       without any write is at revision 1, transactions can say all that etcd's can, and members can be observers
- *   <li>the fourth release: leases and locks have their whole time again when a leader begins, the changes of a transaction
- *       have the order of its operations, and there are users and roles
- *   <li>the fifth release: {@link Command.TakeOver}, which raises a store of any level to this one; members ask each other
- *       for their metrics
- *   <li>the sixth release: long values are stored apart from their rows, locks have an index, replicas are compared by {@link Command.Check},
- *       and etcd is copied by {@link Command.Migrate}
- *   <li>the eighth release: a {@link MigrationStep.Abort} that deletes records takes a revision, the token of a
- *       {@link Command.Compact} is checked, and a token can have {@link Permission.Access#BACKUP}
- *   <li>the ninth release: a request to the leader for a change of the members or the leader names the client's token, and can change
- *       a member's address for clients; {@link Command.Expire} deletes old idempotency results; a {@link Command.Compact} can be automatic, and
- *       the store notes how far clients have compacted; a {@link MigrationStep.Abort} deletes fewer records if their keys are long
- * </ol>
+ * <p>Each constant names a feature, and is the level from which that feature may be used. Features that came together
+ * share a number. The numbers are stored and sent, so they never change. Code that means a level as a whole uses its
+ * first constant.
+ *
+ * <ul>
+ *   <li>Level 1: release 0.1.0
+ *   <li>Levels 2 to 4: 0.2.0
+ *   <li>Level 5: 0.3.0
+ *   <li>Level 6: 0.4.0
+ *   <li>Level 7: 0.5.0
+ *   <li>Level 8: 0.6.0 and 0.7.0
+ *   <li>Level 9: 0.8.0
+ *   <li>Level 10: 0.9.0
+ * </ul>
  */
 public final class Level {
-    /** That of a new cluster. */
+    /** The level of a new cluster, and of a member whose messages name no level. */
     public static final int OLDEST = 1;
 
-    /** From which on there are transactions, and records have a time. */
+    /** Transactions, {@link IdempotencyKey}s, {@link Command.RaiseLevel}, and the time of the write in each record. */
     public static final int TRANSACTIONS = 2;
 
-    /** From which on records and leases can end by themselves. */
+    /** Records with a {@link Lifetime}, leases and locks. Their log entries carry the cluster's time. */
     public static final int EXPIRY = 3;
 
-    /** From which on there are tokens. */
+    /** Tokens, and writes that are applied only while their token is unchanged. */
     public static final int TOKENS = 4;
 
-    /** That of the third release. */
-    public static final int THIRD_RELEASE = 5;
+    /** Every log entry can carry the cluster's time, so no wall clock decides anything. */
+    public static final int CLUSTER_TIME = 5;
 
-    /** That of the fourth release. */
-    public static final int FOURTH_RELEASE = 6;
+    /** Members can be observers, and can be promoted and demoted. */
+    public static final int OBSERVERS = 5;
 
-    /** That of the fifth release. */
-    public static final int FIFTH_RELEASE = 7;
+    /** A store without any write is at revision 1, not 0. */
+    public static final int FIRST_REVISION = 5;
 
-    /** That of the sixth and the seventh release. */
-    public static final int SIXTH_RELEASE = 8;
+    /** Transactions have all the comparisons and operations of etcd's. */
+    public static final int ETCD_TRANSACTIONS = 5;
 
-    /** That of the eighth release. */
-    public static final int EIGHTH_RELEASE = 9;
+    /** A client can choose a lease's ID, and a restore or takeover skips IDs. */
+    public static final int LEASE_IDS = 5;
 
-    /** The level of the ninth release. */
-    public static final int NINTH_RELEASE = 10;
+    /** A new leader renews all leases and locks. */
+    public static final int LEASE_RENEWAL = 6;
 
-    /** That of this build. */
-    public static final int NEWEST = NINTH_RELEASE;
+    /** A lease can have 100,000 records, not 10,000. */
+    public static final int LARGE_LEASES = 6;
+
+    /** A transaction's changes are in the order of its operations, not of their keys. */
+    public static final int ORDERED_CHANGES = 6;
+
+    /** A transaction can ask for the size limit of a protobuf response, which is higher than that of JSON. */
+    public static final int PROTOBUF_RESPONSES = 6;
+
+    /** Users and roles. A write that needs no stored token carries {@link TokenVersion#ROOT}. */
+    public static final int USERS = 6;
+
+    /** {@link Command.TakeOver}, which raises a store of any lower level to this one. */
+    public static final int TAKEOVER = 7;
+
+    /** Members ask each other for their metrics. */
+    public static final int MEMBER_METRICS = 7;
+
+    /** {@link Command.Check} compares replicas, and a checkpoint has digests only of intact files. */
+    public static final int REPLICA_CHECKS = 8;
+
+    /** Long values are stored apart from their rows. */
+    public static final int LONG_VALUES = 8;
+
+    /** Locks have an index. */
+    public static final int LOCK_INDEX = 8;
+
+    /** {@link Command.Migrate} copies etcd. */
+    public static final int MIGRATION = 8;
+
+    /** A watch can start at the first revision after a restore or takeover. */
+    public static final int WATCH_AFTER_RESTORE = 8;
+
+    /** A member that has lost its data directory can rejoin without an operator. */
+    public static final int REJOINS = 9;
+
+    /** A token can have {@link Permission.Access#BACKUP}. */
+    public static final int BACKUP_PERMISSION = 9;
+
+    /** The token of a {@link Command.Compact} is checked. */
+    public static final int COMPACTION_TOKEN = 9;
+
+    /** A {@link MigrationStep.Abort} that deletes records takes a revision. */
+    public static final int ABORT_REVISION = 9;
+
+    /** Requests to change the members or the leader name the client's token, and can change an HTTP address. */
+    public static final int ADMIN_REQUESTS = 10;
+
+    /** The store tells automatic compactions from those of clients, so a quiet watch can resume after one. */
+    public static final int AUTOMATIC_COMPACTION = 10;
+
+    /** {@link Command.Expire} deletes old idempotency results. */
+    public static final int OUTCOME_EXPIRY = 10;
+
+    /** A {@link MigrationStep.Abort} deletes fewer records if their keys are long. */
+    public static final int ABORT_BYTE_LIMIT = 10;
+
+    /** The highest level that this build supports. */
+    public static final int NEWEST = ADMIN_REQUESTS;
 
     private Level() {}
 }

@@ -193,7 +193,7 @@ public sealed interface MigrationStep {
 
     /**
      * Deletes some of what was copied, from whichever source. When nothing is left, it unblocks clients' writes. From
-     * {@link Level#EIGHTH_RELEASE} on, deleting records takes a revision. That is compacted at once, so no watch
+     * {@link Level#ABORT_REVISION} on, deleting records takes a revision. That is compacted at once, so no watch
      * resumes across it.
      */
     record Abort() implements MigrationStep {

@@ -100,7 +100,7 @@ public sealed interface Operation {
 
         @Override
         public int level() {
-            return options.isEmpty() ? Operation.super.level() : Level.THIRD_RELEASE;
+            return options.isEmpty() ? Operation.super.level() : Level.ETCD_TRANSACTIONS;
         }
 
         @Override
@@ -187,7 +187,7 @@ public sealed interface Operation {
 
         @Override
         public int level() {
-            return returnsRecords ? Level.THIRD_RELEASE : Level.TRANSACTIONS;
+            return returnsRecords ? Level.ETCD_TRANSACTIONS : Level.TRANSACTIONS;
         }
 
         @Override
@@ -221,7 +221,7 @@ public sealed interface Operation {
 
         @Override
         public int level() {
-            return returnsRecords ? Level.THIRD_RELEASE : Level.TRANSACTIONS;
+            return returnsRecords ? Level.ETCD_TRANSACTIONS : Level.TRANSACTIONS;
         }
 
         @Override
@@ -310,7 +310,7 @@ public sealed interface Operation {
 
         @Override
         public int level() {
-            return Level.THIRD_RELEASE;
+            return Level.ETCD_TRANSACTIONS;
         }
 
         @Override
@@ -367,7 +367,7 @@ public sealed interface Operation {
 
         @Override
         public int level() {
-            return Level.THIRD_RELEASE;
+            return Level.ETCD_TRANSACTIONS;
         }
 
         @Override

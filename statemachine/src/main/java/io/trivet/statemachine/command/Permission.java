@@ -94,7 +94,7 @@ public record Permission(Access access, @Nullable KeyRange keys) {
     /** The minimum cluster {@link Level} for a token with these permissions. */
     static int level(List<Permission> allow) {
         return allow.stream().anyMatch(permission -> permission.access == Access.BACKUP)
-                ? Level.EIGHTH_RELEASE
+                ? Level.BACKUP_PERMISSION
                 : Level.TOKENS;
     }
 

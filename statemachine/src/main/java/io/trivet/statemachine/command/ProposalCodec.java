@@ -12,10 +12,10 @@ public final class ProposalCodec {
      * The version of all entries in a cluster of level 5 or higher, and of entries with a command that needs such a
      * level.
      */
-    private static final int THIRD_RELEASE = 6;
+    private static final int CLUSTER_TIME = 6;
 
     /** The newest version: older builds ask to be upgraded. */
-    static final int VERSION = THIRD_RELEASE;
+    static final int VERSION = CLUSTER_TIME;
 
     /** The version of entries with a command that needs level 4. */
     private static final int TOKENS = 5;
@@ -64,7 +64,7 @@ public final class ProposalCodec {
             throw new IllegalArgumentException("no commands, or such that cannot share an entry");
         }
         ByteWriter out = new ByteWriter((writes.size() + 1) * Write.FIXED_BYTES); // values need no room
-        int version = level >= Level.THIRD_RELEASE ? VERSION : version(writes);
+        int version = level >= Level.CLUSTER_TIME ? VERSION : version(writes);
         out.unsignedByte(version).counter(proposal.wallMillis());
         if (version >= TIMED) {
             out.counter(proposal.clusterMillis());
@@ -87,7 +87,7 @@ public final class ProposalCodec {
             case Level.TRANSACTIONS -> TRANSACTIONS;
             case Level.EXPIRY -> TIMED;
             case Level.TOKENS -> TOKENS;
-            case Level.THIRD_RELEASE, Level.FOURTH_RELEASE, Level.FIFTH_RELEASE -> THIRD_RELEASE;
+            case Level.CLUSTER_TIME, Level.LEASE_RENEWAL, Level.TAKEOVER -> CLUSTER_TIME;
             default -> VERSION;
         };
     }

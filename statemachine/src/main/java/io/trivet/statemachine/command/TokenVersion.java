@@ -19,7 +19,7 @@ public record TokenVersion(String id, long number) {
      * older builds read.
      */
     public static @Nullable TokenVersion ofRoot(int level) {
-        return level >= Level.FOURTH_RELEASE ? ROOT : null;
+        return level >= Level.USERS ? ROOT : null;
     }
 
     public TokenVersion {

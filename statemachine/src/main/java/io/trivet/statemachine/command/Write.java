@@ -30,8 +30,8 @@ public record Write(
      * @param level the cluster's level
      */
     public static Write ownCompaction(long revision, int level) {
-        TokenVersion token = level >= Level.EIGHTH_RELEASE ? TokenVersion.ROOT : null;
-        return new Write(new Command.Compact(revision, level >= Level.NINTH_RELEASE), token, null, null);
+        TokenVersion token = level >= Level.COMPACTION_TOKEN ? TokenVersion.ROOT : null;
+        return new Write(new Command.Compact(revision, level >= Level.AUTOMATIC_COMPACTION), token, null, null);
     }
 
     /** The minimum cluster {@link Level} at which this write may enter the log. */

@@ -20,7 +20,7 @@ public record Lease(long id, String ttl, ExpiryTime expiry, int keys, long bytes
     /** The maximum number of records of a lease. All are deleted at one revision, which blocks other writes. */
     public static final int MAX_KEYS = 100_000;
 
-    /** The maximum number of records before {@link Level#FOURTH_RELEASE}. */
+    /** The maximum number of records before {@link Level#LARGE_LEASES}. */
     private static final int MAX_KEYS_BEFORE = 10_000;
 
     static final long MAX_BYTES = 64 << 20;
@@ -45,7 +45,7 @@ public record Lease(long id, String ttl, ExpiryTime expiry, int keys, long bytes
 
     /** Whether it is within the limits on records and bytes. */
     boolean isInBounds(int level) {
-        return keys <= (level < Level.FOURTH_RELEASE ? MAX_KEYS_BEFORE : MAX_KEYS) && bytes <= MAX_BYTES;
+        return keys <= (level < Level.LARGE_LEASES ? MAX_KEYS_BEFORE : MAX_KEYS) && bytes <= MAX_BYTES;
     }
 
     byte[] encode() {

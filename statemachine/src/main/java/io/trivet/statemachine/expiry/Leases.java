@@ -54,7 +54,7 @@ public final class Leases {
      * @param level the cluster's level
      */
     public void begin(Batch batch, long entryMillis, long entryTerm, int level) {
-        time = time.at(entryMillis, entryTerm, level >= Level.FOURTH_RELEASE);
+        time = time.at(entryMillis, entryTerm, level >= Level.LEASE_RENEWAL);
         batch.put(Family.META, ExpiryRows.TIME, time.encode());
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of {@code meta} that index the locks: the keys of Trivet's locks, and the keys in the queues of etcd's locks
- * and elections. They are written from {@link Level#SIXTH_RELEASE} on. Older locks are added in steps, each of which
+ * and elections. They are written from {@link Level#LOCK_INDEX} on. Older locks are added in steps, each of which
  * examines some of the records that expire; until the last step the index is incomplete. Stateless.
  */
 public final class LockIndex {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * {@code meta}: one by its key, and one by its sequence number, through which the oldest is evicted first. The apply
  * thread uses it; any thread may ask for the time of the oldest.
  *
- * <p>Outcomes are kept for a day of the cluster's time. Before {@link Level#THIRD_RELEASE} the store's clock measures
+ * <p>Outcomes are kept for a day of the cluster's time. Before {@link Level#CLUSTER_TIME} the store's clock measures
  * that day, and sizes count only the key and the outcome; those rows have another format version.
  *
  * <p>Lookups depend only on the entries, and not on how they are batched: pending outcomes are held in memory here, and

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param term the term of the last entry with a time
  * @param leaderless the latest periods without a leader, oldest first
  * @param leaderSince when the latest leader took over and thereby renewed leases and locks; 0 before
- *     {@link Level#FOURTH_RELEASE}
+ *     {@link Level#LEASE_RENEWAL}
  */
 public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderless, long leaderSince) {
     public static final ClusterTime ZERO = new ClusterTime(0, 0, List.of(), 0);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@code changes} without it, and whatever needs only keys and revisions never reads it. {@link SupersededValues}
  * deletes it. See decision 0030.
  *
- * <p>Short values stay in their rows, and so do those that were written before {@link Level#SIXTH_RELEASE}. All methods take both kinds of
+ * <p>Short values stay in their rows, and so do those that were written before {@link Level#LONG_VALUES}. All methods take both kinds of
  * rows. An instance that writes belongs to the apply thread.
  */
 public final class LongValues {

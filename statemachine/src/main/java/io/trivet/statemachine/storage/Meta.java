@@ -127,7 +127,7 @@ public final class Meta {
         putNumber(batch, CLIENT_COMPACTED, revision);
     }
 
-    /** The revision of {@link #putClientCompacted}; 0 for none, as always before {@link Level#NINTH_RELEASE}. */
+    /** The revision of {@link #putClientCompacted}; 0 for none, as always before {@link Level#AUTOMATIC_COMPACTION}. */
     public static long clientCompacted(RowSource rows) {
         return number(rows, CLIENT_COMPACTED, 0);
     }

@@ -10,9 +10,9 @@ import io.trivet.statemachine.command.StoreException;
  *
  * @param appliedIndex the log index of the last entry applied, 0 before the first
  * @param appliedTerm that entry's term
- * @param revision the store's revision, at least 1 from {@link Level#THIRD_RELEASE} on
+ * @param revision the store's revision, at least 1 from {@link Level#FIRST_REVISION} on
  * @param compactedRevision the oldest readable revision
- * @param wallMillis the wall clock of the leader that proposed the last entry; before {@link Level#THIRD_RELEASE} the
+ * @param wallMillis the wall clock of the leader that proposed the last entry; before {@link Level#CLUSTER_TIME} the
  *     maximum over all entries
  * @param keys how many keys have a record
  */

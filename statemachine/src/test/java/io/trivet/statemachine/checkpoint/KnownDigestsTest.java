@@ -96,7 +96,7 @@ class KnownDigestsTest {
 
     /** The damage shows that the file was not read. */
     @ParameterizedTest
-    @ValueSource(ints = {Level.FIFTH_RELEASE, Level.NEWEST})
+    @ValueSource(ints = {Level.REPLICA_CHECKS - 1, Level.NEWEST})
     void when_aManifestIsLearnt_then_itsFilesAreNotReadAgain_unlessAnOlderReleaseMayHaveWrittenIt(int level)
             throws IOException {
         try (Store store = Store.open(folder.resolve("store"), "test", Rows.SMALL)) {

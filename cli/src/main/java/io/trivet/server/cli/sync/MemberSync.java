@@ -163,7 +163,7 @@ final class MemberSync {
      * change, and until a new leader has applied all earlier changes.
      */
     private void requireSettled(ClusterStatus status) {
-        if (status.level() >= Level.THIRD_RELEASE) {
+        if (status.level() >= Level.OBSERVERS) {
             nodes.at(status.node()).promoteMember(Objects.requireNonNull(status.leader()));
         }
     }

@@ -120,8 +120,8 @@ record SyncPlan(Goal goal, ClusterStatus status) {
      * upgrade.
      */
     boolean isUpgraded() {
-        return status.level() >= Level.NINTH_RELEASE
-                || members(member -> member.level() < Level.NINTH_RELEASE).isEmpty();
+        return status.level() >= Level.ADMIN_REQUESTS
+                || members(member -> member.level() < Level.ADMIN_REQUESTS).isEmpty();
     }
 
     /**

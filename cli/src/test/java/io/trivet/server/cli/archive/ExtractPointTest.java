@@ -173,7 +173,7 @@ class ExtractPointTest extends WithHistory {
 
     @Test
     void when_theLevelRises_then_theReplayFollows() throws Exception {
-        try (PlayedHistory old = new PlayedHistory(commands.archive, "old/abc-1", Level.THIRD_RELEASE)) {
+        try (PlayedHistory old = new PlayedHistory(commands.archive, "old/abc-1", Level.CLUSTER_TIME)) {
             Command longValue = new Command.Put(bytes("long"), new byte[20_000], "", Condition.ALWAYS);
             old.base();
             old.write(longValue);

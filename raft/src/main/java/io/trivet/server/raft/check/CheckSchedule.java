@@ -66,7 +66,7 @@ public final class CheckSchedule {
         if (members.stream()
                 .anyMatch(member -> member.check().isReading() && member.fault().isEmpty())) {
             busyAt = now;
-        } else if (cluster.level() >= Level.SIXTH_RELEASE
+        } else if (cluster.level() >= Level.REPLICA_CHECKS
                 && members.size() > 1
                 && isDue(members, Duration.ofNanos(now - busyAt))) {
             busyAt = now;

@@ -92,7 +92,7 @@ public final class AdminRouter {
         byte[] added = PeerCodec.encode(Members.unjoined(member).observing(observer));
         return change(
                 new AdminRequest(Kind.ADD_MEMBER, token, added),
-                observer ? Level.THIRD_RELEASE : Level.OLDEST,
+                observer ? Level.OBSERVERS : Level.OLDEST,
                 deadline);
     }
 
@@ -100,14 +100,14 @@ public final class AdminRouter {
     public CompletableFuture<Void> observe(
             String id, boolean observes, @Nullable TokenVersion token, Deadline deadline) {
         Kind kind = observes ? Kind.DEMOTE_MEMBER : Kind.PROMOTE_MEMBER;
-        return change(AdminRequest.of(kind, token, id), Level.THIRD_RELEASE, deadline);
+        return change(AdminRequest.of(kind, token, id), Level.OBSERVERS, deadline);
     }
 
     /** Changes a member's client address; otherwise like {@link #addMember}. */
     public CompletableFuture<Void> updateMember(
             String id, Address http, @Nullable TokenVersion token, Deadline deadline) {
         byte[] updated = PeerCodec.encode(new io.trivet.statemachine.command.Member(id, "", "", http.toString()));
-        return change(new AdminRequest(Kind.UPDATE_MEMBER, token, updated), Level.NINTH_RELEASE, deadline);
+        return change(new AdminRequest(Kind.UPDATE_MEMBER, token, updated), Level.ADMIN_REQUESTS, deadline);
     }
 
     /** Removes a member permanently. Completes when it no longer votes; otherwise like {@link #addMember}. */
@@ -138,7 +138,7 @@ public final class AdminRouter {
 
     /** Older leaders know only the bare request. An update is sent once all members are new, perhaps before the level has risen. */
     private CompletableFuture<PeerResponse> send(Address to, AdminRequest request, Deadline deadline) {
-        return level.current() >= Level.NINTH_RELEASE || request.kind() == Kind.UPDATE_MEMBER
+        return level.current() >= Level.ADMIN_REQUESTS || request.kind() == Kind.UPDATE_MEMBER
                 ? context.transport().ask(to, Kind.ADMINISTER, PeerCodec.encode(request), deadline)
                 : context.transport().ask(to, request.kind(), request.body(), deadline);
     }
@@ -148,7 +148,7 @@ public final class AdminRouter {
      * suffice.
      */
     public CompletableFuture<Void> executeBare(Kind kind, byte[] body, Deadline deadline) {
-        TokenVersion token = level.current() < Level.NINTH_RELEASE ? TokenVersion.ROOT : null;
+        TokenVersion token = level.current() < Level.ADMIN_REQUESTS ? TokenVersion.ROOT : null;
         return execute(new AdminRequest(kind, token, body), deadline);
     }
 
@@ -161,12 +161,12 @@ public final class AdminRouter {
                 case TRANSFER -> transferFromHere(id, deadline);
                 case REMOVE_MEMBER -> changes.remove(id, deadline);
                 case PROMOTE_MEMBER, DEMOTE_MEMBER ->
-                    level.require(Level.THIRD_RELEASE, deadline)
+                    level.require(Level.OBSERVERS, deadline)
                             .thenCompose(
                                     understood -> changes.observe(id, request.kind() == Kind.DEMOTE_MEMBER, deadline));
                 case ADD_MEMBER -> {
                     io.trivet.statemachine.command.Member added = PeerCodec.decodeMember(request.body());
-                    yield level.require(added.observer() ? Level.THIRD_RELEASE : Level.OLDEST, deadline)
+                    yield level.require(added.observer() ? Level.OBSERVERS : Level.OLDEST, deadline)
                             .thenCompose(understood -> changes.add(added, deadline));
                 }
                 case UPDATE_MEMBER -> {

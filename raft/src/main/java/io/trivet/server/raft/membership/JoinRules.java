@@ -81,7 +81,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         Member known = introduction.member(self.nodeId());
         // A rejoin makes the leader raise the level.
         boolean rejoins = config.cluster().rejoins()
-                && (!config.raft().holdLevel() || introduction.level() >= Level.EIGHTH_RELEASE);
+                && (!config.raft().holdLevel() || introduction.level() >= Level.REJOINS);
         if (introduction.hasRemoved(self.instance())) {
             throw IdentityRules.removed(self);
         } else if (introduction.level() > Level.NEWEST) {
@@ -123,7 +123,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
     /** A leader before 0.8.0 gives no reason for its refusal. */
     private String rejoining(NodeConfig.Member source, Introduction introduction) {
         String doing = "has an empty data directory, and rejoins the cluster of " + source.id();
-        return introduction.level() >= Level.EIGHTH_RELEASE
+        return introduction.level() >= Level.REJOINS
                 ? doing
                 : doing + " once the others run 0.8.0 or newer without raft.hold_level (if they cannot, run "
                         + Installation.command("member replace " + config.nodeId()) + endpoint(source) + ")";

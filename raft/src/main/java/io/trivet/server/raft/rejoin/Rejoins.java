@@ -163,7 +163,7 @@ public final class Rejoins {
                     "the cluster has level " + level.current() + "; upgrade " + lost.id());
         } else if (!isSilent(sighted(lost, asking))) {
             throw MemberRefusal.MEMBER_EXISTS.because("the leader waits until the earlier instance is silent");
-        } else if (level.current() < Level.EIGHTH_RELEASE) { // an older leader would not remove the vote
+        } else if (level.current() < Level.REJOINS) { // an older leader would not remove the vote
             return peers.ask().thenAccept(status -> {
                 level.update(withNewcomers(status));
                 throw MemberRefusal.NODE_TOO_OLD.because("the cluster has level " + status.level());

@@ -99,7 +99,7 @@ public final class ClusterClock {
         if (write.command() instanceof Command.Compact) {
             // A compaction needs the time only if its token may have expired. Members of 0.6.0 would not store the
             // time.
-            return level >= Level.EIGHTH_RELEASE && write.token() != null && !TokenVersion.ROOT.equals(write.token());
+            return level >= Level.COMPACTION_TOKEN && write.token() != null && !TokenVersion.ROOT.equals(write.token());
         }
         return write.level() >= Level.EXPIRY || write.idempotencyKey() != null;
     }

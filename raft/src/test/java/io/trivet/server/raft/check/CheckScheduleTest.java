@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class CheckScheduleTest {
     private final ManualScheduler clock = new ManualScheduler();
     private Duration cost = Duration.ofMillis(1);
-    private int level = Level.SIXTH_RELEASE;
+    private int level = Level.REPLICA_CHECKS;
     private int proposed;
     private long storeBytes;
     private long bytesPerSecond;
@@ -90,7 +90,7 @@ class CheckScheduleTest {
     @Test
     void when_aMemberStillReadsOrIsTooOld_then_noCheckBegins() {
         assertEquals(-1, secondsToCheck(member(20, 9, ""), member(20, 0, "")));
-        level = Level.FIFTH_RELEASE;
+        level = Level.REPLICA_CHECKS - 1;
         assertEquals(-1, secondsToCheck(member(20, 0, ""), member(20, 0, "")));
     }
 

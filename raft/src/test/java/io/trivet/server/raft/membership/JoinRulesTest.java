@@ -184,8 +184,8 @@ class JoinRulesTest {
         assertRefused(Reason.LOST_DIRECTORY, () -> next(running(member(1), false), running(member(1), true)));
 
         settings.add("cluster.rejoin=true");
-        Introduction old = running(5, member(1), Level.EIGHTH_RELEASE - 1, true, "");
-        Introduction able = running(5, member(1), Level.EIGHTH_RELEASE, true, "");
+        Introduction old = running(5, member(1), Level.REJOINS - 1, true, "");
+        Introduction able = running(5, member(1), Level.REJOINS, true, "");
         assertTrue(next(old).rejoins());
         assertTrue(next(old).doing().contains("once the others run 0.8.0"));
         assertEquals(

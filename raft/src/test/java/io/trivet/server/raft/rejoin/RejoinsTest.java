@@ -94,7 +94,7 @@ class RejoinsTest implements Rejoins.Peers {
 
     @Test
     void when_theEarlierInstanceIsNotSilentForLongEnough_then_itStays() throws Exception {
-        form(3, Level.EIGHTH_RELEASE);
+        form(3, Level.REJOINS);
         Newcomer first = startEmpty(3, "first", Level.NEWEST);
         accept(first);
         assertEquals(3_000, identifiedBy.remainingMillis(), "the newcomer is to get the response in time");
@@ -105,7 +105,7 @@ class RejoinsTest implements Rejoins.Peers {
                 () -> rejoins.heard("i3"),
                 () -> cluster.leadership.started(2),
                 () -> accept(startEmpty(3, "second", Level.NEWEST)),
-                () -> accept(startEmpty(3, "first", Level.EIGHTH_RELEASE)),
+                () -> accept(startEmpty(3, "first", Level.REJOINS)),
                 () -> {
                     startEmpty(3, "i3", Level.NEWEST);
                     assertOutcome("member_exists: the leader finds another node", accept(first));
@@ -170,17 +170,17 @@ class RejoinsTest implements Rejoins.Peers {
     @Test
     void when_twoOfFiveLoseTheirDisksDuringAnUpgrade_then_theLevelRisesToWhatTheirNewcomersUnderstand()
             throws Exception {
-        form(5, Level.SIXTH_RELEASE);
+        form(5, Level.REJOINS - 1);
         Newcomer fourth = startEmpty(4, "new 4", Level.NEWEST);
-        Newcomer fifth = startEmpty(5, "new 5", Level.EIGHTH_RELEASE);
+        Newcomer fifth = startEmpty(5, "new 5", Level.REJOINS);
         assertOutcome("node_too_old", acceptAfterSilence(fourth));
         accept(fifth);
         accept(fourth);
-        assertEquals(Level.SIXTH_RELEASE, cluster.level.current(), "the earlier instance of n5 may still run");
+        assertEquals(Level.REJOINS - 1, cluster.level.current(), "the earlier instance of n5 may still run");
 
         cluster.clock.advance(SILENCE);
         accept(fourth);
-        assertEquals(Level.EIGHTH_RELEASE, cluster.level.current());
+        assertEquals(Level.REJOINS, cluster.level.current());
         assertOutcome("done", accept(fourth));
     }
 

@@ -55,7 +55,7 @@ final class EtcdWrites {
         }
         // Below this level not all members understand a transaction's response format, and the limit for responses is
         // lower.
-        Command.Transaction whole = cluster.hasLevel(Level.FOURTH_RELEASE) ? transaction.inProtobuf() : transaction;
+        Command.Transaction whole = cluster.hasLevel(Level.PROTOBUF_RESPONSES) ? transaction.inProtobuf() : transaction;
         Command.Transaction silent = whole.withoutElse();
         boolean readsOtherwise = whole.otherwise().stream().noneMatch(Operation::isWrite);
         return readsOtherwise && !whole.sharesEntry() && silent.isWrite() && silent.sharesEntry()

@@ -150,7 +150,7 @@ public final class WatchService implements AutoCloseable {
      * @param told the last revision sent to the client
      */
     public boolean mustTell(long told) {
-        return store.level() < Level.NINTH_RELEASE && position() - told > maxUntold;
+        return store.level() < Level.AUTOMATIC_COMPACTION && position() - told > maxUntold;
     }
 
     private Watch begin(WatchRequest request, long newest, Terms terms) {

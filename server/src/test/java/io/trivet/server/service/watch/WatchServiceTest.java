@@ -142,14 +142,14 @@ class WatchServiceTest {
 
     @Test
     void when_theLevelLetsQuietWatchesResume_then_theyNeedNoProgressAnyMore() throws Exception {
-        log.apply(List.of(new Command.RaiseLevel(Level.EIGHTH_RELEASE)));
+        log.apply(List.of(new Command.RaiseLevel(Level.AUTOMATIC_COMPACTION - 1)));
         try (Watch watch = open(WatchedKeys.of(KeyRange.ALL), Long.MAX_VALUE)) {
             watch.poll(() -> {});
             watch.poll(() -> {});
             log.apply(Collections.nCopies(300, new Command.Put(new byte[1], new byte[0], "", Condition.ALWAYS)));
             Poll.until(() -> service.mustTell(1));
 
-            log.apply(List.of(new Command.RaiseLevel(Level.NINTH_RELEASE)));
+            log.apply(List.of(new Command.RaiseLevel(Level.AUTOMATIC_COMPACTION)));
             assertFalse(service.mustTell(1));
         }
     }

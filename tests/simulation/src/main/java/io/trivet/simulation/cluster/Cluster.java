@@ -272,7 +272,7 @@ public final class Cluster {
      * the responses to idempotent writes are kept.
      */
     public void shiftClock(int id, Duration by) {
-        if (nodes.stream().anyMatch(node -> node != null && node.store().level() >= Level.THIRD_RELEASE)) {
+        if (nodes.stream().anyMatch(node -> node != null && node.store().level() >= Level.CLUSTER_TIME)) {
             loop.trace("n" + id, "has a wall clock that is wrong by " + by);
             shifts[id] = by.toMillis();
         }
