@@ -8,7 +8,7 @@
 node_id: node1  # 1 to 32 characters of A-Z a-z 0-9 . _ -
 
 # The data directory; a relative path is resolved against the working directory of the process.
-data_dir: ./data  # the path of a folder
+data_dir: ./data  # the path of a directory
 
 # Must be the same on all members and unique to the cluster, so that two clusters never mix.
 cluster_id: trivet  # 1 to 64 characters of A-Z a-z 0-9 . _ -

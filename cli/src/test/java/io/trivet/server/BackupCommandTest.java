@@ -299,7 +299,7 @@ class BackupCommandTest {
     void when_targetCannotBeWritten_then_itIsOneSentence() throws Exception {
         try (TestNode node = new TestNode(folder.resolve("node"))) {
             assertOneSentence(
-                    ExitCode.STORAGE, save(node, folder.resolve("no such folder/saved")), "no such file or folder");
+                    ExitCode.STORAGE, save(node, folder.resolve("no such folder/saved")), "no such file or directory");
         }
     }
 

@@ -61,7 +61,7 @@ class MemberCommandTest {
         Run ended = trivet("member", "remove", "node2", "--endpoint", node);
         assertEquals(ExitCode.CLUSTER.code(), ended.code());
         assertEquals("", ended.out());
-        assertTrue(ended.err().contains("cannot answer: it is starting"), ended.err());
+        assertTrue(ended.err().contains("is unavailable: it is starting"), ended.err());
     }
 
     @Test
@@ -115,7 +115,7 @@ class MemberCommandTest {
         String two = "http://127.0.0.1:" + free.get(1);
         Run ended = trivet("status", "--endpoint", one, "--endpoint", two);
         assertEquals(ExitCode.CLUSTER.code(), ended.code());
-        assertEquals("trivet: no node answers at " + one + ", " + two + "\n", ended.err());
+        assertEquals("trivet: no node responds at " + one + ", " + two + "\n", ended.err());
     }
 
     @Test
@@ -141,7 +141,7 @@ class MemberCommandTest {
         assertEquals(ExitCode.CLUSTER.code(), ended.code());
         assertTrue(ended.out().contains("leader none") && ended.out().contains("node2"), ended.out());
         assertEquals(
-                "trivet: the cluster has no leader; it needs a majority of its members, or trivet takeover if that is lost for good\n",
+                "trivet: the cluster has no leader; it needs a quorum of its members, or trivet takeover if that is lost for good\n",
                 ended.err());
     }
 
@@ -315,7 +315,7 @@ class MemberCommandTest {
         Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 trivet_node1\n");
         assertEquals("0 node1", lastLine(hosts, "leader", "--endpoint", node.replace("127.0.0.1", "trivet_node1")));
         assertEquals(
-                "9 trivet: no node answers at http://a_b:1 (unknown host), http://ab:1 (unknown host)",
+                "9 trivet: no node responds at http://a_b:1 (unknown host), http://ab:1 (unknown host)",
                 lastLine(hosts, "leader", "--endpoint", "a_b:1", "--endpoint", "ab:1"));
     }
 

@@ -161,7 +161,7 @@ class RecordCommandTest {
         run("watch", "--limit", "0").fails(2);
         trivet("get", "a", "--config", "missing.yaml").fails(2);
         String err = trivet("get", "a", "--endpoint", "127.0.0.1:1").fails(9).err();
-        assertTrue(err.startsWith("trivet: no node answers at http://127.0.0.1:1"), err);
+        assertTrue(err.startsWith("trivet: no node responds at http://127.0.0.1:1"), err);
     }
 
     @Test
@@ -235,7 +235,7 @@ class RecordCommandTest {
     void when_theCommandLineIsWrong_then_whatIsWrongStandsAtTheEnd() {
         Run missing = run("put", "mistake/a", "@nofile").fails(2);
         assertEquals(
-                "cannot read nofile: there is no such file or folder\nSee trivet put --help\n",
+                "cannot read nofile: there is no such file or directory\nSee trivet put --help\n",
                 missing.err().replace("\r", ""));
         assertTrue(run("put", "mistake/a", "b", "--if-absnt").err().contains("--if-absent"));
     }

@@ -129,7 +129,7 @@ class SessionCommandTest {
         Run second = run(in, out, true, "txn", "-").fails(1);
         assertEquals("the comparisons do not hold; instead:\nget txn/boss: ann\n", second.out());
 
-        run("txn", "{\"then\": [{\"op\": \"put\", \"key\": \"txn/boss\"}]}").fails(9, "answers 400: ", "value");
+        run("txn", "{\"then\": [{\"op\": \"put\", \"key\": \"txn/boss\"}]}").fails(9, "responds with 400: ", "value");
     }
 
     @Test
@@ -261,7 +261,7 @@ class SessionCommandTest {
         run("edit", "same/a", "--editor", "true").succeeds();
         Run failed = run("edit", "same/a", "--editor", "false").fails(1);
         assertEquals(
-                "trivet: nothing is written: the editor has ended with 1",
+                "trivet: nothing is written: the editor has exited with 1",
                 failed.err().strip());
         assertTrue(run("get", "same/a", "--json").out().contains("\"mod_revision\":" + revision + ","));
 

@@ -84,7 +84,7 @@ class TakeoverClusterTest {
         start("raft.election_timeout=1s");
         client.put("k", "kept");
         Run early = takeover("root", "--yes --lost n0,n1");
-        assertTrue(early.code() == 9 && early.err().contains("a majority of the voters answers"), early::toString);
+        assertTrue(early.code() == 9 && early.err().contains("a quorum of the voters responds"), early::toString);
         assertEquals("kept", client.get("k").orElseThrow().text()); // n2 has applied it
         cluster.stop(0);
         cluster.stop(1);

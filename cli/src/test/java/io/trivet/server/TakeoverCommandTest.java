@@ -74,7 +74,7 @@ class TakeoverCommandTest {
             ''          | the input ended before the answer; a script gives --yes and --lost
             a b c/      | the input ended before the answer; a script gives --yes and --lost
             a b/yes/    | not all lost members were named
-            a b c d/y/  | d answers, so it is not lost
+            a b c d/y/  | d responds, so it is not lost
             yes/yes/    | there is no member yes
             a b c//     | the answer was not yes
             """)
@@ -158,7 +158,7 @@ class TakeoverCommandTest {
                     .succeeds();
         }
         assertEquals(
-                new Run(9, "", "trivet: no node answers at " + dead + "\n"),
+                new Run(9, "", "trivet: no node responds at " + dead + "\n"),
                 run("", "takeover --yes --lost a --endpoint " + dead));
     }
 

@@ -254,14 +254,14 @@ class TransferCommandTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{\"key\":\"bad/1\",\"value\":\"\"}  | is cut off, after 1 record: an export has a last line",
-                "{\"key\":\"bad/1\",\"value\":\"\"}\\n{\"key\":\"ba  | is cut off, after 1 record",
+                "{\"key\":\"bad/1\",\"value\":\"\"}  | is truncated, after 1 record: an export has a last line",
+                "{\"key\":\"bad/1\",\"value\":\"\"}\\n{\"key\":\"ba  | is truncated, after 1 record",
                 "{\"key\":\"bad/1\",\"value\":\"\"}\\n{\"end\":true,\"count\":2}  | , line 2: there should be 2 records",
                 "{\"key\":\"bad/1\",\"value\":\"\"}\\n\\n{\"key\":\"bad/2\"}  | , line 3 (bad/2): there is no value",
                 "{\"key\":\"bad/1\",\"value\":\"\"}\\n{\"key\":\"bad/2\",\"value\":7}  | , line 2 (bad/2): value is no text",
                 "{\"key\":\"bad/1\",\"value\":\"\"}\\nx\u009b2J  | , line 2: this is no JSON: Unrecognized token 'x\\u009b2J'",
                 "{\"key\":\"bad/1\",\"value\":\"\"}\\nkey=value  | , line 2: this is no JSON",
-                "[{\"key\":\"bad/1\",\"flags\":0,\"value\":\"\"}  | is cut off, after 1 record",
+                "[{\"key\":\"bad/1\",\"flags\":0,\"value\":\"\"}  | is truncated, after 1 record",
                 "[{\"key\":\"bad/1\",\"flags\":0,\"value\":\"%\"}]  | , record 1 (bad/1): value is no base64",
                 "[{\"key\":\"bad/1\",\"value\":\"text\"}]  | (bad/1): there are no flags",
                 "{\"header\":{},\"kvs\":[{\"key\":\"YmFkLzE=\",\"value\":\"\"}],\"more\":true} | has only the first records",
@@ -290,7 +290,7 @@ class TransferCommandTest {
             lines.append("{\"key\":\"stream/").append(i).append("\",\"value\":\"\"}\n");
         }
         byte[] cut = lines.toString().getBytes(StandardCharsets.UTF_8);
-        run(cut, "import", "-").fails(8, "is cut off, after 1500 records", "Until then: 1000 new");
+        run(cut, "import", "-").fails(8, "is truncated, after 1500 records", "Until then: 1000 new");
         assertEquals(1000, client.count(Range.prefix("stream/")));
         assertEquals("500 new, 0 changed, 1000 the same", imported(lines.toString(), "--partial"));
     }

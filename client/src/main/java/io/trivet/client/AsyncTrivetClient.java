@@ -696,7 +696,7 @@ public final class AsyncTrivetClient {
                                 return download.handle((done, failure) -> {
                                     if (failure != null) {
                                         throw new TrivetException(
-                                                what + " was cut off" + Answer.reason(failure), 200, "", failure);
+                                                what + " was aborted" + Answer.reason(failure), 200, "", failure);
                                     }
                                     return result.apply(answer);
                                 });

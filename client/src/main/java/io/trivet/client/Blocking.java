@@ -15,13 +15,13 @@ final class Blocking {
 
     /** Waits for a call that changes nothing. An interrupt cancels it. */
     static <T> T read(CompletableFuture<T> call) {
-        return await(call, e -> new TrivetException("interrupted before the answer came", e));
+        return await(call, e -> new TrivetException("interrupted before the response came", e));
     }
 
     /** Waits for a call that may change something. An interrupt cancels it. */
     static <T> T write(CompletableFuture<T> call) {
         return await(
-                call, e -> new OutcomeUnknownException("interrupted before the answer came; it may have been done", e));
+                call, e -> new OutcomeUnknownException("interrupted before the response came; it may have been done", e));
     }
 
     private static <T> T await(CompletableFuture<T> call, Function<InterruptedException, TrivetException> interrupted) {

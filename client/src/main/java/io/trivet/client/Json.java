@@ -69,7 +69,7 @@ final class Json {
         try {
             return MAPPER.readTree(json);
         } catch (IOException e) {
-            throw new TrivetException("what answers is no Trivet node", 200, "", e);
+            throw new TrivetException("what responds is no Trivet node", 200, "", e);
         }
     }
 
@@ -77,7 +77,7 @@ final class Json {
         try {
             return parse(answer.body());
         } catch (TrivetException e) {
-            throw new TrivetException("what answers at " + answer.node() + " is no Trivet node", 200, "", e.getCause());
+            throw new TrivetException("what responds at " + answer.node() + " is no Trivet node", 200, "", e.getCause());
         }
     }
 

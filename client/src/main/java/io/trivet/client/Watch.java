@@ -136,7 +136,7 @@ public final class Watch implements AutoCloseable {
         if (isFirst && options.beginsNow()) {
             if (answer.headers().firstValue("Kv-Revision").isEmpty()) {
                 body.close();
-                fail(new TrivetException("what answers at " + answer.node() + " is no Trivet node", 200, ""));
+                fail(new TrivetException("what responds at " + answer.node() + " is no Trivet node", 200, ""));
                 return;
             }
             parser.beginBehind(answer.number("Kv-Revision"));

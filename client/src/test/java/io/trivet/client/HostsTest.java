@@ -57,7 +57,7 @@ class HostsTest {
         try (TrivetClient client =
                 TrivetClient.builder(nobody.toString()).failFast().build()) {
             TrivetException e = assertThrows(TrivetException.class, () -> client.put("a", "1"));
-            assertEquals("no node answers at " + nobody, e.getMessage());
+            assertEquals("no node responds at " + nobody, e.getMessage());
             assertEquals(TrivetException.class, e.getClass());
         }
     }

@@ -57,7 +57,7 @@ class LogPageTest {
             TrivetException failure = assertThrows(
                     TrivetException.class, () -> client.log(OptionalLong.of(5), true, Duration.ofMinutes(1)));
 
-            assertEquals("the log from " + node.uri() + " was cut off", failure.getMessage());
+            assertEquals("the log from " + node.uri() + " is truncated", failure.getMessage());
             assertTrue(node.take().line().startsWith("GET /v1/log?after=5&consistency=stale&timeout="));
         }
     }

@@ -102,7 +102,7 @@ class RepeatTest {
         try (TrivetClient client = Clients.of(Duration.ofMillis(300), FakeNode.nobody())) {
             TrivetException e = assertThrows(TrivetException.class, () -> client.put("a", "1"));
             assertEquals(TrivetException.class, e.getClass(), "it was certainly not done");
-            assertTrue(e.getMessage().contains("no node answers at"), e.getMessage());
+            assertTrue(e.getMessage().contains("no node responds at"), e.getMessage());
         }
     }
 
@@ -260,10 +260,10 @@ class RepeatTest {
                 TrivetClient client = Clients.of(Duration.ofDays(1), waits.uri(), nobody);
                 TrivetClient lost = Clients.of(Duration.ofDays(1), nobody)) {
             TrivetException starting = assertThrows(TrivetException.class, client::status);
-            assertEquals(waits.uri() + " cannot answer: it says why", starting.getMessage());
+            assertEquals(waits.uri() + " is unavailable: it says why", starting.getMessage());
             assertEquals(1, waits.waiting());
             TrivetException alone = assertThrows(TrivetException.class, () -> lost.removeMember("node4"));
-            assertEquals("no node answers at " + nobody, alone.getMessage());
+            assertEquals("no node responds at " + nobody, alone.getMessage());
             assertEquals(Set.of(nobody), alone.silentNodes().keySet());
         }
     }

@@ -63,7 +63,7 @@ public final class ConfiguredFiles {
                     files(config).filter(file -> !user.get().canRead(file)).findFirst();
             if (refused.isPresent()) {
                 throw unreadable(
-                        "the user " + user.get().name() + ", which owns the data folder, cannot read " + refused.get()
+                        "the user " + user.get().name() + ", which owns the data directory, cannot read " + refused.get()
                                 + remedy(user.get().name(), refused.get()),
                         null);
             }
@@ -80,7 +80,7 @@ public final class ConfiguredFiles {
 
     /** Advice for an unreadable file: it may belong to another user, or a parent directory may be inaccessible. */
     private static String remedy(String user, Path file) {
-        return ": run chown " + user + " " + file + ", and let this user open its folders";
+        return ": run chown " + user + " " + file + ", and let this user open its directories";
     }
 
     private static Refusal unreadable(String message, @Nullable Throwable cause) {

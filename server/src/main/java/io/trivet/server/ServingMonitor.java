@@ -59,8 +59,8 @@ final class ServingMonitor implements AutoCloseable {
 
     private String whyNot() {
         String hang = cluster.hang();
-        return (hang.isEmpty() ? "this node is cut off from the others or lags, and" : hang + "; this node")
-                + " answers only serializable reads";
+        return (hang.isEmpty() ? "this node cannot reach the others or lags, and" : hang + "; this node")
+                + " serves only serializable reads";
     }
 
     private boolean canServeWithoutLeader() {

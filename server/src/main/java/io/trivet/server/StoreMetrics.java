@@ -63,7 +63,7 @@ final class StoreMetrics {
     void registerAges(LongSupplier clusterMillis) {
         metrics.gauge(
                 "trivet.idempotency.oldest.seconds",
-                "The age of the oldest answer that is kept for a repeated write; 0 without any",
+                "The age of the oldest result that is kept for a repeated write; 0 without any",
                 store,
                 known -> known.oldestOutcomeAge(clusterMillis.getAsLong()) / 1000.0);
     }

@@ -104,7 +104,7 @@ class TakeoverTest extends ChangingCluster {
 
         // Only its log knows the observer, as its store has lost all that was in memory.
         Answer refused = await(() -> takeOver("a1", "a2"), TakeoverTest::isSettled);
-        assertTrue(refused.text().contains("do not answer either: b1;"), refused::text);
+        assertTrue(refused.text().contains("do not respond either: b1;"), refused::text);
         takenOver("a1", "a2", "b1");
         awaitVoters("a1");
         assertEquals("acknowledged", read("a1", "k"));

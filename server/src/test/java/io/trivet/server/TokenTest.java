@@ -215,7 +215,7 @@ class TokenTest {
         Refusal refusal = assertThrows(Refusal.class, () -> new TestNode(folder, "auth.root_token_file=" + file));
         assertEquals(ExitCode.CONFIGURATION, refusal.exitCode());
         assertTrue(refusal.getMessage()
-                .endsWith("cannot read the root token in " + file + ": there is no such file or folder"));
+                .endsWith("cannot read the root token in " + file + ": there is no such file or directory"));
     }
 
     @Test

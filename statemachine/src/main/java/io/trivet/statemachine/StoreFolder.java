@@ -50,7 +50,7 @@ public final class StoreFolder {
 
     /** Completes or rolls back what a crash interrupted. Afterwards at most the live directory is left. */
     void recover() {
-        attempt("make the folder above " + live, () -> Files.createDirectories(Disk.parent(live)));
+        attempt("make the directory above " + live, () -> Files.createDirectories(Disk.parent(live)));
         unstage();
         if (exists(incoming)) {
             retire();

@@ -25,7 +25,7 @@ record NodeSummary(@Nullable Path file, NodeConfig config) {
     /** One line, for the log. */
     String line() {
         return "trivet " + Version.current() + " starts " + config.nodeId() + " of cluster " + config.clusterId()
-                + ": configuration " + source() + ", data folder " + dataFolder() + ", HTTP " + http() + ", Raft "
+                + ": configuration " + source() + ", data directory " + dataFolder() + ", HTTP " + http() + ", Raft "
                 + raft();
     }
 

@@ -40,7 +40,7 @@ final class StatusCommand extends ClusterCommand {
         }
         print(status);
         if (status.leader() == null) { // without one, the node cannot check in time what the token allows
-            throw new ClusterException("the cluster has no leader; it needs a majority of its members, or "
+            throw new ClusterException("the cluster has no leader; it needs a quorum of its members, or "
                     + Installation.command("takeover") + " if that is lost for good");
         }
         try (TrivetClient client = endpoints.connectTo(status.node())) {

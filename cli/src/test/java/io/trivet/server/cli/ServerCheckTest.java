@@ -70,7 +70,7 @@ class ServerCheckTest {
         Path token = folder.resolve("root-token");
         Run run = check(file(), "auth.root_token_file=" + token).fails(2);
         assertTrue(
-                run.err().endsWith(" cannot read the root token in " + token + ": there is no such file or folder\n"));
+                run.err().endsWith(" cannot read the root token in " + token + ": there is no such file or directory\n"));
         Files.writeString(token, "a-root-token");
         check(file(), "auth.root_token_file=" + token).succeeds();
     }
@@ -109,6 +109,6 @@ class ServerCheckTest {
         authority.issue("node2", List.of(), Duration.ofMinutes(-1)).write(certificate, folder.resolve("node.key"));
         Run run = check(file, "raft.election_timeout=2s").fails(2);
         assertEquals(
-                "trivet: raft.tls: others would refuse " + certificate + ": its certificate has ended\n", run.err());
+                "trivet: raft.tls: others would refuse " + certificate + ": its certificate has expired\n", run.err());
     }
 }

@@ -109,7 +109,7 @@ public record Answer(
 
     /** Lists the nodes that did not respond, each with its reason, which is in parentheses or empty. */
     public static String noAnswer(Map<URI, Throwable> nodes, Function<Throwable, String> reason) {
-        return "no node answers at "
+        return "no node responds at "
                 + nodes.entrySet().stream()
                         .map(node -> node.getKey() + reason.apply(node.getValue()))
                         .collect(Collectors.joining(", "));
@@ -120,9 +120,9 @@ public record Answer(
         if (cause != null) {
             return detail();
         } else if (code().isEmpty()) {
-            return node + " answers " + status + " without a reason; is it a Trivet node?";
+            return node + " responds with " + status + " without a reason; is it a Trivet node?";
         }
-        return node + (status == 503 ? " cannot answer: " : " answers " + status + ": ") + detail();
+        return node + (status == 503 ? " is unavailable: " : " responds with " + status + ": ") + detail();
     }
 
     /** Why a node did not respond, in parentheses. Empty for the obvious reason, that it is not running. */

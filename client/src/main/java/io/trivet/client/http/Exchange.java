@@ -185,14 +185,14 @@ final class Exchange {
 
     private static Answer none(Request request, @Nullable Throwable failure, Duration time) {
         Throwable cause = failure == null
-                ? new IllegalStateException("there is neither answer nor failure")
+                ? new IllegalStateException("there is neither a response nor a failure")
                 : Failures.unwrap(failure);
         // With TLS 1.3 a node may refuse the client's certificate after the request has arrived, which it then ignores.
         boolean mayHaveArrived = request.stop() && !(cause instanceof SSLHandshakeException);
         return Answer.none(
                 request.node(),
                 cause instanceof CancellationException
-                        ? new HttpTimeoutException("no whole answer in " + time.toMillis() + " ms")
+                        ? new HttpTimeoutException("no complete response in " + time.toMillis() + " ms")
                         : cause,
                 mayHaveArrived);
     }

@@ -29,7 +29,7 @@ public final class LogPageParser {
             require(!in.hasRemaining(), "goes on after its last entry");
             return page;
         } catch (BufferUnderflowException e) {
-            throw new IOException("was cut off", e);
+            throw new IOException("is truncated", e);
         }
     }
 
@@ -59,7 +59,7 @@ public final class LogPageParser {
 
     private static ByteBuffer bytes(ByteBuffer in) throws IOException {
         int length = in.getInt();
-        require(length >= 0 && length <= in.remaining(), "was cut off");
+        require(length >= 0 && length <= in.remaining(), "is truncated");
         ByteBuffer bytes = in.slice(in.position(), length);
         in.position(in.position() + length);
         return bytes;

@@ -92,7 +92,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     /** The path of a directory. A path that a shell would have expanded is refused, unless it exists literally. */
     static ValueType<Path> path() {
         return new ValueType<>(
-                "the path of a folder",
+                "the path of a directory",
                 text -> {
                     try {
                         Path path = Path.of(text);

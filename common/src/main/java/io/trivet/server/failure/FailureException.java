@@ -42,7 +42,7 @@ public final class FailureException extends RuntimeException {
 
     /** The failure of a request whose token has expired, or was revoked or changed meanwhile. Nothing was done. */
     public static FailureException tokenEnded() {
-        return new FailureException(new Failure.Unauthenticated("the token has ended, or was revoked or changed"));
+        return new FailureException(new Failure.Unauthenticated("the token has expired, or was revoked or changed"));
     }
 
     public Failure failure() {

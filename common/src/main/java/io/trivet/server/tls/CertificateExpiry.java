@@ -41,7 +41,7 @@ public record CertificateExpiry(Role role, X509Certificate certificate, Path fil
     /** The warning for an expiry that {@link #isNear}, in a section of the configuration. */
     public String reminder(String section, Instant now) {
         boolean isAuthority = role == Role.CA || role == Role.TRUSTED_CA;
-        return section + " needs a new certificate, or nobody can connect any more: " + this
+        return section + " needs a new certificate, or connections will fail: " + this
                 + (time().isBefore(now) ? " (expired)" : "")
                 + (isAuthority ? "; take all steps of " + Installation.file("docs/tls.md") + "#replace-a-ca" : "");
     }

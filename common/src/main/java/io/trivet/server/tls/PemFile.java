@@ -157,7 +157,7 @@ record PemFile(Path path, String text) {
                 }
             } while (next != null);
         } catch (RuntimeException e) { // the parser throws several kinds
-            throw new TlsException(path + " is cut off or damaged", e);
+            throw new TlsException(path + " is truncated or corrupt", e);
         }
         return blocks;
     }

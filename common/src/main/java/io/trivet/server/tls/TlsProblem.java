@@ -19,7 +19,7 @@ public final class TlsProblem {
     /** Describes a failure. For a common cause, that is a few words that begin with "it" or "its". */
     public static String of(Exception failure) {
         if (isCausedBy(failure, CertificateExpiredException.class)) {
-            return "its certificate has ended";
+            return "its certificate has expired";
         } else if (isCausedBy(failure, CertificateNotYetValidException.class)) {
             return "its certificate is not valid yet, or a clock is wrong";
         } else if (isCausedBy(failure, CertPathBuilderException.class)

@@ -344,7 +344,7 @@ final class FrameConnection {
         body = null;
         sum.update(buffer, 0, length);
         if ((int) sum.getValue() != checksum) {
-            throw new ProtocolException("a message was damaged on its way");
+            throw new ProtocolException("a message was corrupted in transit");
         }
         received(new Message(type, buffer));
         return true;

@@ -152,7 +152,7 @@ class ConfigReportTest {
     void when_dataDirIsForAShell_then_itIsTold() throws Exception {
         for (String path : List.of("~", "~/trivet", "$HOME/trivet", "/var/${NAME}", "/var/$(hostname)")) {
             assertProblem(
-                    "line 1  data_dir: must be the path of a folder, but is \"" + path
+                    "line 1  data_dir: must be the path of a directory, but is \"" + path
                             + "\"; ~ and $ are not replaced here, write the whole path",
                     "data_dir: " + path);
         }

@@ -88,7 +88,7 @@ class KeyMaterialTest {
         assertProblem("{rsa.crt} has no private key", "rsa.crt", "rsa.crt");
         assertProblem("{rsa-pkcs8.key} has no certificate", "rsa-pkcs8.key", "rsa-pkcs8.key");
         assertProblem("there is no file {none}", "rsa.crt", "none");
-        assertProblem(cut + " is cut off or damaged", "rsa.crt", cut.toString());
+        assertProblem(cut + " is truncated or corrupt", "rsa.crt", cut.toString());
         assertProblem(empty + " has no private key, it is empty", "rsa.crt", empty.toString());
         assertProblem(der + " has no certificate, it is not a PEM file", der.toString(), "rsa-pkcs8.key");
     }

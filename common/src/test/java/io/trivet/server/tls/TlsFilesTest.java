@@ -90,7 +90,7 @@ class TlsFilesTest {
         pass(Duration.ofMinutes(5));
         assertSame(old, files.context());
         assertEquals(
-                List.of("WARN http.tls keeps the certificate that it has: tls.key is cut off or damaged"), logged());
+                List.of("WARN http.tls keeps the certificate that it has: tls.key is truncated or corrupt"), logged());
         Files.write(key, whole);
         pass(Duration.ofSeconds(1));
         assertSame(old, files.context());
@@ -109,7 +109,7 @@ class TlsFilesTest {
         now = now.plus(Duration.ofHours(3));
         pass(Duration.ofSeconds(60));
         String warning =
-                "WARN http.tls needs a new certificate, or nobody can connect any more: the certificate CN=old in tls.crt, valid until";
+                "WARN http.tls needs a new certificate, or connections will fail: the certificate CN=old in tls.crt, valid until";
         assertEquals(List.of(warning), logged());
         now = now.plus(Duration.ofHours(24));
         pass(Duration.ofSeconds(60));
@@ -146,11 +146,11 @@ class TlsFilesTest {
         CertificateAuthority.Credential ended = authority.issue("ended", hosts, Duration.ofMinutes(-5));
         List<String> forServers = List.of(CertificateAuthority.FOR_SERVERS);
         List<String> forClients = List.of(CertificateAuthority.FOR_CLIENTS);
-        assertKept(ended, "has ended");
+        assertKept(ended, "has expired");
         assertKept(authority.issue("client", hosts, day, forClients), "is not for servers (extendedKeyUsage)");
 
         openForMembers(authority);
-        assertKept(ended, "has ended");
+        assertKept(ended, "has expired");
         assertKept(authority.issue("client", hosts, day, forClients), "is not for servers (extendedKeyUsage)");
         assertKept(authority.issue("server", hosts, day, forServers), "is not for clients (extendedKeyUsage)");
         CertificateAuthority stranger = CertificateAuthority.create("stranger", day);

@@ -86,7 +86,7 @@ final class Connection implements AutoCloseable {
             try {
                 R response = call.read();
                 if (response == null) {
-                    throw new CallException(Kind.UNAVAILABLE, "the stream has ended");
+                    throw new CallException(Kind.UNAVAILABLE, "the stream was closed");
                 }
                 return response;
             } catch (StatusException e) {

@@ -164,7 +164,7 @@ public final class DataFolder implements AutoCloseable {
             if (found == null) {
                 String data = FolderContent.of(root).get(0).getFileName().toString();
                 throw Reason.UNUSABLE_DIRECTORY.because("the data directory " + root + " has data, such as " + data
-                        + ", but no node.json that says whose it is; name another with --set data_dir=FOLDER");
+                        + ", but no node.json that says whose it is; name another with --set data_dir=DIR");
             }
             DataFolder folder = new DataFolder(root, lockFile, found);
             check.accept(folder);

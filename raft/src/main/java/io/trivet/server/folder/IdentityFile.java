@@ -126,7 +126,7 @@ final class IdentityFile {
             throw Reason.OTHER_FORMAT.because(
                     has + ", written by a newer version; this one reads up to " + NodeIdentity.FORMAT);
         } else if (format < 1) {
-            throw Reason.CORRUPT_IDENTITY.because("the file " + file + " does not say whose folder this is");
+            throw Reason.CORRUPT_IDENTITY.because("the file " + file + " does not say whose directory this is");
         } else if (format < NodeIdentity.FORMAT) {
             throw Reason.OTHER_FORMAT.because(has + ", which was never released and which this version does not read");
         }

@@ -103,7 +103,7 @@ public final class IdentityRules {
                 + root
                 + " (" + Installation.file("docs/takeover.md")
                 + ", \"What only the old site has\"). To bring the node back, first list the"
-                + " new members in its configuration, then move that folder away, and run "
+                + " new members in its configuration, then move that directory away, and run "
                 + Installation.command("member ")
                 + (successor.hasFounder(self.instance())
                         ? "replace " + self.nodeId()

@@ -41,7 +41,7 @@ public record Inodes(long total, long free) {
         Process stat = builder.start();
         try (InputStream out = stat.getInputStream()) {
             if (!stat.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException("stat does not answer");
+                throw new IOException("stat does not respond");
             }
             String printed = new String(out.readAllBytes(), StandardCharsets.UTF_8).strip();
             if (stat.exitValue() != 0) {

@@ -26,7 +26,7 @@ public final class RepairHistory {
     public static List<Repair> read(Path raft) throws IOException {
         SmallFile<List<Repair>> file = SmallFile.read(DataFiles.repairs(raft), RepairHistory::decode);
         if (file.corruption() != null) {
-            LOG.warn("{} is damaged, so this node has forgotten earlier repairs", file.path());
+            LOG.warn("{} is corrupt, so this node has lost its list of earlier repairs", file.path());
         }
         return file.orElse(List.of());
     }

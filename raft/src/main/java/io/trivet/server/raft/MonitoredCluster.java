@@ -65,7 +65,7 @@ record MonitoredCluster(RaftContext context, ClusterAdmin admin, RaftStorage sto
         admin.abdicate(to == null ? null : to.member(), patience, deadline).whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn(
-                        "nobody took over the leadership: {}",
+                        "no member took over the leadership: {}",
                         Threads.unwrap(failure).getMessage());
             }
         });

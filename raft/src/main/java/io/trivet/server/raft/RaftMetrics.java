@@ -121,7 +121,7 @@ final class RaftMetrics {
     private void addLag(String member) {
         metrics.gauge(
                 LAG,
-                "Log entries that a member has yet to apply, as reported to the leader; NaN when it did not answer, and elsewhere",
+                "Log entries that a member has yet to apply, as reported to the leader; NaN when it did not respond, and elsewhere",
                 lags,
                 known -> known.getOrDefault(member, Double.NaN),
                 MEMBER,

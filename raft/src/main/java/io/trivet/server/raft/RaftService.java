@@ -141,7 +141,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         progress = new AppliedProgress(scheduler, store);
 
         Timer leaderless = metrics.timer(
-                "trivet.raft.leaderless", "How long nobody led, each time before this node became leader");
+                "trivet.raft.leaderless", "How long there was no leader, each time before this node became leader");
         Leadership leadership = new Leadership(
                 scheduler,
                 config.nodeId(),
@@ -500,9 +500,9 @@ public final class RaftService implements ClusterContact, SpaceLeft {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
-            LOG.info("nobody took over the leadership: {}", cause == null ? e.getMessage() : cause.getMessage());
+            LOG.info("no member took over the leadership: {}", cause == null ? e.getMessage() : cause.getMessage());
         } catch (TimeoutException e) {
-            LOG.info("nobody took over the leadership in time");
+            LOG.info("no member took over the leadership in time");
         }
     }
 }

@@ -16,7 +16,7 @@ public final class RepairMetrics {
     public static void register(Metrics metrics, DataFolder folder) {
         metrics.gauge(
                 "trivet.data.damaged",
-                "1 from when this node has found damage until it is repaired",
+                "1 from when this node has found corruption until it is repaired",
                 folder.damage(),
                 note -> note.exists() ? 1 : 0);
     }
@@ -47,7 +47,7 @@ public final class RepairMetrics {
                 kind);
         metrics.gauge(
                 "trivet.repair.last.duration.seconds",
-                "How long that took, from when the damage was found",
+                "How long that took, from when the corruption was found",
                 last == null ? 0 : last.duration().toMillis(),
                 millis -> millis / 1000.0,
                 "damage",

@@ -308,7 +308,7 @@ public final class Authenticator implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> refused(InetAddress address) {
-        FailureException why = unauthenticated("the token is not known; it may have ended, or was revoked");
+        FailureException why = unauthenticated("the token is not known; it may have expired, or was revoked");
         long delay = wrong.delayNanos(address);
         return delay == 0
                 ? CompletableFuture.failedFuture(why)

@@ -22,7 +22,7 @@ final class HttpMetrics {
         this.metrics = metrics;
         metrics.gauge(
                 "trivet.http.requests.in.flight",
-                "Requests that have come and are not answered yet",
+                "Requests that have arrived and have no response yet",
                 inFlight,
                 AtomicInteger::get);
     }
@@ -41,7 +41,7 @@ final class HttpMetrics {
     private Timer timer(Answer answer) {
         return metrics.timer(
                 "trivet.http.request",
-                "From the head of a request to the end of its answer",
+                "From the head of a request to the end of its response",
                 "route",
                 answer.route(),
                 "method",

@@ -155,7 +155,7 @@ public final class BackupService implements AutoCloseable {
         try {
             Files.createDirectories(folder);
         } catch (IOException e) {
-            throw new StoreException("cannot make the folder " + folder + ": " + Disk.reason(e), e);
+            throw new StoreException("cannot make the directory " + folder + ": " + Disk.reason(e), e);
         }
     }
 

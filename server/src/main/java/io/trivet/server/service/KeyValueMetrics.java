@@ -37,7 +37,7 @@ final class KeyValueMetrics {
             refused.put(cause, refused(metrics, cause.name().toLowerCase(Locale.ROOT)));
         }
         behind = refused(metrics, "behind");
-        unknown = metrics.counter("trivet.writes.unknown", "Writes that were answered with an unknown outcome");
+        unknown = metrics.counter("trivet.writes.unknown", "Writes whose response reported an unknown outcome");
         metrics.count(
                 "etcd.server.proposals.failed",
                 "Writes that were proposed, and got no result",

@@ -410,7 +410,7 @@ public final class KeyValueService {
             return read.get();
         } catch (StoreException e) {
             fatal.halt("the store cannot be read: " + e.getMessage(), e);
-            throw FailureException.unavailable(Cause.STOPPING, "the store cannot be read, and this node ends");
+            throw FailureException.unavailable(Cause.STOPPING, "the store cannot be read, and this node exits");
         }
     }
 

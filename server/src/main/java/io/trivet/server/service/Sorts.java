@@ -250,6 +250,6 @@ final class Sorts {
     /** The failure of a range that needs more than {@code limit} bytes of memory. */
     static FailureException tooLarge(long limit) {
         return new FailureException(
-                new Failure.Invalid("answer_too_large", "an answer has at most " + limit + " bytes; set a limit"));
+                new Failure.Invalid("answer_too_large", "a response has at most " + limit + " bytes; set a limit"));
     }
 }

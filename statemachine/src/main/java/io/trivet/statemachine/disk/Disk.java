@@ -160,7 +160,7 @@ public final class Disk {
     /** Why something failed, for the end of a sentence that names the file: some exceptions say nothing but its name. */
     public static String reason(IOException e) {
         if (e instanceof NoSuchFileException) {
-            return "there is no such file or folder";
+            return "there is no such file or directory";
         } else if (e instanceof FileAlreadyExistsException) {
             return "it exists already";
         } else if (e instanceof AccessDeniedException) {

@@ -107,7 +107,7 @@ public final class LockWaiters {
         long number = ByteBuffer.wrap(rows.key()).getLong(1);
         byte[] heard = source.get(Family.META, Meta.rowKey(HEARD, number));
         if (heard == null) {
-            throw new StoreException("the store contradicts itself: nothing was heard of who waits for a lock");
+            throw new StoreException("the store contradicts itself: a waiter for a lock has no record of its last request");
         }
         ByteReader in = new ByteReader(rows.value(), WHAT);
         int version = in.version(VERSION);
@@ -274,7 +274,7 @@ public final class LockWaiters {
         try (Cursor rows = Meta.rows(view, WAITER)) {
             for (; rows.hasRow(); rows.next()) {
                 if (view.get(Family.LATEST, read(view, rows).key()) == null) {
-                    throw new StoreException("the store contradicts itself: somebody waits for a lock that is free");
+                    throw new StoreException("the store contradicts itself: a request waits for a lock that is free");
                 }
             }
         }

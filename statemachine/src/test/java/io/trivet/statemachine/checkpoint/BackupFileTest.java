@@ -283,7 +283,7 @@ class BackupFileTest {
         write("trivet-backup 1\n" + "x".repeat(1 << 20));
         assertTrue(requireRefused("a line without an end").endsWith("a line without an end"));
         Files.delete(file);
-        assertEquals("cannot read " + file + ": there is no such file or folder", requireRefused("absent"));
+        assertEquals("cannot read " + file + ": there is no such file or directory", requireRefused("absent"));
         Files.createDirectory(file);
         requireRefused("a folder");
     }

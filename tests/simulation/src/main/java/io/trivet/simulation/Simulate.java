@@ -47,7 +47,7 @@ public final class Simulate implements ToolCommand {
     @Option(
             names = "--trace",
             paramLabel = "FILE",
-            description = "with --seed: writes a trace; a failing run is shrunk to the fewest steps that still fail")
+            description = "with --seed: writes a trace; a failing run is shrunk until no single step can be dropped")
     private @Nullable Path trace;
 
     @Option(names = "--members", description = "volumes are lost and return, and the cluster grows and shrinks")

@@ -73,7 +73,7 @@ final class Inspector {
                         Loop.reason(e),
                         session.mayRepair()
                                 ? ""
-                                : "; after so many losses, that waits up to an hour, or for a restart");
+                                : "; after repeated losses, that waits up to an hour, or for a restart");
                 return IDLE;
             }
         }

@@ -56,7 +56,7 @@ final class EditCommand extends RecordCommand {
             byte[] after = withoutNewLineOfEditor(draft.read(), before);
             isDone = Arrays.equals(before, after);
             if (code != 0) {
-                warn("nothing is written: the editor has ended with " + code);
+                warn("nothing is written: the editor has exited with " + code);
                 return ExitCode.NEGATIVE;
             } else if (isDone) {
                 warn("nothing is written: the value is as it was");

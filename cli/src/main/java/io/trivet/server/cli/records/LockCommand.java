@@ -70,7 +70,7 @@ final class LockCommand extends RecordCommand {
             names = "--ttl",
             paramLabel = "TIME",
             converter = FlagConverter.LockTime.class,
-            description = "the TTL, within which the lock expires if this process dies or is cut off; by default 30s")
+            description = "the TTL, within which the lock expires if this process dies or loses contact; by default 30s")
     private Duration ttl = Duration.ofSeconds(30);
 
     @Option(
@@ -98,7 +98,7 @@ final class LockCommand extends RecordCommand {
             lock.get().runWhileHeld(this::runCommand);
             return ExitCode.OK;
         } catch (LockLostException e) {
-            warn("the lock " + Text.line(name) + " was lost before the command had ended");
+            warn("the lock " + Text.line(name) + " was lost before the command exited");
             return ExitCode.LOCK_LOST;
         }
     }
@@ -134,7 +134,7 @@ final class LockCommand extends RecordCommand {
         try {
             ended = program.waitFor();
             if (!program.awaitAll(PATIENCE)) {
-                warn("the command has ended, but not all that it has started; the lock is kept until then");
+                warn("the command has exited, but processes that it started still run; the lock is kept until then");
                 program.awaitAll(Duration.ofNanos(Long.MAX_VALUE));
             }
         } catch (InterruptedException e) {

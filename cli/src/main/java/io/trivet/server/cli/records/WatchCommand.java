@@ -117,7 +117,7 @@ final class WatchCommand extends RecordCommand {
         if (!refused.code().equals(FORGOTTEN)) {
             throw refused;
         }
-        warn("the changes that come next are forgotten; --initial begins with what there is now");
+        warn("the changes that come next are compacted; --initial begins with what there is now");
         return ExitCode.CLUSTER;
     }
 
@@ -171,7 +171,7 @@ final class WatchCommand extends RecordCommand {
         if (isJson) {
             terminal.println("{\"reset\":true}");
         } else {
-            warn("some changes are forgotten already; what there is now follows");
+            warn("some changes are compacted already; what there is now follows");
         }
     }
 

@@ -36,7 +36,7 @@ final class Confirmation {
                 : Names.parse(answer("Make sure that the lost members do not run. Then type their names:"));
         for (String name : lost) {
             if (plan.members().contains(name)) {
-                throw refusal(name + " answers, so it is not lost");
+                throw refusal(name + " responds, so it is not lost");
             } else if (!plan.lost().contains(name)) {
                 throw refusal("there is no member " + Text.line(name));
             }

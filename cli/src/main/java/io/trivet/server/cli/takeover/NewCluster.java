@@ -66,7 +66,7 @@ final class NewCluster {
                 trouble = "";
                 return status;
             }
-            trouble = status.node() + (shown == null ? " has not heard of it" : " shows another takeover");
+            trouble = status.node() + (shown == null ? " does not know of it" : " shows another takeover");
         } catch (TrivetException e) {
             trouble = ClientFailure.sentence(e);
         }
@@ -121,7 +121,7 @@ final class NewCluster {
                             .collect(Collectors.joining(", "))
                     + "; the takeover finishes by itself, so look with " + Installation.command("status");
         }
-        return "there is no answer from " + Names.show(missing)
+        return "there is no response from " + Names.show(missing)
                 + "; the takeover finishes by itself once they run, and " + Installation.command("takeover")
                 + " with them in --lost"
                 + " goes on without them";

@@ -84,7 +84,7 @@ final class HttpWorkload implements Workload {
         }
         if (status != expected) {
             throw new IOException(
-                    method + " " + request.getURL() + " is answered with " + status + ", not " + expected);
+                    method + " " + request.getURL() + " has the status " + status + ", not " + expected);
         }
         return request;
     }

@@ -125,7 +125,7 @@ public final class ExportCommand extends RecordCommand {
                 throw e;
             }
             warn(
-                    "the export took so long that the cluster has forgotten its revision. Write it to a file on a fast disk,"
+                    "the export took so long that the cluster has compacted its revision. Write it to a file on a fast disk,"
                             + " a prefix at a time, or have nodes remember more, with retention.min_age");
             return ExitCode.CLUSTER;
         }

@@ -155,7 +155,7 @@ public final class ImportCommand extends RecordCommand {
         }
         try {
             if (Files.isDirectory(Path.of(file))) {
-                throw misuse(file + " is a folder");
+                throw misuse(file + " is a directory");
             }
             return Files.newInputStream(Path.of(file));
         } catch (IOException e) {

@@ -103,7 +103,7 @@ final class RecordParser {
                 }
             }
         } catch (JsonEOFException e) {
-            throw new BadFileException(name + " is cut off, after " + count());
+            throw new BadFileException(name + " is truncated, after " + count());
         } catch (StreamConstraintsException e) {
             throw wrong("there is a text of more than 16 MiB, which no value may have");
         } catch (JsonProcessingException e) {
@@ -263,7 +263,7 @@ final class RecordParser {
         } else if (isPart) {
             return;
         } else if (form == Form.TRIVET && !hasEnd) {
-            throw new BadFileException(name + " is cut off, after " + count()
+            throw new BadFileException(name + " is truncated, after " + count()
                     + ": an export has a last line with \"end\":true. --partial takes it without");
         } else if (form == Form.ETCD && records > 0 && !hasValues) {
             throw new BadFileException(

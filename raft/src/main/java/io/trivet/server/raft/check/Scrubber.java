@@ -98,10 +98,10 @@ public final class Scrubber {
             if (!noted.isEmpty()) {
                 note.delete(noted);
                 noted = List.of();
-                LOG.info("all files are sound, although one was damaged before this start");
+                LOG.info("all files are intact, although one was corrupt before this start");
             }
         } catch (IOException e) {
-            LOG.warn("cannot delete the note of damage that is gone: {}", e.toString());
+            LOG.warn("cannot delete the note of corruption that is gone: {}", e.toString());
             noted = List.of();
         }
     }

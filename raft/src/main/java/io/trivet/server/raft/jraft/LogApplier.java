@@ -241,7 +241,7 @@ public final class LogApplier extends StateMachineAdapter {
             case EHIGHERTERMREQUEST, EHIGHERTERMRESPONSE, EVOTEFORCANDIDATE -> "another member asks for an election";
             case ENEWLEADER -> "there is a new leader";
             case ELEADERCONFLICT ->
-                "two members lead the same term, which must never be; are their data folders copies?";
+                "two members lead the same term, which must never be; are their data directories copies?";
             case ELEADERREMOVED -> "it was removed";
             case ESHUTDOWN -> "it stops";
             case EIO, EBADNODE -> "its log or store has failed";

@@ -184,7 +184,7 @@ public final class ClusterAdmin {
 
     private CompletableFuture<@Nullable Address> findSuccessor(Deadline deadline) {
         return Deadline.after(deadline.halfRemaining(), context.scheduler()) // a member may be down
-                .bound(context.ask(), () -> FailureException.unknown("a member does not answer"))
+                .bound(context.ask(), () -> FailureException.unknown("a member does not respond"))
                 .<@Nullable Address>handle((status, late) -> late == null ? successor(status) : null);
     }
 

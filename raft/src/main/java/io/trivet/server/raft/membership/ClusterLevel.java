@@ -133,7 +133,7 @@ public final class ClusterLevel {
         if (!silent.isEmpty()) {
             throw FailureException.unavailable(
                     Cause.MEMBER_UNREACHABLE,
-                    "this begins to work once every member has told its version, and there is no answer from "
+                    "this begins to work once every member has reported its version, and there is no response from "
                             + silent);
         }
     }

@@ -142,7 +142,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
     private Refusal lostItsDisk(NodeConfig.Member source) {
         return Reason.LOST_DIRECTORY.because("the data directory " + root + " is empty, but " + source.id()
                 + " says that " + config.nodeId()
-                + " is a member that has data: if data_dir is right, its disk was lost, or its folder was removed, and what it has"
+                + " is a member that has data: if data_dir is right, its disk was lost, or its directory was removed, and what it has"
                 + " acknowledged with it. Replace it: " + Installation.command("member replace " + config.nodeId())
                 + endpoint(source) + " --wait 0, and start the node");
     }

@@ -134,7 +134,7 @@ final class LeadershipTransfer {
             alone[0] = 0;
         } else if (++alone[0] > MAX_POLLS_ALONE) {
             done.completeExceptionally(
-                    FailureException.unavailable(Cause.TRANSFER_FAILED, "no majority of the members runs any more"));
+                    FailureException.unavailable(Cause.TRANSFER_FAILED, "no quorum of the members runs any more"));
         }
     }
 }

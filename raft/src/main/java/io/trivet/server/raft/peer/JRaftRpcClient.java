@@ -207,7 +207,7 @@ public final class JRaftRpcClient implements RpcClient {
             try {
                 answer = MessageCodec.decode(message);
             } catch (IOException e) {
-                callback.accept(null, new RemotingException("cannot read an answer of " + connection, e));
+                callback.accept(null, new RemotingException("cannot read a response of " + connection, e));
                 return;
             }
             callback.accept(answer, null);

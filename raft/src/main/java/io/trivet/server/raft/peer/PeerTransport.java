@@ -183,7 +183,7 @@ public final class PeerTransport {
                     String.valueOf(Objects.requireNonNull(failure).getMessage()));
         }
         if (!(MessageCodec.decodeAnswer(message) instanceof PeerResponse response)) {
-            throw FailureException.unknown("a member answered with something else");
+            throw FailureException.unknown("a member sent an unexpected response");
         }
         return response;
     }

@@ -36,7 +36,7 @@ public record Question<T>(PeerRequest.Kind kind, byte[] body, Decoder<T> decoder
         try {
             return decoder.decode(response.body());
         } catch (IOException e) {
-            throw FailureException.unknown(from + " has answered something unreadable: " + e.getMessage());
+            throw FailureException.unknown(from + " has sent an unreadable response: " + e.getMessage());
         }
     }
 }

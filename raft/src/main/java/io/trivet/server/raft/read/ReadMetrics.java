@@ -28,7 +28,7 @@ final class ReadMetrics {
     private static Counter questions(Metrics metrics, String took) {
         return metrics.counter(
                 "trivet.read.questions",
-                "Followers' questions for the read index that this node answered as their leader",
+                "Followers' requests for the read index that this node served as their leader",
                 "took",
                 took);
     }

@@ -123,7 +123,7 @@ final class SnapshotDownload extends SnapshotCopier {
         partial.receive(leader, meta, folders.own());
         folders.nameReceived();
         if (folders.getLastSnapshotIndex() != meta.getLastIncludedIndex()) { // JRaft would load the one before
-            throw new IOException("its folder cannot be renamed");
+            throw new IOException("its directory cannot be renamed");
         }
         reader = folders.open();
     }

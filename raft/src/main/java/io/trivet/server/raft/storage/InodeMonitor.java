@@ -54,7 +54,7 @@ public final class InodeMonitor {
         } catch (IOException e) {
             if (!failed) {
                 LOG.warn(
-                        "this node cannot count the free inodes of its disk, and ends if they run out: {}",
+                        "this node cannot count the free inodes of its disk, and exits if they run out: {}",
                         e.getMessage());
             }
             failed = true;

@@ -101,7 +101,7 @@ record Coordinator(
             throw e;
         }
         throw TakeoverRefusal.LOST_DIFFERS.because("the takeover of " + done.time()
-                + " has left these members out already; now " + "others do not answer: "
+                + " has left these members out already; now " + "others do not respond: "
                 + String.join(", ", next.lost()) + "; start their nodes, or name them as lost");
     }
 

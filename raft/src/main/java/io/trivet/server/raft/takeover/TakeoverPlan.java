@@ -132,7 +132,7 @@ final class TakeoverPlan {
                         .filter(voter -> candidate.voters().contains(voter.peer()))
                         .map(LogReport::id)
                         .toList();
-                throw TakeoverRefusal.MAJORITY_ANSWERS.because("a majority of the voters answers ("
+                throw TakeoverRefusal.MAJORITY_ANSWERS.because("a quorum of the voters responds ("
                         + names(answering) + "), so the cluster needs no takeover; to move the votes to other"
                         + " members, use trivet takeover --planned --voters NAMES");
             }
@@ -202,7 +202,7 @@ final class TakeoverPlan {
         for (LogReport report : survey.reports()) {
             if (report.hasLeader()) {
                 throw TakeoverRefusal.NOT_SETTLED.because(
-                        report.id() + " still has a leader, so a majority may still run");
+                        report.id() + " still has a leader, so a quorum may still run");
             } else if (!report.obstacle().isEmpty()) {
                 throw TakeoverRefusal.NOT_SETTLED.because(
                         report.id() + " could not restart for a takeover: " + report.obstacle());
@@ -227,13 +227,13 @@ final class TakeoverPlan {
         for (LogReport report : left) {
             if (named.contains(report.id())) {
                 throw TakeoverRefusal.LOST_DIFFERS.because(
-                        report.id() + " is named as lost, but it answers; leave its name out, or stop its node");
+                        report.id() + " is named as lost, but it responds; leave its name out, or stop its node");
             }
         }
         List<String> unnamed =
                 ids(lost).stream().filter(id -> !named.contains(id)).toList();
         if (!unnamed.isEmpty()) {
-            throw TakeoverRefusal.LOST_DIFFERS.because("these members do not answer either: " + names(unnamed)
+            throw TakeoverRefusal.LOST_DIFFERS.because("these members do not respond either: " + names(unnamed)
                     + "; start their nodes, or name them as lost too");
         }
     }
@@ -241,7 +241,7 @@ final class TakeoverPlan {
     private void requireDataAndSpace() {
         if (left.get(0).last().index() == 0) {
             throw TakeoverRefusal.NO_DATA.because(
-                    "no member that answers has received any data; restore a backup with trivet restore");
+                    "no member that responds has received any data; restore a backup with trivet restore");
         }
         for (LogReport report : left) {
             if (!report.shortage().isEmpty()) {

@@ -32,7 +32,7 @@ public final class QueueMetrics {
         received = metrics.counter("trivet.forwards.received", "Writes that other nodes sent to this one");
         writes = metrics.sizes("trivet.forward.writes", "Writes in each message to the leader");
         wait = metrics.timer(
-                "trivet.forward.wait", "How long writes waited until those before them were answered by the leader");
+                "trivet.forward.wait", "How long writes waited until the leader had responded to those before them");
     }
 
     /**

@@ -181,7 +181,7 @@ class PeerTransportTest {
                 assertThrows(ExecutionException.class, () -> ask(member).get(60, TimeUnit.SECONDS));
         assertInstanceOf(Failure.Unknown.class, Failure.of(failure.getCause()));
         assertEquals(
-                "cannot read a member's answer: this node knows no Cause A_REASON_TO_COME",
+                "cannot read a member's response: this node knows no Cause A_REASON_TO_COME",
                 failure.getCause().getMessage());
     }
 

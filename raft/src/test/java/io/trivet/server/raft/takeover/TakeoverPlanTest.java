@@ -300,7 +300,7 @@ class TakeoverPlanTest {
         upTo("a1", 90);
         assertEquals(List.of("a2", "a3"), plan(null).takeover().lost());
         upTo("a3", 80);
-        assertRefused("majority_answers: a majority of the voters answers (a1, a3)", SITE_A);
+        assertRefused("majority_answers: a quorum of the voters responds (a1, a3)", SITE_A);
         assertRefused("majority_answers", Set.of("a2"));
         assertRefused("majority_answers", null);
     }
@@ -328,8 +328,8 @@ class TakeoverPlanTest {
     void when_theNamesAreNotThoseOfTheSilentMembers_then_itIsRefused() {
         siteB();
         assertRefused("unknown_member: there is no member A3; the members are a1, a2", Set.of("a1", "a2", "A3"));
-        assertRefused("lost_differs: these members do not answer either: a2, a3;", Set.of("a1"));
-        assertRefused("lost_differs: b2 is named as lost, but it answers", Set.of("a1", "a2", "a3", "b2"));
+        assertRefused("lost_differs: these members do not respond either: a2, a3;", Set.of("a1"));
+        assertRefused("lost_differs: b2 is named as lost, but it responds", Set.of("a1", "a2", "a3", "b2"));
     }
 
     @Test

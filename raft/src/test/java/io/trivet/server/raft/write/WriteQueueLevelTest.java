@@ -66,7 +66,7 @@ class WriteQueueLevelTest extends WriteQueueFixture {
         assertEquals(TOO_OLD, failure(proposeNew(1)));
         node.otherStatus = MemberStatus.UNREACHABLE;
         assertEquals(
-                "MEMBER_UNREACHABLE: this begins to work once every member has told its version, and there is no answer from n2",
+                "MEMBER_UNREACHABLE: this begins to work once every member has reported its version, and there is no response from n2",
                 failure(proposeNew(2)));
         propose(put(3));
         pass(Duration.ZERO);

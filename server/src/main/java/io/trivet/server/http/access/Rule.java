@@ -73,7 +73,7 @@ public enum Rule {
             }
             throw new CompletionException(Threads.unwrap(Objects.requireNonNull(failure)));
         } else if (this == IN_HANDLER && !authorization.wasChecked()) {
-            throw new IllegalStateException("an answer was made without asking whether the caller may have it");
+            throw new IllegalStateException("a response was made without asking whether the caller may have it");
         } else if (this == OPEN || write || response.body() instanceof Body.Pushed) { // its sender checks the token
             return response;
         } else if (response.body() instanceof Body.InParts parts) {

@@ -274,7 +274,7 @@ final class AnswerWriter {
     }
 
     private void fail(Exception e) {
-        LOG.debug("an answer was cut off", e);
+        LOG.debug("a response was aborted", e);
         failure = e;
         cutOff();
     }

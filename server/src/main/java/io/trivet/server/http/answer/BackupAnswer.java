@@ -75,10 +75,10 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
             }
             await(writer::end);
         } catch (IOException e) {
-            LOG.info("the answer to {} ended early: {}", exchange.getRequestPath(), e.getMessage());
+            LOG.info("the response to {} ended early: {}", exchange.getRequestPath(), e.getMessage());
             cutOff();
         } catch (RuntimeException | Error e) {
-            LOG.error("the answer to {} was cut off: {}", exchange.getRequestPath(), e.getMessage(), e);
+            LOG.error("the response to {} was aborted: {}", exchange.getRequestPath(), e.getMessage(), e);
             cutOff();
         }
     }
@@ -91,7 +91,7 @@ public final class BackupAnswer extends OutputStream implements AnswerWriter.Lis
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
         if (!authorization.isCurrent()) {
-            throw new IOException("the token has ended, or was revoked or changed");
+            throw new IOException("the token has expired, or was revoked or changed");
         }
         await(() -> {
             if (writer.write(ByteBuffer.wrap(bytes, offset, length))) {

@@ -179,9 +179,9 @@ final class LongAnswer implements AnswerWriter.Listener {
         isMaking = false;
         closeParts();
         if (failure instanceof FailureException) {
-            LOG.info("the answer to {} ended early: {}", exchange.getRequestPath(), failure.getMessage());
+            LOG.info("the response to {} ended early: {}", exchange.getRequestPath(), failure.getMessage());
         } else {
-            LOG.error("the answer to {} was cut off: {}", exchange.getRequestPath(), failure.getMessage(), failure);
+            LOG.error("the response to {} was aborted: {}", exchange.getRequestPath(), failure.getMessage(), failure);
         }
         writer.cutOff();
     }

@@ -49,7 +49,7 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
                 sendMessages();
             }
         } catch (RuntimeException e) {
-            LOG.debug("an answer was cut off", e);
+            LOG.debug("a response was aborted", e);
             cutOff();
         } finally {
             endReservation();

@@ -211,7 +211,7 @@ public final class AuditLog implements AutoCloseable {
     private boolean write(Batch batch, boolean synced) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         Deadline.after(PATIENCE, scheduler)
-                .bound(done, () -> new IllegalStateException("the disk does not answer"))
+                .bound(done, () -> new IllegalStateException("the disk does not respond"))
                 .whenComplete((nothing, failure) -> {
                     if (failure == null) {
                         succeeded(batch);

@@ -97,7 +97,7 @@ public final class ClientConnection {
             try {
                 channel.getIoThread().execute(task);
             } catch (RejectedExecutionException e) {
-                LOG.debug("the node stops, and a connection has ended with its thread", e);
+                LOG.debug("the node stops, and a connection was closed with its thread", e);
             }
         }
 
@@ -441,7 +441,7 @@ public final class ClientConnection {
                 channel.getIoThread().execute(this::closeHttp1);
             }
         } catch (IOException | RejectedExecutionException e) {
-            LOG.debug("an idle connection has ended already", e);
+            LOG.debug("an idle connection is already closed", e);
             IoUtils.safeClose(channel);
         }
     }

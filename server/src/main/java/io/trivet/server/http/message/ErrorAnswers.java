@@ -69,12 +69,12 @@ public final class ErrorAnswers {
 
     public static ProblemException leaseNotFound() {
         return exception(
-                404, "lease_not_found", "There is no such lease", "the lease has ended, or there never was one");
+                404, "lease_not_found", "There is no such lease", "the lease has expired, was revoked, or never existed");
     }
 
     public static ProblemException tokenNotFound() {
         return exception(
-                404, "token_not_found", "There is no such token", "the token has ended, or there never was one");
+                404, "token_not_found", "There is no such token", "the token has expired, was revoked, or never existed");
     }
 
     /** A token that is a user of etcd's API can be changed only through that API. */
@@ -144,7 +144,7 @@ public final class ErrorAnswers {
                         "The range is too large",
                         "it has more than 100,000 records or 64 MiB of them; delete a part at a time, with limit");
             case ANSWER_TOO_LARGE ->
-                new Problem(413, "answer_too_large", "The answer is too large", "an answer has at most 8 MiB");
+                new Problem(413, "answer_too_large", "The answer is too large", "a response has at most 8 MiB");
             case NOT_A_NUMBER ->
                 new Problem(422, "not_a_number", "The value is no number", which + "adds to a value that is no number");
             case KEY_EXISTS ->
@@ -177,7 +177,7 @@ public final class ErrorAnswers {
                 new Problem(404, "key_not_found", "There is no such key", which + "needs a record that is not there");
             case COMPACTED ->
                 new Problem(
-                        410, "compacted", "The revision is compacted", which + "reads a revision that is forgotten");
+                        410, "compacted", "The revision is compacted", which + "reads a revision that is compacted");
             case FUTURE_REVISION ->
                 new Problem(400, "future_revision", "The revision does not exist yet", which + "reads the future");
             case TOKEN_NOT_FOUND -> tokenNotFound().problem();
@@ -257,7 +257,7 @@ public final class ErrorAnswers {
      */
     public static FailureException answerLost() {
         return FailureException.unknown(
-                "this node has no memory for the answer, as clients have not taken too many others; the same"
+                "this node has no memory for the response, as clients have not taken too many others; the same"
                         + " request with the same Idempotency-Key gets it later");
     }
 
@@ -274,7 +274,7 @@ public final class ErrorAnswers {
     public static FailureException notRecorded() {
         return FailureException.unknown(
                 "the audit log could not be written meanwhile; the same request with the same Idempotency-Key gets the"
-                        + " answer later");
+                        + " response later");
     }
 
     public static ProblemException overloaded(String detail) {

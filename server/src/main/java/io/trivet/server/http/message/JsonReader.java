@@ -52,7 +52,7 @@ final class JsonReader {
                     String.valueOf(e.getOriginalMessage()).startsWith("Number")
                             ? "a number has more than "
                                     + parsers.streamReadConstraints().getMaxNumberLength() + " digits"
-                            : "there are too many brackets in each other");
+                            : "the JSON is nested too deeply");
         } catch (JsonProcessingException e) {
             String said = String.valueOf(e.getOriginalMessage());
             throw malformed.apply(

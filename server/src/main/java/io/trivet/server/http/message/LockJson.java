@@ -23,7 +23,7 @@ public record LockJson(Lifetime lifetime, String ttl, byte[] value, String conte
         json.requireOnly(Set.of("ttl", "lease", "wait", "value"));
         Lifetime lifetime = Lifetimes.of(json);
         if (lifetime instanceof Lifetime.Forever || lifetime instanceof Lifetime.Kept) {
-            throw json.wrong("ttl", "must say how long the lock is held, or lease with what it ends");
+            throw json.wrong("ttl", "must say how long the lock is held, or lease must name the lease that holds it");
         }
         String ttl = json.text("ttl");
         String wait = json.text("wait");

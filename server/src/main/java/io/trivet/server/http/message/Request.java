@@ -259,7 +259,7 @@ public final class Request {
         String text = parameters.text("token");
         if (text == null) {
             throw ErrorAnswers.badRequest(
-                    "missing_parameter", "token is missing, which the answer to the lock has told");
+                    "missing_parameter", "token is missing, which is in the response that granted the lock");
         }
         return revision("token", text);
     }

@@ -102,7 +102,7 @@ public final class WebSocketSender extends Sender {
                 cutOffAfter(FAREWELL);
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("a WebSocket was cut off", e);
+            LOG.debug("a WebSocket was aborted", e);
             cutOff();
         } finally {
             endReservation();

@@ -223,7 +223,7 @@ public final class WatchService implements AutoCloseable {
     }
 
     private static FailureException withoutLeader() {
-        return FailureException.noLeader("this node has heard of no leader for a while");
+        return FailureException.noLeader("this node has had no leader for a while");
     }
 
     private void checkAllowed() {

@@ -50,7 +50,7 @@ public final class EtcdErrors {
     static final GrpcStatus NO_SPACE = of(Code.RESOURCE_EXHAUSTED, "mvcc: database space exceeded");
     public static final GrpcStatus TOO_MANY_REQUESTS = of(Code.RESOURCE_EXHAUSTED, "too many requests");
     static final GrpcStatus TOO_LONG_FOR_JSON =
-            of(Code.RESOURCE_EXHAUSTED, "the answer is too long for JSON; set a limit");
+            of(Code.RESOURCE_EXHAUSTED, "the response is too long for JSON; set a limit");
 
     /** Closes a stream in a way that makes its client reopen it. */
     public static final GrpcStatus TOO_MANY_PENDING = of(Code.UNAVAILABLE, "too many messages are pending");
