@@ -21,7 +21,8 @@ final class Blocking {
     /** Waits for a call that may change something. An interrupt cancels it. */
     static <T> T write(CompletableFuture<T> call) {
         return await(
-                call, e -> new OutcomeUnknownException("interrupted before the response came; it may have been done", e));
+                call,
+                e -> new OutcomeUnknownException("interrupted before the response came; it may have been done", e));
     }
 
     private static <T> T await(CompletableFuture<T> call, Function<InterruptedException, TrivetException> interrupted) {

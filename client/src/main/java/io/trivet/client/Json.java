@@ -77,7 +77,8 @@ final class Json {
         try {
             return parse(answer.body());
         } catch (TrivetException e) {
-            throw new TrivetException("what responds at " + answer.node() + " is no Trivet node", 200, "", e.getCause());
+            throw new TrivetException(
+                    "what responds at " + answer.node() + " is no Trivet node", 200, "", e.getCause());
         }
     }
 

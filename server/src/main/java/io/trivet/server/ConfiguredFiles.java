@@ -63,8 +63,8 @@ public final class ConfiguredFiles {
                     files(config).filter(file -> !user.get().canRead(file)).findFirst();
             if (refused.isPresent()) {
                 throw unreadable(
-                        "the user " + user.get().name() + ", which owns the data directory, cannot read " + refused.get()
-                                + remedy(user.get().name(), refused.get()),
+                        "the user " + user.get().name() + ", which owns the data directory, cannot read "
+                                + refused.get() + remedy(user.get().name(), refused.get()),
                         null);
             }
         }

@@ -369,7 +369,9 @@ final class Applier {
         long revision = pending.state().revision();
         long target = Math.min(compact.revision(), revision);
         pending.advance(entry.index(), entry.term());
-        if (!compact.isAutomatic() && pending.level() >= Level.AUTOMATIC_COMPACTION && target > published.clientCompacted()) {
+        if (!compact.isAutomatic()
+                && pending.level() >= Level.AUTOMATIC_COMPACTION
+                && target > published.clientCompacted()) {
             Meta.putClientCompacted(pending.batch(), target);
             published.publishClientCompacted(target);
         }

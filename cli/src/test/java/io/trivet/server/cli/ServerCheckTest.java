@@ -69,8 +69,8 @@ class ServerCheckTest {
     void when_theRootTokenIsMissing_then_thatIsSaid() throws Exception {
         Path token = folder.resolve("root-token");
         Run run = check(file(), "auth.root_token_file=" + token).fails(2);
-        assertTrue(
-                run.err().endsWith(" cannot read the root token in " + token + ": there is no such file or directory\n"));
+        assertTrue(run.err()
+                .endsWith(" cannot read the root token in " + token + ": there is no such file or directory\n"));
         Files.writeString(token, "a-root-token");
         check(file(), "auth.root_token_file=" + token).succeeds();
     }

@@ -203,7 +203,8 @@ public final class TlsHandshake {
             return switch (engine.unwrap(in, TlsBuffer.EMPTY).getStatus()) {
                 case OK -> true;
                 case BUFFER_UNDERFLOW -> receive(in);
-                case CLOSED, BUFFER_OVERFLOW -> throw new IOException("the other side has closed the connection during the TLS handshake");
+                case CLOSED, BUFFER_OVERFLOW ->
+                    throw new IOException("the other side has closed the connection during the TLS handshake");
             };
         } finally {
             received = TlsBuffer.rest(in);

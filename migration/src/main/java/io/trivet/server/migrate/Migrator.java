@@ -63,7 +63,8 @@ public final class Migrator implements AutoCloseable {
                 mirror.check();
                 etcd.requireIntact();
                 if (from.login() != null && cluster.token().isEmpty() && cutover == null) {
-                    screen.warn("etcd has users, but until --finish any client that reaches the cluster can read the copy");
+                    screen.warn(
+                            "etcd has users, but until --finish any client that reaches the cluster can read the copy");
                 }
                 if (cutover != null) {
                     finish(etcd, mirror, leases, witness, cutover);

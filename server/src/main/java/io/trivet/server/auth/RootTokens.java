@@ -86,7 +86,10 @@ final class RootTokens implements AutoCloseable {
     private void complain(String now) {
         if (!now.equals(complaint)) {
             complaint = now;
-            LOG.warn("{}{}", now, read == null ? "; until it can be read there is no root token" : "; the former one stays");
+            LOG.warn(
+                    "{}{}",
+                    now,
+                    read == null ? "; until it can be read there is no root token" : "; the former one stays");
         }
     }
 

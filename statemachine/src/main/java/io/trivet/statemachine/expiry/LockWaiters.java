@@ -107,7 +107,8 @@ public final class LockWaiters {
         long number = ByteBuffer.wrap(rows.key()).getLong(1);
         byte[] heard = source.get(Family.META, Meta.rowKey(HEARD, number));
         if (heard == null) {
-            throw new StoreException("the store contradicts itself: a waiter for a lock has no record of its last request");
+            throw new StoreException(
+                    "the store contradicts itself: a waiter for a lock has no record of its last request");
         }
         ByteReader in = new ByteReader(rows.value(), WHAT);
         int version = in.version(VERSION);

@@ -70,7 +70,8 @@ final class LockCommand extends RecordCommand {
             names = "--ttl",
             paramLabel = "TIME",
             converter = FlagConverter.LockTime.class,
-            description = "the TTL, within which the lock expires if this process dies or loses contact; by default 30s")
+            description =
+                    "the TTL, within which the lock expires if this process dies or loses contact; by default 30s")
     private Duration ttl = Duration.ofSeconds(30);
 
     @Option(

@@ -83,8 +83,7 @@ final class HttpWorkload implements Workload {
             }
         }
         if (status != expected) {
-            throw new IOException(
-                    method + " " + request.getURL() + " has the status " + status + ", not " + expected);
+            throw new IOException(method + " " + request.getURL() + " has the status " + status + ", not " + expected);
         }
         return request;
     }

@@ -91,9 +91,7 @@ public final class AdminRouter {
             Member member, boolean observer, @Nullable TokenVersion token, Deadline deadline) {
         byte[] added = PeerCodec.encode(Members.unjoined(member).observing(observer));
         return change(
-                new AdminRequest(Kind.ADD_MEMBER, token, added),
-                observer ? Level.OBSERVERS : Level.OLDEST,
-                deadline);
+                new AdminRequest(Kind.ADD_MEMBER, token, added), observer ? Level.OBSERVERS : Level.OLDEST, deadline);
     }
 
     /** Makes a member an observer, or a voter. Completes when it is one; otherwise like {@link #addMember}. */

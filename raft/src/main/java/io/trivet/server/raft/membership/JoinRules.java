@@ -80,8 +80,8 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         }
         Member known = introduction.member(self.nodeId());
         // A rejoin makes the leader raise the level.
-        boolean rejoins = config.cluster().rejoins()
-                && (!config.raft().holdLevel() || introduction.level() >= Level.REJOINS);
+        boolean rejoins =
+                config.cluster().rejoins() && (!config.raft().holdLevel() || introduction.level() >= Level.REJOINS);
         if (introduction.hasRemoved(self.instance())) {
             throw IdentityRules.removed(self);
         } else if (introduction.level() > Level.NEWEST) {

@@ -212,7 +212,8 @@ public final class MemberChanges {
             if (member.instance().equals(newcomer.instance())) {
                 return CompletableFuture.completedFuture(null);
             } else if (!member.instance().isEmpty() || now.removed().contains(newcomer.instance())) {
-                throw MemberRefusal.MEMBER_EXISTS.because(newcomer.nodeId() + " is a member with another data directory");
+                throw MemberRefusal.MEMBER_EXISTS.because(
+                        newcomer.nodeId() + " is a member with another data directory");
             } else if (reconciler.countsOn(Members.raft(member))) {
                 throw MemberRefusal.CHANGE_UNDER_WAY.because(
                         "the earlier instance of " + member.id() + " is just losing its vote");

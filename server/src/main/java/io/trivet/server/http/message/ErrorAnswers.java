@@ -69,12 +69,18 @@ public final class ErrorAnswers {
 
     public static ProblemException leaseNotFound() {
         return exception(
-                404, "lease_not_found", "There is no such lease", "the lease has expired, was revoked, or never existed");
+                404,
+                "lease_not_found",
+                "There is no such lease",
+                "the lease has expired, was revoked, or never existed");
     }
 
     public static ProblemException tokenNotFound() {
         return exception(
-                404, "token_not_found", "There is no such token", "the token has expired, was revoked, or never existed");
+                404,
+                "token_not_found",
+                "There is no such token",
+                "the token has expired, was revoked, or never existed");
     }
 
     /** A token that is a user of etcd's API can be changed only through that API. */
