@@ -287,8 +287,8 @@
                 <class>io.trivet.server.raft.repair.RepairRules</class>
                 <class>io.trivet.server.raft.repair.RepairPlan</class>
                 <class>io.trivet.server.raft.repair.RecoverRules</class>
-                <class>io.trivet.server.raft.repair.Mark</class>
-                <class>io.trivet.server.raft.repair.Promises</class>
+                <class>io.trivet.server.raft.repair.AcknowledgedPosition</class>
+                <class>io.trivet.server.raft.repair.HardState</class>
                 <class>io.trivet.server.auth.Authenticator</class>
                 <class>io.trivet.server.auth.Authorization</class>
                 <class>io.trivet.server.auth.Authorization$*</class>

@@ -56,7 +56,7 @@ class BackupCommandTest {
         assertFalse(Files.exists(folder.resolve("saved.part")));
         TestNode restored = new TestNode(folder.resolve("new"));
         restored.close();
-        assertOneSentence(ExitCode.DATA_FOLDER, restore(restored, file));
+        assertOneSentence(ExitCode.DATA_DIRECTORY, restore(restored, file));
         restore(restored, file, "--move-aside", "--bump-revision", "5_00").succeeds();
         restored.start();
         restored.awaitReady();
@@ -91,7 +91,7 @@ class BackupCommandTest {
         node.close();
 
         assertOneSentence(
-                ExitCode.DATA_FOLDER,
+                ExitCode.DATA_DIRECTORY,
                 restore(node, file, "--move-aside"),
                 "give --bump-revision 3000000, on all members");
         Run chosen = restore(node, file, "--move-aside", "--bump-revision", "1000000");
@@ -319,7 +319,7 @@ class BackupCommandTest {
                 put(node, "k" + i, "value");
             }
             assertOneSentence(
-                    ExitCode.DATA_FOLDER,
+                    ExitCode.DATA_DIRECTORY,
                     snapshot("save", file, "--data-dir=" + node.config().dataDir()));
             image = node.crashImage();
         }
@@ -353,14 +353,14 @@ class BackupCommandTest {
             put(node, "k", "value");
             Path image = node.crashImage();
             TestNode.deleteTree(image.resolve("raft/log"));
-            assertOneSentence(ExitCode.DATA_FOLDER, snapshot("save", file, "--data-dir=" + image));
+            assertOneSentence(ExitCode.DATA_DIRECTORY, snapshot("save", file, "--data-dir=" + image));
             assertEquals(1, names(folder).count());
         }
     }
 
     @Test
     void when_folderIsNoNodes_then_itIsRefused() throws Exception {
-        assertOneSentence(ExitCode.DATA_FOLDER, snapshot("save", folder.resolve("saved"), "--data-dir=" + folder));
+        assertOneSentence(ExitCode.DATA_DIRECTORY, snapshot("save", folder.resolve("saved"), "--data-dir=" + folder));
         assertEquals(0, names(folder).count());
     }
 

@@ -14,7 +14,7 @@ import io.trivet.client.admin.Permission;
 import io.trivet.client.admin.StoreUsage;
 import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
-import io.trivet.client.http.Answer;
+import io.trivet.client.http.CallResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class AdminJson {
     private AdminJson() {}
 
-    static boolean hasLeader(Answer status) {
+    static boolean hasLeader(CallResult status) {
         try {
             return Json.body(status).path("leader").isTextual();
         } catch (TrivetException e) { // the server is not a Trivet node
@@ -38,10 +38,10 @@ final class AdminJson {
         }
     }
 
-    static ClusterStatus status(Answer answer) {
-        JsonNode json = Json.body(answer);
+    static ClusterStatus status(CallResult response) {
+        JsonNode json = Json.body(response);
         return new ClusterStatus(
-                answer.node(),
+                response.node(),
                 json.path("cluster_id").asText(),
                 json.path("leader").textValue(),
                 json.path("term").asLong(),
@@ -60,9 +60,9 @@ final class AdminJson {
                 Duration.ofMillis(Math.round(json.path("age_seconds").asDouble() * 1000)));
     }
 
-    static Optional<String> archiveTimeline(Answer answer) {
+    static Optional<String> archiveTimeline(CallResult response) {
         return Optional.ofNullable(
-                Json.body(answer).path("archive").path("timeline").textValue());
+                Json.body(response).path("archive").path("timeline").textValue());
     }
 
     private static ClusterStatus.Alert alert(JsonNode json) {
@@ -130,8 +130,10 @@ final class AdminJson {
     static Takeover takeover(JsonNode json) {
         JsonNode age = json.path("age_seconds");
         Map<String, String> reasons = new HashMap<>();
-        JsonNode told = json.path("lost_reasons");
-        told.fieldNames().forEachRemaining(id -> reasons.put(id, told.path(id).asText()));
+        JsonNode reasonsJson = json.path("lost_reasons");
+        reasonsJson
+                .fieldNames()
+                .forEachRemaining(id -> reasons.put(id, reasonsJson.path(id).asText()));
         return new Takeover(
                 json.path("id").asText(""),
                 Json.instant(json.path("time").textValue()),
@@ -218,11 +220,11 @@ final class AdminJson {
     private static ClusterHistory.Member memberHistory(JsonNode json, List<Instant> times) {
         List<ClusterHistory.Sample> samples = new ArrayList<>();
         for (int i = 0; i < times.size(); i++) {
-            JsonNode answered = json.path("answered").path(i);
-            if (answered.isBoolean()) { // null while it was not a member
+            JsonNode responded = json.path("answered").path(i);
+            if (responded.isBoolean()) { // null while it was not a member
                 samples.add(new ClusterHistory.Sample(
                         times.get(i),
-                        answered.asBoolean(),
+                        responded.asBoolean(),
                         metric(json, "requests_per_second", i),
                         metric(json, "read_seconds", i),
                         metric(json, "write_seconds", i),

@@ -13,9 +13,9 @@ import io.trivet.client.admin.Permission;
 import io.trivet.client.admin.StoreUsage;
 import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
-import io.trivet.client.http.Answer;
 import io.trivet.client.http.Call;
 import io.trivet.client.http.Call.Kind;
+import io.trivet.client.http.CallResult;
 import io.trivet.client.http.Callbacks;
 import io.trivet.client.http.Download;
 import io.trivet.client.http.LogPageParser;
@@ -98,7 +98,7 @@ public final class AsyncTrivetClient {
         return callbacks.deliver(call.get(), discard);
     }
 
-    private <T> CompletableFuture<T> exchange(Call call, Function<Answer, T> result) {
+    private <T> CompletableFuture<T> exchange(Call call, Function<CallResult, T> result) {
         return start(() -> transport.send(call, result), unwanted -> {});
     }
 
@@ -107,11 +107,11 @@ public final class AsyncTrivetClient {
         return options;
     }
 
-    private static Answer ok(Answer answer) {
-        if (answer.status() != 200) {
-            throw TrivetException.of(answer);
+    private static CallResult ok(CallResult response) {
+        if (response.status() != 200) {
+            throw TrivetException.of(response);
         }
-        return answer;
+        return response;
     }
 
     private Call reading(String path) {
@@ -120,7 +120,7 @@ public final class AsyncTrivetClient {
 
     /** Sends a call whose response is JSON. */
     private <T> CompletableFuture<T> send(Call call, Function<JsonNode, T> result) {
-        return exchange(call, answer -> result.apply(Json.body(done(answer))));
+        return exchange(call, response -> result.apply(Json.body(done(response))));
     }
 
     public CompletableFuture<Optional<KeyValue>> get(String key) {
@@ -132,13 +132,13 @@ public final class AsyncTrivetClient {
         Call call = new Call(Kind.READ, "GET", RECORDS + "/" + Json.path(key), chosen.timeoutOr(timeout));
         chosen.addTo(call);
         KeyValue known = chosen.known();
-        return exchange(call, answer -> {
-            if (answer.status() == 304) {
+        return exchange(call, response -> {
+            if (response.status() == 304) {
                 return Optional.ofNullable(known);
-            } else if (answer.code().equals("key_not_found")) {
+            } else if (response.code().equals("key_not_found")) {
                 return Optional.empty();
             }
-            return Optional.of(Json.record(key, ok(answer)));
+            return Optional.of(Json.record(key, ok(response)));
         });
     }
 
@@ -161,7 +161,7 @@ public final class AsyncTrivetClient {
     private CompletableFuture<Long> put(String key, byte[] value, String type, Consumer<WriteOptions> options) {
         WriteOptions chosen = filled(new WriteOptions(), options).contentTypeOr(type);
         Call call = write("PUT", RECORDS + "/" + Json.path(key), chosen).body(value);
-        return exchange(call, answer -> done(answer).number("ETag"));
+        return exchange(call, response -> done(response).number("ETag"));
     }
 
     public CompletableFuture<String> append(String prefix, String value) {
@@ -183,8 +183,8 @@ public final class AsyncTrivetClient {
     private CompletableFuture<String> append(String prefix, byte[] value, String type, Consumer<WriteOptions> options) {
         WriteOptions chosen = filled(new WriteOptions(), options).contentTypeOr(type);
         Call call = write("POST", RECORDS + "/" + Json.path(prefix), chosen).body(value);
-        return exchange(call, answer -> {
-            String location = done(answer).headers().firstValue("Location").orElse("");
+        return exchange(call, response -> {
+            String location = done(response).headers().firstValue("Location").orElse("");
             return Json.key(location.substring(RECORDS.length() + 1));
         });
     }
@@ -197,7 +197,7 @@ public final class AsyncTrivetClient {
         WriteOptions chosen = filled(new WriteOptions(), options);
         return exchange(
                 write("DELETE", RECORDS + "/" + Json.path(key), chosen),
-                answer -> done(answer).number("Kv-Deleted") > 0);
+                response -> done(response).number("Kv-Deleted") > 0);
     }
 
     public CompletableFuture<Long> delete(Range range) {
@@ -223,7 +223,7 @@ public final class AsyncTrivetClient {
     }
 
     private CompletableFuture<Long> deleted(Call call) {
-        return exchange(call, answer -> done(answer).number("Kv-Deleted"));
+        return exchange(call, response -> done(response).number("Kv-Deleted"));
     }
 
     private Call write(String method, String path, WriteOptions options) {
@@ -233,11 +233,11 @@ public final class AsyncTrivetClient {
         return call;
     }
 
-    private static Answer done(Answer answer) {
-        if (answer.status() < 200 || answer.status() >= 300) {
-            throw TrivetException.of(answer);
+    private static CallResult done(CallResult response) {
+        if (response.status() < 200 || response.status() >= 300) {
+            throw TrivetException.of(response);
         }
-        return answer;
+        return response;
     }
 
     public CompletableFuture<Page> list(Range range) {
@@ -263,7 +263,7 @@ public final class AsyncTrivetClient {
         ListOptions chosen = filled(new ListOptions(), options);
         Call call = rangeRead(RECORDS, range, chosen);
         int limit = chosen.limit();
-        return exchange(call, answer -> parser.apply(Json.body(ok(answer)), limit));
+        return exchange(call, response -> parser.apply(Json.body(ok(response)), limit));
     }
 
     private Call rangeRead(String path, Range range, ReadOptions<?> options) {
@@ -290,7 +290,8 @@ public final class AsyncTrivetClient {
         int limit = Integer.parseInt(next[0]);
         Call call = reading(RECORDS).query("cursor", next[1]);
         return exchange(
-                limit == 0 ? call : call.query("limit", next[0]), answer -> parser.apply(Json.body(ok(answer)), limit));
+                limit == 0 ? call : call.query("limit", next[0]),
+                response -> parser.apply(Json.body(ok(response)), limit));
     }
 
     private static Page.WithLocks pageWithLocks(JsonNode json, int limit) {
@@ -318,7 +319,7 @@ public final class AsyncTrivetClient {
 
     public CompletableFuture<Long> count(Range range, Consumer<ReadOptions<?>> options) {
         Call call = rangeRead(RECORDS, range, filled(new GetOptions(), options)).query("count_only", "true");
-        return exchange(call, answer -> Json.body(ok(answer)).path("count").asLong());
+        return exchange(call, response -> Json.body(ok(response)).path("count").asLong());
     }
 
     public CompletableFuture<TransactionResult> transact(Transaction transaction) {
@@ -328,7 +329,7 @@ public final class AsyncTrivetClient {
     public CompletableFuture<TransactionResult> transact(Transaction transaction, Consumer<WriteOptions> options) {
         Call call =
                 write("POST", "/v1/txn", filled(new WriteOptions(), options)).body(transaction.json());
-        return exchange(call, answer -> new TransactionResult(transaction, Json.body(done(answer))));
+        return exchange(call, response -> new TransactionResult(transaction, Json.body(done(response))));
     }
 
     public CompletableFuture<String> transact(byte[] json) {
@@ -338,7 +339,7 @@ public final class AsyncTrivetClient {
     public CompletableFuture<String> transact(byte[] json, Consumer<WriteOptions> options) {
         Call call =
                 write("POST", "/v1/txn", filled(new WriteOptions(), options)).body(json.clone());
-        return exchange(call, answer -> new String(done(answer).body(), StandardCharsets.UTF_8));
+        return exchange(call, response -> new String(done(response).body(), StandardCharsets.UTF_8));
     }
 
     /** Starts a watch. The future completes once the watch is established, so that it sees all later writes. */
@@ -365,30 +366,30 @@ public final class AsyncTrivetClient {
 
     public CompletableFuture<Boolean> renewLease(String id) {
         Call call = new Call(Kind.REPEATABLE_WRITE, "POST", LEASES + "/" + Json.path(id) + "/keepalive", timeout);
-        return exchange(call, answer -> wasThere(answer, "lease_not_found"));
+        return exchange(call, response -> wasThere(response, "lease_not_found"));
     }
 
     public CompletableFuture<Boolean> endLease(String id) {
         Call call = write("DELETE", LEASES + "/" + Json.path(id), new WriteOptions());
-        return exchange(call, answer -> wasThere(answer, "lease_not_found"));
+        return exchange(call, response -> wasThere(response, "lease_not_found"));
     }
 
     /** @param otherwise the error code that says that there was nothing to revoke or renew */
-    private static boolean wasThere(Answer answer, String otherwise) {
-        return !answer.code().equals(otherwise) && done(answer).status() > 0;
+    private static boolean wasThere(CallResult response, String otherwise) {
+        return !response.code().equals(otherwise) && done(response).status() > 0;
     }
 
     private <T> CompletableFuture<T> read(String path, Function<JsonNode, T> result) {
-        return exchange(reading(path), answer -> result.apply(Json.body(ok(answer))));
+        return exchange(reading(path), response -> result.apply(Json.body(ok(response))));
     }
 
     private <T> CompletableFuture<Optional<T>> find(
             String path, String id, String missing, Function<JsonNode, T> result) {
         return exchange(
                 reading(path + "/" + Json.path(id)),
-                answer -> answer.code().equals(missing)
+                response -> response.code().equals(missing)
                         ? Optional.empty()
-                        : Optional.of(result.apply(Json.body(ok(answer)))));
+                        : Optional.of(result.apply(Json.body(ok(response)))));
     }
 
     /** Waits for a lock for at most this time. Cancelling the future leaves the queue, or releases the lock if it was just granted. */
@@ -433,12 +434,13 @@ public final class AsyncTrivetClient {
     public CompletableFuture<ClusterStatus> status() {
         Call call = reading(CLUSTER)
                 .withoutTimeoutParameter()
-                .untilOneGives(answer -> answer.status() == 200 && AdminJson.hasLeader(answer));
-        return exchange(call, answer -> AdminJson.status(ok(answer)));
+                .untilOneGives(response -> response.status() == 200 && AdminJson.hasLeader(response));
+        return exchange(call, response -> AdminJson.status(ok(response)));
     }
 
     public CompletableFuture<Optional<String>> archiveTimeline() {
-        return exchange(reading(CLUSTER).withoutTimeoutParameter(), answer -> AdminJson.archiveTimeline(ok(answer)));
+        return exchange(
+                reading(CLUSTER).withoutTimeoutParameter(), response -> AdminJson.archiveTimeline(ok(response)));
     }
 
     public CompletableFuture<Void> addMember(String id, String raft, String http) {
@@ -554,8 +556,8 @@ public final class AsyncTrivetClient {
     }
 
     private CompletableFuture<Void> sendChange(Call call) {
-        return exchange(call, answer -> {
-            done(answer);
+        return exchange(call, response -> {
+            done(response);
             return null;
         });
     }
@@ -601,7 +603,7 @@ public final class AsyncTrivetClient {
     public CompletableFuture<Boolean> deleteToken(String id) {
         // If a retry finds no token, an earlier attempt has revoked it.
         Call call = new Call(Kind.REPEATABLE_WRITE, "DELETE", TOKENS + "/" + Json.path(id), timeout);
-        return exchange(call, answer -> wasThere(answer, "token_not_found") || answer.isUnsure());
+        return exchange(call, response -> wasThere(response, "token_not_found") || response.isUnsure());
     }
 
     public CompletableFuture<LogPage> log(OptionalLong after, boolean isStale, Duration timeout) {
@@ -611,16 +613,16 @@ public final class AsyncTrivetClient {
         return download(
                 "the log",
                 isStale ? call.query("consistency", "stale") : call,
-                answer -> body.expecting(answer.headers()),
+                response -> body.expecting(response.headers()),
                 timeout.dividedBy(3),
-                answer -> logPage(answer, body));
+                response -> logPage(response, body));
     }
 
-    private static LogPage logPage(Answer answer, BodyBuffer body) {
+    private static LogPage logPage(CallResult response, BodyBuffer body) {
         try {
             return LogPageParser.parse(body.take());
         } catch (IOException e) {
-            throw new TrivetException("the log from " + answer.node() + " " + e.getMessage(), 200, "", e);
+            throw new TrivetException("the log from " + response.node() + " " + e.getMessage(), 200, "", e);
         }
     }
 
@@ -640,7 +642,7 @@ public final class AsyncTrivetClient {
         // The age would be too low in a retry, so each node is tried at most once.
         Call call = new Call(Kind.REPEATABLE_WRITE, "PUT", ARCHIVE, timeout)
                 .withoutTimeoutParameter()
-                .untilOneGives(answer -> !answer.isTemporary());
+                .untilOneGives(response -> !response.isTemporary());
         return sendChange(call.body(Json.bytes(report)));
     }
 
@@ -654,51 +656,52 @@ public final class AsyncTrivetClient {
     }
 
     public CompletableFuture<Long> backup(OutputStream out, Duration patience) {
-        return backup(reading(SNAPSHOT), out, patience, answer -> answer.number("Kv-Revision"));
+        return backup(reading(SNAPSHOT), out, patience, response -> response.number("Kv-Revision"));
     }
 
     public CompletableFuture<Optional<Duration>> staleBackup(OutputStream out, Duration patience) {
         return backup(reading(SNAPSHOT).query("consistency", "stale"), out, patience, AsyncTrivetClient::staleness);
     }
 
-    private static Optional<Duration> staleness(Answer answer) {
-        String age = answer.headers().firstValue("Kv-Staleness").orElse("");
+    private static Optional<Duration> staleness(CallResult response) {
+        String age = response.headers().firstValue("Kv-Staleness").orElse("");
         return age.matches("[0-9]{1,18}ms")
                 ? Optional.of(Duration.ofMillis(Long.parseLong(age.replace("ms", ""))))
                 : Optional.empty();
     }
 
     private <T> CompletableFuture<T> backup(
-            Call asked, OutputStream out, Duration patience, Function<Answer, T> result) {
+            Call asked, OutputStream out, Duration patience, Function<CallResult, T> result) {
         Objects.requireNonNull(out, "out");
-        return download("the backup", asked, answer -> out, patience, result);
+        return download("the backup", asked, response -> out, patience, result);
     }
 
     /** Streams a response's body. That may take any time, unless the node is silent for too long. */
     private <T> CompletableFuture<T> download(
             String what,
             Call call,
-            Function<Answer, OutputStream> target,
+            Function<CallResult, OutputStream> target,
             Duration silence,
-            Function<Answer, T> result) {
+            Function<CallResult, T> result) {
         call.preparedIn(Objects.requireNonNull(silence, "timeout")).streamed();
         return start(
                 () -> {
                     CompletableFuture<T> whole = new CompletableFuture<>();
-                    CompletableFuture<Answer> answered = transport.send(call);
-                    whole.whenComplete((done, failure) -> answered.cancel(false));
-                    answered.thenCompose(answer -> {
-                                BodyStream body = Objects.requireNonNull(ok(answer).stream());
+                    CompletableFuture<CallResult> responded = transport.send(call);
+                    whole.whenComplete((done, failure) -> responded.cancel(false));
+                    responded
+                            .thenCompose(response -> {
+                                BodyStream body = Objects.requireNonNull(ok(response).stream());
                                 whole.whenComplete((done, failure) -> body.close());
-                                OutputStream out = target.apply(answer);
+                                OutputStream out = target.apply(response);
                                 CompletableFuture<Void> download = Download.start(transport, body, silence, out::write);
                                 whole.whenComplete((done, failure) -> download.cancel(false));
                                 return download.handle((done, failure) -> {
                                     if (failure != null) {
                                         throw new TrivetException(
-                                                what + " was aborted" + Answer.reason(failure), 200, "", failure);
+                                                what + " was aborted" + CallResult.reason(failure), 200, "", failure);
                                     }
-                                    return result.apply(answer);
+                                    return result.apply(response);
                                 });
                             })
                             .whenComplete((done, failure) -> Callbacks.settle(whole, done, failure));

@@ -1,6 +1,6 @@
 package io.trivet.client;
 
-import io.trivet.client.http.Answer;
+import io.trivet.client.http.CallResult;
 
 /**
  * The condition of a write did not hold, so nothing was written. Read the record again, and retry:
@@ -30,9 +30,9 @@ public final class ConditionFailedException extends TrivetException {
         this.modRevision = modRevision;
     }
 
-    ConditionFailedException(Answer answer) {
-        super(answer, "");
-        this.modRevision = answer.number("ETag");
+    ConditionFailedException(CallResult response) {
+        super(response, "");
+        this.modRevision = response.number("ETag");
     }
 
     /** Returns the revision that wrote the current record, or 0 if there is none. */

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.trivet.client.http.Answer;
+import io.trivet.client.http.CallResult;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -73,12 +73,12 @@ final class Json {
         }
     }
 
-    static JsonNode body(Answer answer) {
+    static JsonNode body(CallResult response) {
         try {
-            return parse(answer.body());
+            return parse(response.body());
         } catch (TrivetException e) {
             throw new TrivetException(
-                    "what responds at " + answer.node() + " is no Trivet node", 200, "", e.getCause());
+                    "what responds at " + response.node() + " is no Trivet node", 200, "", e.getCause());
         }
     }
 
@@ -136,21 +136,21 @@ final class Json {
                 json.path("lease").textValue());
     }
 
-    static KeyValue record(String key, Answer answer) {
+    static KeyValue record(String key, CallResult response) {
         return new KeyValue(
                 key,
-                answer.body(),
-                answer.headers().firstValue("Content-Type").orElse(""),
-                answer.number("ETag"),
-                answer.number("Kv-Create-Revision"),
-                answer.number("Kv-Version"),
-                instant(header(answer, "Kv-Modified")),
-                millis(header(answer, "Kv-Ttl")),
-                header(answer, "Kv-Lease"));
+                response.body(),
+                response.headers().firstValue("Content-Type").orElse(""),
+                response.number("ETag"),
+                response.number("Kv-Create-Revision"),
+                response.number("Kv-Version"),
+                instant(header(response, "Kv-Modified")),
+                millis(header(response, "Kv-Ttl")),
+                header(response, "Kv-Lease"));
     }
 
-    private static @Nullable String header(Answer answer, String name) {
-        return answer.headers().firstValue(name).orElse(null);
+    private static @Nullable String header(CallResult response, String name) {
+        return response.headers().firstValue(name).orElse(null);
     }
 
     static List<KeyValue> records(JsonNode list) {

@@ -1,8 +1,8 @@
 package io.trivet.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.trivet.client.http.Answer;
 import io.trivet.client.http.Call;
+import io.trivet.client.http.CallResult;
 import io.trivet.client.http.LeasedLocks;
 import io.trivet.client.http.Renewal;
 import io.trivet.client.http.Tenure;
@@ -50,19 +50,19 @@ public final class Lease implements AutoCloseable {
                 .body(Json.bytes(Json.object().put("ttl", Json.duration(ttl))));
         long sent = transport.nanoTime();
         CompletableFuture<Lease> granted = new CompletableFuture<>();
-        CompletableFuture<Answer> asking = transport.send(call);
+        CompletableFuture<CallResult> pending = transport.send(call);
         granted.whenComplete((lease, failure) -> {
             if (failure instanceof CancellationException || failure instanceof OutcomeUnknownException) {
-                asking.cancel(false);
+                pending.cancel(false);
                 transport.giveBack(
-                        call, answer -> answer.status() == 201 ? end(id(answer), timeout) : null, () -> false);
+                        call, response -> response.status() == 201 ? end(id(response), timeout) : null, () -> false);
             }
         });
-        asking.thenAccept(answer -> {
-                    if (answer.status() != 201) {
-                        throw TrivetException.of(answer);
+        pending.thenAccept(response -> {
+                    if (response.status() != 201) {
+                        throw TrivetException.of(response);
                     }
-                    Lease lease = new Lease(transport, id(answer), ttl, sent);
+                    Lease lease = new Lease(transport, id(response), ttl, sent);
                     if (!granted.complete(lease)) {
                         lease.end(); // no caller waits for it any more
                     }
@@ -74,8 +74,8 @@ public final class Lease implements AutoCloseable {
         return granted;
     }
 
-    private static String id(Answer answer) {
-        return Json.body(answer).path("id").asText();
+    private static String id(CallResult response) {
+        return Json.body(response).path("id").asText();
     }
 
     private static Call end(String id, Duration timeout) {
@@ -102,9 +102,9 @@ public final class Lease implements AutoCloseable {
         }
 
         @Override
-        public List<LeasedLocks.Holder> holders(Answer answer) {
+        public List<LeasedLocks.Holder> holders(CallResult response) {
             List<LeasedLocks.Holder> holders = new ArrayList<>();
-            for (JsonNode list : Json.body(answer).path("results")) {
+            for (JsonNode list : Json.body(response).path("results")) {
                 JsonNode item = list.path("items").path(0);
                 holders.add(new LeasedLocks.Holder(
                         item.path("create_revision").asLong(),
@@ -153,17 +153,17 @@ public final class Lease implements AutoCloseable {
      * deleted, or after at most 15 s without a response. The client then retries until the lease expires.
      */
     public CompletableFuture<Void> end() {
-        return transport.callbacks().observe(giveBack());
+        return transport.callbacks().observe(revoke());
     }
 
-    private CompletableFuture<Void> giveBack() {
+    private CompletableFuture<Void> revoke() {
         tenure.end(Tenure.End.RELEASED);
-        return transport.giveBack(end(id, tenure.timeout()), answer -> null, tenure::isWithinTtl);
+        return transport.giveBack(end(id, tenure.timeout()), response -> null, tenure::isWithinTtl);
     }
 
     /** Revokes the lease as {@link #end()} does, and waits for that. An interrupted thread waits too, and stays interrupted. */
     @Override
     public void close() {
-        Blocking.close(giveBack(), Tenure.MAX_TIMEOUT);
+        Blocking.close(revoke(), Tenure.MAX_TIMEOUT);
     }
 }

@@ -199,7 +199,7 @@ public final class Lock implements AutoCloseable {
     private CompletableFuture<Void> giveBack() {
         releaser.compareAndSet(null, Thread.currentThread());
         tenure.end(Tenure.End.RELEASED);
-        return transport.giveBack(call(key, token, "DELETE", tenure.timeout()), answer -> null, keeper::isWithinTtl);
+        return transport.giveBack(call(key, token, "DELETE", tenure.timeout()), response -> null, keeper::isWithinTtl);
     }
 
     /** Releases the lock as {@link #release} does, and waits for that. An interrupted thread waits too, and stays interrupted. */

@@ -1,6 +1,6 @@
 package io.trivet.client;
 
-import io.trivet.client.http.Answer;
+import io.trivet.client.http.CallResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ public final class LockLostException extends TrivetException {
         super(message, 0, "lock_lost", cause);
     }
 
-    LockLostException(Answer answer) {
-        super(answer, "");
+    LockLostException(CallResult response) {
+        super(response, "");
     }
 }

@@ -1,7 +1,7 @@
 package io.trivet.client;
 
-import io.trivet.client.http.Answer;
 import io.trivet.client.http.Call;
+import io.trivet.client.http.CallResult;
 import io.trivet.client.http.Transport;
 import java.time.Duration;
 import java.util.Objects;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Acquires a lock, with as many requests as that takes. */
 final class LockRequest {
     /** How long to try to release a lock, unless its TTL is shorter. */
-    private static final Duration MAX_RETURN = Duration.ofMinutes(1);
+    private static final Duration MAX_RELEASE_TIME = Duration.ofMinutes(1);
 
     private final Transport transport;
     private final String key;
@@ -23,10 +23,10 @@ final class LockRequest {
     private final long start;
     private final Duration wait;
     private final CompletableFuture<Optional<Lock>> result = new CompletableFuture<>();
-    private volatile @Nullable CompletableFuture<Answer> asking;
+    private volatile @Nullable CompletableFuture<CallResult> inFlight;
 
     /** The Idempotency-Key of the request that may have acquired the lock; empty when there is none. */
-    private volatile String unanswered = "";
+    private volatile String pendingKey = "";
 
     LockRequest(Transport transport, String key, LockOptions options, Duration wait, Duration timeout) {
         this.transport = transport;
@@ -48,44 +48,44 @@ final class LockRequest {
     }
 
     private void end() {
-        CompletableFuture<Answer> current = asking;
+        CompletableFuture<CallResult> current = inFlight;
         if (current != null) {
             current.cancel(false);
         }
-        String once = unanswered;
-        if (result.isCompletedExceptionally() && !once.isEmpty()) {
-            giveBack(once);
-            abandon(once);
+        String idempotencyKey = pendingKey;
+        if (result.isCompletedExceptionally() && !idempotencyKey.isEmpty()) {
+            giveBack(idempotencyKey);
+            abandon(idempotencyKey);
         }
     }
 
     /** An attempt without a response may be granted later. With a TTL, that lock would expire. */
-    private void abandon(String once) {
+    private void abandon(String idempotencyKey) {
         Lease lease = options.lease();
         if (lease != null) {
-            lease.locks().abandon(key, () -> giveBack(once));
+            lease.locks().abandon(key, () -> giveBack(idempotencyKey));
         }
     }
 
     private void ask() {
         Duration left = wait.minusNanos(transport.nanoTime() - start);
-        String once = UUID.randomUUID().toString();
-        unanswered = once;
+        String idempotencyKey = UUID.randomUUID().toString();
+        pendingKey = idempotencyKey;
         long sent = transport.nanoTime();
-        Call call = call(once, left.isNegative() ? Duration.ZERO : left, timeout);
-        send(call, answer -> {
-            if (answer.status() != 200 && !answer.isUnsure()) {
-                unanswered = "";
+        Call call = call(idempotencyKey, left.isNegative() ? Duration.ZERO : left, timeout);
+        send(call, response -> {
+            if (response.status() != 200 && !response.isUnsure()) {
+                pendingKey = "";
                 if (call.wasRetried()) {
-                    abandon(once);
+                    abandon(idempotencyKey);
                 }
             }
-            if (answer.status() == 200) {
-                granted(token(answer), sent);
-            } else if (answer.code().equals("lock_held")) {
+            if (response.status() == 200) {
+                granted(token(response), sent);
+            } else if (response.code().equals("lock_held")) {
                 result.complete(Optional.empty());
             } else {
-                failed(answer);
+                failed(response);
             }
         });
     }
@@ -93,25 +93,25 @@ final class LockRequest {
     /**
      * Builds the request. With the same Idempotency-Key it keeps its place, and gets the same lock, through any node.
      */
-    private Call call(String once, Duration left, Duration time) {
+    private Call call(String idempotencyKey, Duration left, Duration time) {
         return new Call(Call.Kind.REPEATABLE_WRITE, "POST", "/v1/locks/" + Json.path(key), time)
-                .header("Idempotency-Key", once)
+                .header("Idempotency-Key", idempotencyKey)
                 .waitingFor(left, options::json)
                 .urgent();
     }
 
     /** Gives up the place in the queue, or releases the lock if that was granted: the cluster does not know that no client wants it. */
-    private void giveBack(String once) {
-        Duration time = options.ttl().compareTo(MAX_RETURN) < 0 ? options.ttl() : MAX_RETURN;
+    private void giveBack(String idempotencyKey) {
+        Duration time = options.ttl().compareTo(MAX_RELEASE_TIME) < 0 ? options.ttl() : MAX_RELEASE_TIME;
         Lease lease = options.lease();
         transport.giveBack(
-                call(once, Duration.ZERO, time),
-                answer -> answer.status() == 200 ? Lock.call(key, token(answer), "DELETE", time) : null,
+                call(idempotencyKey, Duration.ZERO, time),
+                response -> response.status() == 200 ? Lock.call(key, token(response), "DELETE", time) : null,
                 () -> lease != null && lease.tenure().isAlive());
     }
 
-    private static long token(Answer answer) {
-        return Json.body(answer).path("token").asLong();
+    private static long token(CallResult response) {
+        return Json.body(response).path("token").asLong();
     }
 
     /**
@@ -125,11 +125,11 @@ final class LockRequest {
             return;
         }
         long renewed = transport.nanoTime();
-        send(Lock.call(key, token, "PUT", timeout), answer -> {
-            if (answer.status() == 200) {
+        send(Lock.call(key, token, "PUT", timeout), response -> {
+            if (response.status() == 200) {
                 complete(token, renewed);
             } else {
-                failed(answer);
+                failed(response);
             }
         });
     }
@@ -141,21 +141,21 @@ final class LockRequest {
         }
     }
 
-    private void failed(Answer answer) {
-        if (answer.code().equals("lock_lost") && !result.isDone()) {
+    private void failed(CallResult response) {
+        if (response.code().equals("lock_lost") && !result.isDone()) {
             ask(); // it had been granted, but the response came too late
         } else {
-            result.completeExceptionally(TrivetException.of(answer));
+            result.completeExceptionally(TrivetException.of(response));
         }
     }
 
-    private void send(Call call, Consumer<Answer> then) {
-        CompletableFuture<Answer> answer = transport.send(call);
-        asking = answer;
+    private void send(Call call, Consumer<CallResult> then) {
+        CompletableFuture<CallResult> response = transport.send(call);
+        inFlight = response;
         if (result.isDone()) { // check before the response can complete it, or a quick failure would release twice
             end();
         }
-        answer.thenAccept(then).exceptionally(failure -> {
+        response.thenAccept(then).exceptionally(failure -> {
             result.completeExceptionally(failure);
             return null;
         });

@@ -147,7 +147,7 @@ public final class Operation<T> {
         return json;
     }
 
-    T result(JsonNode answer) {
-        return result.apply(answer);
+    T result(JsonNode response) {
+        return result.apply(response);
     }
 }

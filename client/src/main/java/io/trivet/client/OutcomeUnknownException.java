@@ -1,6 +1,6 @@
 package io.trivet.client;
 
-import io.trivet.client.http.Answer;
+import io.trivet.client.http.CallResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,7 @@ public final class OutcomeUnknownException extends TrivetException {
         super(message, cause);
     }
 
-    OutcomeUnknownException(Answer answer) {
-        super(answer, "it may have been done, or may still be: ");
+    OutcomeUnknownException(CallResult response) {
+        super(response, "it may have been done, or may still be: ");
     }
 }

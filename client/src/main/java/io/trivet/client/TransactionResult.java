@@ -15,21 +15,21 @@ import java.util.Objects;
  */
 public final class TransactionResult {
     private final List<Operation<?>> operations;
-    private final JsonNode answer;
+    private final JsonNode response;
 
-    TransactionResult(Transaction transaction, JsonNode answer) {
-        this.answer = answer;
+    TransactionResult(Transaction transaction, JsonNode response) {
+        this.response = response;
         this.operations = transaction.operations(succeeded());
     }
 
     /** Returns true if all conditions held and {@link Transaction#then} ran, and false if {@link Transaction#otherwise} ran. */
     public boolean succeeded() {
-        return answer.path("succeeded").asBoolean();
+        return response.path("succeeded").asBoolean();
     }
 
     /** Returns the store's revision after the transaction. */
     public long revision() {
-        return answer.path("revision").asLong();
+        return response.path("revision").asLong();
     }
 
     /**
@@ -41,7 +41,7 @@ public final class TransactionResult {
         Objects.requireNonNull(operation, "operation");
         for (int i = 0; i < operations.size(); i++) {
             if (operations.get(i) == operation) {
-                return operation.result(answer.path("results").path(i));
+                return operation.result(response.path("results").path(i));
             }
         }
         throw new IllegalArgumentException(

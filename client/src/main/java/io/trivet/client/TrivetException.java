@@ -1,6 +1,6 @@
 package io.trivet.client;
 
-import io.trivet.client.http.Answer;
+import io.trivet.client.http.CallResult;
 import java.net.URI;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -56,25 +56,26 @@ public class TrivetException extends RuntimeException {
         this.silentNodes = Map.of();
     }
 
-    TrivetException(Answer answer, String beginning) {
-        super(beginning + answer.sentence(), answer.cause());
-        this.status = answer.status();
-        this.code = answer.code();
-        this.detail = answer.detail();
-        this.silentNodes =
-                answer.cause() == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(answer.silent()));
+    TrivetException(CallResult response, String prefix) {
+        super(prefix + response.sentence(), response.cause());
+        this.status = response.status();
+        this.code = response.code();
+        this.detail = response.detail();
+        this.silentNodes = response.cause() == null
+                ? Map.of()
+                : Collections.unmodifiableMap(new LinkedHashMap<>(response.silent()));
     }
 
     /** Returns the exception for a response that is not a result of its call. */
-    static TrivetException of(Answer answer) {
-        if (answer.isUnsure()) {
-            return new OutcomeUnknownException(answer);
-        } else if (answer.code().equals("lock_lost")) {
-            return new LockLostException(answer);
-        } else if (answer.status() == 412) {
-            return new ConditionFailedException(answer);
+    static TrivetException of(CallResult response) {
+        if (response.isUnsure()) {
+            return new OutcomeUnknownException(response);
+        } else if (response.code().equals("lock_lost")) {
+            return new LockLostException(response);
+        } else if (response.status() == 412) {
+            return new ConditionFailedException(response);
         }
-        return new TrivetException(answer, "");
+        return new TrivetException(response, "");
     }
 
     /** Returns the HTTP status, or 0 if there was no response. */

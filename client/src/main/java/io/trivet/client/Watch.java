@@ -1,7 +1,7 @@
 package io.trivet.client;
 
-import io.trivet.client.http.Answer;
 import io.trivet.client.http.Call;
+import io.trivet.client.http.CallResult;
 import io.trivet.client.http.Download;
 import io.trivet.client.http.Lines;
 import io.trivet.client.http.Transport;
@@ -83,9 +83,9 @@ public final class Watch implements AutoCloseable {
             Transport transport, Range range, WatchOptions options, Duration timeout, Consumer<WatchEvent> listener) {
         Watch watch = new Watch(transport, range, options, timeout, listener);
         watch.connect();
-        Runnable forget = transport.atClose(watch::close);
+        Runnable deregister = transport.atClose(watch::close);
         watch.ended.whenComplete((done, failure) -> {
-            forget.run();
+            deregister.run();
             watch.step.cancel(false);
         });
         watch.opened.whenComplete((done, failure) -> {
@@ -116,41 +116,41 @@ public final class Watch implements AutoCloseable {
         return next;
     }
 
-    private void connected(@Nullable Answer answer, @Nullable Throwable failure) {
+    private void connected(@Nullable CallResult response, @Nullable Throwable failure) {
         if (failure instanceof CancellationException) {
             fail(new TrivetException("the client is closed", failure));
-        } else if (answer == null) {
+        } else if (response == null) {
             fail(Objects.requireNonNull(failure));
-        } else if (answer.stream() != null) {
-            receive(answer, answer.stream());
-        } else if (answer.isTemporary() && opened.isDone()) {
+        } else if (response.stream() != null) {
+            receive(response, response.stream());
+        } else if (response.isTemporary() && opened.isDone()) {
             reconnect();
         } else {
-            fail(TrivetException.of(answer));
+            fail(TrivetException.of(response));
         }
     }
 
-    private void receive(Answer answer, BodyStream body) {
+    private void receive(CallResult response, BodyStream body) {
         boolean isFirst = parser.last() < 0;
         parser.opened(isFirst && options.isInitial());
         if (isFirst && options.beginsNow()) {
-            if (answer.headers().firstValue("Kv-Revision").isEmpty()) {
+            if (response.headers().firstValue("Kv-Revision").isEmpty()) {
                 body.close();
-                fail(new TrivetException("what responds at " + answer.node() + " is no Trivet node", 200, ""));
+                fail(new TrivetException("what responds at " + response.node() + " is no Trivet node", 200, ""));
                 return;
             }
-            parser.beginBehind(answer.number("Kv-Revision"));
+            parser.beginAfter(response.number("Kv-Revision"));
         }
         opened.complete(this);
         begin(Download.start(transport, body, SILENCE, new Lines(parser::line)))
-                .whenComplete((done, cause) -> disconnected(answer, cause));
+                .whenComplete((done, cause) -> disconnected(response, cause));
     }
 
-    private void disconnected(Answer answer, @Nullable Throwable cause) {
+    private void disconnected(CallResult response, @Nullable Throwable cause) {
         if (parser.last() >= options.until()) {
             ended.complete(null);
         } else if (cause instanceof IOException || cause == null) {
-            transport.avoid(answer.node());
+            transport.avoid(response.node());
             reconnect();
         } else if (!(cause instanceof CancellationException)) { // such as when the server is not a Trivet node
             fail(cause);

@@ -14,7 +14,7 @@ final class WatchParser {
     private static final int NONE = -1;
 
     private final Consumer<WatchEvent> listener;
-    private final boolean tellsProgress;
+    private final boolean deliversProgress;
 
     /** Everything up to this revision was delivered. */
     private volatile long last = NONE;
@@ -24,9 +24,9 @@ final class WatchParser {
 
     private boolean resets;
 
-    WatchParser(Consumer<WatchEvent> listener, boolean tellsProgress) {
+    WatchParser(Consumer<WatchEvent> listener, boolean deliversProgress) {
         this.listener = listener;
-        this.tellsProgress = tellsProgress;
+        this.deliversProgress = deliversProgress;
     }
 
     long last() {
@@ -44,7 +44,7 @@ final class WatchParser {
     }
 
     /** Sets the revision after which delivery starts. Nothing may have been delivered yet. */
-    void beginBehind(long revision) {
+    void beginAfter(long revision) {
         last = revision;
     }
 
@@ -64,22 +64,22 @@ final class WatchParser {
             last = revision;
             listener.accept(new WatchEvent(Kind.SYNCED, revision, List.of()));
         } else if (json.has("initial")) {
-            tell(Kind.STATE, revision, changes(json));
+            deliver(Kind.STATE, revision, changes(json));
         } else {
             parts.addAll(changes(json));
             if (!json.has("more")) {
                 List<Change> whole = parts;
                 parts = new ArrayList<>();
                 if (revision > last) { // otherwise an abandoned connection has delivered it
-                    tell(Kind.CHANGE, revision, whole);
+                    deliver(Kind.CHANGE, revision, whole);
                     last = revision;
                 }
             }
         }
     }
 
-    private void tell(Kind kind, long revision, List<Change> changes) {
-        if (!changes.isEmpty() || (tellsProgress && kind == Kind.CHANGE)) {
+    private void deliver(Kind kind, long revision, List<Change> changes) {
+        if (!changes.isEmpty() || (deliversProgress && kind == Kind.CHANGE)) {
             listener.accept(new WatchEvent(kind, revision, changes));
         }
     }

@@ -221,7 +221,7 @@ public final class Node implements AutoCloseable {
         try {
             cluster = first.all();
         } catch (Refusal e) {
-            if (!first.noteDamage(e)) {
+            if (!first.noteCorruption(e)) {
                 throw e;
             }
             closeParts();

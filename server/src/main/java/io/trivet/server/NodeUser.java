@@ -20,13 +20,13 @@ public record NodeUser(String name) {
     private static final String TEST = "test -r \"$1\" || exit " + REFUSED;
 
     /** Returns the owner of the data directory, if this process runs as root and the owner is another user. */
-    public static Optional<NodeUser> other(Path dataFolder) {
+    public static Optional<NodeUser> other(Path dataDirectory) {
         if (!System.getProperty("user.name").equals(ROOT)) {
             return Optional.empty();
         }
         try {
             String owner =
-                    Files.getOwner(dataFolder.toAbsolutePath().normalize()).getName();
+                    Files.getOwner(dataDirectory.toAbsolutePath().normalize()).getName();
             return owner.equals(ROOT) ? Optional.empty() : Optional.of(new NodeUser(owner));
         } catch (IOException | UnsupportedOperationException e) { // there is no directory yet
             return Optional.empty();
@@ -53,8 +53,8 @@ public record NodeUser(String name) {
     }
 
     /** Makes this user the owner of a directory and everything in it. */
-    public void ownAll(Path folder) throws IOException {
-        try (Stream<Path> tree = Files.walk(folder)) {
+    public void ownAll(Path directory) throws IOException {
+        try (Stream<Path> tree = Files.walk(directory)) {
             for (Path path : tree.toList()) {
                 own(path);
             }

@@ -94,8 +94,8 @@ final class Serving {
         ArchiveMonitor archive = local.opened(new ArchiveMonitor(
                 scheduler,
                 InstantSource.system(),
-                cluster.formation().id(),
-                local.folder().raft(),
+                cluster.incarnation().id(),
+                local.directory().raft(),
                 metrics));
         local.opened(() -> {
             cluster.announceStop();
@@ -105,10 +105,10 @@ final class Serving {
                 scheduler,
                 raft.log(),
                 store,
-                local.folder().backup(),
+                local.directory().backup(),
                 local.version(),
                 raft.digests(),
-                raft::damaged,
+                raft::reportCorruption,
                 metrics));
         warnIfOpen();
         local.memory().shortfall().ifPresent(local.memory().hasDefaultLimit() ? LOG::info : LOG::warn);
@@ -153,17 +153,17 @@ final class Serving {
                 raft.reports()));
         monitor.start();
         archive.start(monitor::archive);
-        ExecutorService answers = scheduler.pool("trivet-history", 1, MAX_HISTORIES);
-        local.opened(answers::shutdown);
-        return new MonitorHandler(monitor, archive, config.nodeId(), answers);
+        ExecutorService historyThread = scheduler.pool("trivet-history", 1, MAX_HISTORIES);
+        local.opened(historyThread::shutdown);
+        return new MonitorHandler(monitor, archive, config.nodeId(), historyThread);
     }
 
     private WatchService startWatches(KeyValueService keys) {
         WatchQuota quota = new WatchQuota(
                 config.limits().maxWatches(), config.http().maxConnections(), listeners.memory.lasting());
-        Duration patience = config.raft().maxStalenessForWatches();
+        Duration leaderTimeout = config.raft().maxStalenessForWatches();
         return new WatchService(
-                scheduler, keys, store, quota, config.retention().revisions(), patience, metrics);
+                scheduler, keys, store, quota, config.retention().revisions(), leaderTimeout, metrics);
     }
 
     /** Warns if this node requires no token, even if other members do. */

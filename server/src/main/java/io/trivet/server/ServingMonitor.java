@@ -19,12 +19,12 @@ import org.slf4j.LoggerFactory;
 final class ServingMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServingMonitor.class);
     private static final Duration INTERVAL = Duration.ofMillis(50);
-    private static final long CUT_OFF_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long PARTITION_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Scheduler scheduler;
     private final ClusterContact cluster;
     private final Consumer<Boolean> serves;
-    private final Duration patience;
+    private final Duration maxStaleness;
     private final TimerThread thread;
     private boolean isServing;
     private long checkedAt;
@@ -34,9 +34,9 @@ final class ServingMonitor implements AutoCloseable {
         this.scheduler = scheduler;
         this.cluster = cluster;
         this.serves = serves;
-        this.patience = timing.maxStalenessForServing();
+        this.maxStaleness = timing.maxStalenessForServing();
         this.thread = scheduler.timer("trivet-serving");
-        this.checkedAt = scheduler.nanoTime() - CUT_OFF_CHECK_NANOS;
+        this.checkedAt = scheduler.nanoTime() - PARTITION_CHECK_NANOS;
     }
 
     void start() {
@@ -46,14 +46,14 @@ final class ServingMonitor implements AutoCloseable {
     /** Called by one thread. Returns the delay until the next check. */
     Duration check() {
         Duration age = cluster.staleness();
-        boolean isFresh = age != null && age.compareTo(patience) <= 0;
+        boolean isFresh = age != null && age.compareTo(maxStaleness) <= 0;
         boolean canServe = isFresh || (age != null && canServeWithoutLeader());
         if (canServe != isServing) {
             isServing = canServe;
             serves.accept(canServe);
             LOG.info("{}", canServe ? "gRPC is served now" : "gRPC is not served now: " + whyNot());
         }
-        Duration untilOld = age == null ? Duration.ZERO : patience.minus(age);
+        Duration untilOld = age == null ? Duration.ZERO : maxStaleness.minus(age);
         return isServing && untilOld.compareTo(INTERVAL) > 0 ? untilOld : INTERVAL;
     }
 
@@ -64,15 +64,15 @@ final class ServingMonitor implements AutoCloseable {
     }
 
     private boolean canServeWithoutLeader() {
-        if (scheduler.nanoTime() - checkedAt < CUT_OFF_CHECK_NANOS) {
+        if (scheduler.nanoTime() - checkedAt < PARTITION_CHECK_NANOS) {
             return isServing;
         }
         Contact now = cluster.contact();
         checkedAt = scheduler.nanoTime();
         return switch (now) {
             case LEADER -> isServing;
-            case CUT_OFF -> false;
-            case NO_MAJORITY -> true;
+            case PARTITIONED -> false;
+            case NO_QUORUM -> true;
         };
     }
 

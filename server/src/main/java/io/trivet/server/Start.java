@@ -7,10 +7,10 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.OpenFiles;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
-import io.trivet.server.folder.Damage;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.IdentityRules;
-import io.trivet.server.folder.RepairFolder;
+import io.trivet.server.folder.RepairDirectory;
 import io.trivet.server.http.HttpServer;
 import io.trivet.server.raft.Admission;
 import io.trivet.server.raft.LocalNode;
@@ -55,7 +55,7 @@ final class Start {
     private final FatalErrorHandler exit;
     private final Host host;
     private final NodeControl control;
-    private volatile @Nullable DataFolder locked;
+    private volatile @Nullable DataDirectory locked;
     private volatile @Nullable HttpServer http;
 
     private record Local(LocalNode node, Listeners listeners, Inspection files) {}
@@ -94,22 +94,22 @@ final class Start {
     /** 1. Locks the directory, listens, finishes an interrupted repair, and reads the files. {@link IdentityRules} decides. */
     private Local local() throws IOException, InterruptedException {
         ConfiguredFiles.check(config);
-        DataFolder folder = parts.add(DataFolder.open(config));
-        locked = folder;
+        DataDirectory directory = parts.add(DataDirectory.open(config));
+        locked = directory;
         MemoryBudget memory = MemoryBudget.of(config, host.memoryShares());
         Listeners listeners = new Listeners(scheduler, config, memory, parts, control::isIsolated);
         http = listeners.http;
         host.supervisor().listens(listeners.http::readiness, listeners.clients.each());
-        RepairMetrics.register(listeners.metrics, folder);
-        new RepairFolder(folder).recover();
-        IdentityRules.requireIncluded(folder.identity(), folder.root());
+        RepairMetrics.register(listeners.metrics, directory);
+        new RepairDirectory(directory).recover();
+        IdentityRules.requireIncluded(directory.identity(), directory.root());
         LocalNode node = new LocalNode(
                 scheduler,
                 config,
                 memory,
-                folder,
+                directory,
                 Version.current(),
-                notingDamage(),
+                notingCorruption(),
                 reason -> {
                     listeners.http.starting(reason);
                     host.supervisor().isUp();
@@ -122,7 +122,7 @@ final class Start {
             Admission.renewIfRemoved(node);
             return node;
         });
-        return new Local(node, listeners, Inspection.of(folder));
+        return new Local(node, listeners, Inspection.of(directory));
     }
 
     /** 2. Replaces corrupt or lost files, with the other members. {@code RepairRules} and {@code RepairPlan} decide. */
@@ -132,15 +132,15 @@ final class Start {
 
     /** 3. Requires the log, brings the store back to where it was, and prepares a takeover's log. {@link RecoverRules} decides. */
     private Recovered recover(LocalNode node, Position position) throws IOException {
-        DataFolder folder = node.folder();
-        folder.prepareRaft();
-        LimitedStore limited = parts.add(LimitedStore.open(scheduler, config, folder, storeOptions(node.memory())));
+        DataDirectory directory = node.directory();
+        directory.prepareRaft();
+        LimitedStore limited = parts.add(LimitedStore.open(scheduler, config, directory, storeOptions(node.memory())));
         Store store = limited.store();
         StoreMetrics metrics = new StoreMetrics(scheduler, node.metrics(), store);
         metrics.register(config.limits().maxStoreBytes());
         RecoverRules.requireReaches(position.lastIndex(), store.appliedIndex());
-        OfflineLog.recover(folder.raft(), AppliedFile.readAtStart(folder.raft()), store);
-        LogFork.complete(folder, store);
+        OfflineLog.recover(directory.raft(), AppliedFile.readAtStart(directory.raft()), store);
+        LogFork.complete(directory, store);
         return new Recovered(store, limited.space(), metrics, position);
     }
 
@@ -198,17 +198,19 @@ final class Start {
      * Records the corruption that caused a failure, for the next start. Returns whether there was any and it was
      * recorded.
      */
-    boolean noteDamage(@Nullable Throwable failure) {
-        Damage damage = Damage.causing(failure);
-        DataFolder folder = locked;
-        return damage != null && folder != null && folder.damage().add(damage);
+    boolean noteCorruption(@Nullable Throwable failure) {
+        Corruption corruption = Corruption.causing(failure);
+        DataDirectory directory = locked;
+        return corruption != null
+                && directory != null
+                && directory.corruptionNote().add(corruption);
     }
 
-    private FatalErrorHandler notingDamage() {
+    private FatalErrorHandler notingCorruption() {
         return new FatalErrorHandler() {
             @Override
             public void halt(String message, @Nullable Throwable cause) {
-                noteDamage(cause);
+                noteCorruption(cause);
                 exit.halt(message, cause);
             }
 

@@ -242,7 +242,7 @@ class EtcdConnectionTest {
         assertTrue(Set.of("0 ", "RST_STREAM 7").contains(ends.get(late)), ends::toString);
         assertTrue(ends.get(0).startsWith("GOAWAY ") && !ends.get(0).endsWith(" " + Integer.MAX_VALUE), ends::toString);
         client.end(slow);
-        assertEquals(0, again.awaitEnd(), "the client would make calls that are refused");
+        assertEquals(0, again.awaitClose(), "the client would make calls that are refused");
         stop.join();
         node.start();
         node.awaitReady();

@@ -60,7 +60,7 @@ class IdleTimeoutTest {
     @Test
     void when_aClientAsksForHttp2AndDoesNotBegin_then_itsConnectionIsClosed() throws IOException {
         try (RawHttp2 client = RawHttp2.upgrade(TestTls.connect(node.port()), "/v1/kv/none")) {
-            client.awaitEnd();
+            client.awaitClose();
         }
     }
 

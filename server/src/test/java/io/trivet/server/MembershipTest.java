@@ -9,7 +9,7 @@ import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Newcomer;
@@ -207,7 +207,7 @@ class MembershipTest extends ChangingCluster {
     @Test
     void when_theClusterIsNewerThanThisBuild_then_theNodeEnds() throws Exception {
         Member n1 = new Member("n1", "one", address("n1").raft(), "127.0.0.1:1");
-        Formation formation = new Formation("f", List.of(n1));
+        Incarnation formation = new Incarnation("f", List.of(n1));
         Introduction told = new Introduction(
                 NodeIdentity.fresh("n1", clusterId).admitted(formation),
                 new Membership(1, List.of(n1), List.of()),

@@ -107,7 +107,7 @@ class NewcomerTest extends ChangingCluster {
         NodeIdentity leader = NodeIdentity.decode(Files.readAllBytes(folder.resolve("n1/node.json")));
 
         try (TestMembers member = new TestMembers()) {
-            member.transport.admitted(leader.formation().groupId(clusterId));
+            member.transport.admitted(leader.incarnation().groupId(clusterId));
             Deadline deadline = Deadline.after(Duration.ofSeconds(30), SystemScheduler.INSTANCE);
             BiFunction<Kind, byte[], String> refusal = (kind, body) -> member.transport
                     .ask(cluster.member("n1").raft(), kind, body, deadline)
@@ -134,7 +134,7 @@ class NewcomerTest extends ChangingCluster {
         NodeIdentity follower = NodeIdentity.decode(Files.readAllBytes(folder.resolve("n2/node.json")));
 
         try (TestMembers member = new TestMembers()) {
-            member.transport.admitted(follower.formation().groupId(clusterId));
+            member.transport.admitted(follower.incarnation().groupId(clusterId));
             CompletableFuture<?> transfer = member.transport.ask(
                     cluster.member("n2").raft(),
                     Kind.ADMINISTER,

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.raft.peer.MemberNetwork;
@@ -50,7 +50,7 @@ class OutsiderTest extends ChangingCluster {
         tls = files == null ? null : TlsConnections.open(SystemScheduler.INSTANCE, "raft.tls", files, 1);
         network = new MemberNetwork(
                 SystemScheduler.INSTANCE, config, () -> outsider, threads, tls, request -> new CompletableFuture<>());
-        network.transport().admitted("trivet-" + outsider.formation().id() + "-" + clusterId);
+        network.transport().admitted("trivet-" + outsider.incarnation().id() + "-" + clusterId);
     }
 
     @AfterEach
@@ -107,7 +107,7 @@ class OutsiderTest extends ChangingCluster {
     void when_anOutsiderAnnouncesATakeover_then_theMemberStays() throws Exception {
         Takeover takeover = new Takeover(
                 Instant.now(),
-                List.of(outsider.formation().id()),
+                List.of(outsider.incarnation().id()),
                 "c",
                 List.of("c"),
                 List.of("a", "b"),
@@ -119,7 +119,7 @@ class OutsiderTest extends ChangingCluster {
                 0,
                 Map.of());
         Member alone = new Member("c", outsider.instance(), address("c").raft(), "127.0.0.1:1");
-        Formation claimed = new Formation(NodeIdentity.random(), List.of(alone), takeover);
+        Incarnation claimed = new Incarnation(NodeIdentity.random(), List.of(alone), takeover);
 
         await(() -> gets("a", Kind.TAKE_OVER, outsider.admitted(claimed).encode()));
         assertEquals(NodeIdentity.State.MEMBER, identity("a").state());

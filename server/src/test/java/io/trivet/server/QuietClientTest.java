@@ -190,9 +190,9 @@ class QuietClientTest {
         cancelled.get("/v1/kv/none?wait=60s");
         cancelled.reset();
         cancelled.ping();
-        cancelled.awaitEnd();
+        cancelled.awaitClose();
         for (AutoCloseable client : clients) {
-            ((RawHttp2) client).awaitEnd();
+            ((RawHttp2) client).awaitClose();
         }
     }
 

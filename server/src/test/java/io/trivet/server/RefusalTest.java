@@ -9,11 +9,11 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
-import io.trivet.server.folder.Damage;
-import io.trivet.server.folder.Damage.Kind;
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.folder.Corruption.Kind;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.IdentityRules;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Repair;
@@ -23,7 +23,7 @@ import io.trivet.server.raft.membership.JoinRules;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Responses;
-import io.trivet.server.raft.repair.Mark;
+import io.trivet.server.raft.repair.AcknowledgedPosition;
 import io.trivet.server.raft.repair.Position;
 import io.trivet.server.raft.repair.RecoverRules;
 import io.trivet.server.raft.repair.RepairRules;
@@ -55,12 +55,12 @@ class RefusalTest {
     private static final Path ROOT = Path.of("/data");
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final List<Member> FOUNDERS = List.of(member(1, "i1"), member(2, "i2"), member(3, "i3"));
-    private static final Formation FORMED = new Formation("f", FOUNDERS);
+    private static final Incarnation FORMED = new Incarnation("f", FOUNDERS);
     private static final NodeIdentity MEMBER =
             new NodeIdentity("n1", "c", "i1", NodeIdentity.EMPTY, State.MEMBER, FORMED);
     private static final NodeIdentity EMPTIED = new NodeIdentity("n1", "c", "new", NodeIdentity.EMPTY, State.NEW, null);
     private static final NodeIdentity RESTORED = EMPTIED.with(State.NEW, "backup:one");
-    private static final NodeIdentity LEFT_OUT = MEMBER.admitted(new Formation(
+    private static final NodeIdentity LEFT_OUT = MEMBER.admitted(new Incarnation(
                     "g",
                     FOUNDERS.subList(1, 3),
                     new Takeover(
@@ -94,19 +94,19 @@ class RefusalTest {
                         Reason.UNUSABLE_DIRECTORY,
                         4,
                         "is a file",
-                        () -> DataFolder.open(config("data_dir=" + Files.createFile(directory.resolve("file"))))),
+                        () -> DataDirectory.open(config("data_dir=" + Files.createFile(directory.resolve("file"))))),
                 new Row(
                         Reason.UNUSABLE_DIRECTORY,
                         4,
                         "has data, such as photo",
-                        () -> DataFolder.open(having("photo", ""))),
+                        () -> DataDirectory.open(having("photo", ""))),
                 new Row(Reason.IN_USE, 4, "in use by another process", this::openTwice),
-                new Row(Reason.CORRUPT_IDENTITY, 4, "is not JSON", () -> DataFolder.open(having("node.json", "{"))),
+                new Row(Reason.CORRUPT_IDENTITY, 4, "is not JSON", () -> DataDirectory.open(having("node.json", "{"))),
                 new Row(
                         Reason.OTHER_FORMAT,
                         4,
                         "written by a newer version",
-                        () -> DataFolder.open(having("node.json", "{\"format\": 4}"))),
+                        () -> DataDirectory.open(having("node.json", "{\"format\": 4}"))),
                 new Row(
                         Reason.OTHER_NODE,
                         4,
@@ -122,7 +122,7 @@ class RefusalTest {
                         Reason.WRONG_RESTORE,
                         4,
                         "to start without data",
-                        () -> DataFolder.open(having(".trivet-restoring", ""))),
+                        () -> DataDirectory.open(having(".trivet-restoring", ""))),
                 new Row(Reason.WRONG_RESTORE, 4, "restored for other members", () -> local(RESTORED)),
                 new Row(Reason.DIVERGED, 4, "has writes that the cluster has lost", () -> local(in(State.DIVERGED))),
                 new Row(
@@ -216,7 +216,7 @@ class RefusalTest {
                         "n1 was removed",
                         () -> admit(EMPTIED, running(without("new"), Level.NEWEST, true))),
                 new Row(Reason.LOST_WRITES, 6, "n2 knows that it had reached term 3 and index 9", () -> {
-                    throw new Mark(3, 9, 0).lostBy(new Position(3, 8), "n2");
+                    throw new AcknowledgedPosition(3, 9, 0).lostBy(new Position(3, 8), "n2");
                 }));
     }
 
@@ -242,7 +242,7 @@ class RefusalTest {
         local(MEMBER);
         local(EMPTIED);
         assertEquals(Decision.REPAIR, repair(MEMBER, false, Kind.FORGOTTEN, 1, "storage.max_repairs_per_day=2"));
-        assertEquals(Decision.GO_ON_UNREPAIRED, repair(MEMBER, false, Kind.STORE, 0, "storage.repair=off"));
+        assertEquals(Decision.CONTINUE_UNREPAIRED, repair(MEMBER, false, Kind.STORE, 0, "storage.repair=off"));
         RecoverRules.requireReaches(8, 8);
         RecoverRules.requireSameEntry(new EntryId(8, 2), 2, MEMBER, ROOT);
         rules(MEMBER).requireAddress(members(FOUNDERS.get(0)));
@@ -257,7 +257,7 @@ class RefusalTest {
     void when_aNodeStaysDown_then_theAdviceFitsItsCluster() throws Exception {
         RepairRules alone = new RepairRules(MEMBER, config().storage(), ROOT, true);
         RepairRules among = new RepairRules(MEMBER, config().storage(), ROOT, false);
-        Damage damage = new Damage(Kind.LOG, "it is wrong", NOW);
+        Corruption damage = new Corruption(Kind.LOG, "it is wrong", NOW);
         assertTrue(alone.repairIsOff(damage).contains("--salvage"));
         assertTrue(among.repairIsOff(damage).contains("member replace n1"));
         assertTrue(among.notDuringTakeover(damage).getMessage().contains("Start all members"));
@@ -267,7 +267,7 @@ class RefusalTest {
     @Test
     void when_aMemberIsRemovedAfterATakeover_then_itWasNotLeftOut() throws Exception {
         NodeIdentity removed =
-                new NodeIdentity("n2", "c", "i2", NodeIdentity.EMPTY, State.REMOVED, LEFT_OUT.formation());
+                new NodeIdentity("n2", "c", "i2", NodeIdentity.EMPTY, State.REMOVED, LEFT_OUT.incarnation());
         assertEquals(removed, IdentityRules.requireUsable(removed, config().members(), ROOT));
     }
 
@@ -324,13 +324,13 @@ class RefusalTest {
 
     private void openTwice() throws Exception {
         NodeConfig config = having("LOCK", "");
-        try (DataFolder first = DataFolder.open(config)) {
-            DataFolder.stopped(first.root()).close();
+        try (DataDirectory first = DataDirectory.open(config)) {
+            DataDirectory.stopped(first.root()).close();
         }
     }
 
     private void prepareWithoutLog() throws Exception {
-        try (DataFolder folder = DataFolder.open(having("LOCK", ""))) {
+        try (DataDirectory folder = DataDirectory.open(having("LOCK", ""))) {
             folder.update(MEMBER);
             folder.prepareRaft();
         }
@@ -342,7 +342,7 @@ class RefusalTest {
 
     private Decision repair(NodeIdentity identity, boolean isAlone, Kind kind, int repairsToday, String... settings)
             throws Exception {
-        Damage damage = new Damage(kind, "it is wrong", NOW);
+        Corruption damage = new Corruption(kind, "it is wrong", NOW);
         List<Repair> history = new ArrayList<>(Collections.nCopies(repairsToday, new Repair(damage, NOW, "", "")));
         history.add(new Repair(damage, NOW.minus(Duration.ofDays(1)), "", ""));
         return new RepairRules(identity, config(settings).storage(), ROOT, isAlone)

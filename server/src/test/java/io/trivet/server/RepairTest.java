@@ -413,7 +413,7 @@ class RepairTest {
     private void assertRefused(int node, String why) {
         Refusal refused = (Refusal) assertThrows(ExecutionException.class, () -> cluster.start(node))
                 .getCause();
-        assertEquals(ExitCode.DATA_FOLDER, refused.exitCode());
+        assertEquals(ExitCode.DATA_DIRECTORY, refused.exitCode());
         assertTrue(refused.getMessage().contains(why), refused::getMessage);
     }
 

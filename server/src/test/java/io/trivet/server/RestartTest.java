@@ -79,7 +79,7 @@ class RestartTest {
             database.flush();
         }
         Refusal refusal = assertThrows(Refusal.class, node::start);
-        assertEquals(ExitCode.DATA_FOLDER, refusal.exitCode());
+        assertEquals(ExitCode.DATA_DIRECTORY, refusal.exitCode());
         assertEquals(
                 "the store in " + store + " has format version " + (Meta.NEWEST_FORMAT + 1)
                         + ", this build reads up to " + Meta.NEWEST_FORMAT + ": upgrade this node",
@@ -150,7 +150,7 @@ class RestartTest {
         try (TestNode node = new TestNode(folder)) {
             Refusal refused = assertThrows(
                     Refusal.class, () -> Node.start(node.config(), Host.DEFAULT).awaitStart());
-            assertEquals(ExitCode.DATA_FOLDER, refused.exitCode());
+            assertEquals(ExitCode.DATA_DIRECTORY, refused.exitCode());
             assertTrue(refused.getMessage().contains("in use"), refused.getMessage());
         }
     }
@@ -169,7 +169,7 @@ class RestartTest {
         assertRefused(node, identity, own.replaceAll("\"format\" : [0-9]+", "\"format\" : 99"), "newer version");
         Files.deleteIfExists(identity.resolveSibling("node.json.copy"));
         Files.writeString(identity, own.substring(0, own.length() / 2));
-        assertRefused(node, ExitCode.DATA_FOLDER, "is damaged");
+        assertRefused(node, ExitCode.DATA_DIRECTORY, "is damaged");
         Files.writeString(identity, own);
 
         Path raft = node.config().dataDir().resolve("raft");
@@ -180,13 +180,13 @@ class RestartTest {
         Files.createDirectories(vote.getParent());
         Files.write(vote, content);
         TestNode.deleteTree(raft.resolve("log"));
-        assertRefused(node, ExitCode.DATA_FOLDER, "lost its raft log");
+        assertRefused(node, ExitCode.DATA_DIRECTORY, "lost its raft log");
         Files.createDirectories(raft.resolve("log"));
-        assertRefused(node, ExitCode.DATA_FOLDER, "lost its raft log");
+        assertRefused(node, ExitCode.DATA_DIRECTORY, "lost its raft log");
         Files.delete(vote);
-        assertRefused(node, ExitCode.DATA_FOLDER, "lost entries");
+        assertRefused(node, ExitCode.DATA_DIRECTORY, "lost entries");
         TestNode.deleteTree(raft);
-        assertRefused(node, ExitCode.DATA_FOLDER, "lost its raft log");
+        assertRefused(node, ExitCode.DATA_DIRECTORY, "lost its raft log");
     }
 
     @Test
@@ -203,7 +203,7 @@ class RestartTest {
         node.close();
         TestNode.deleteTree(log);
         Files.move(older, log);
-        assertRefused(node, ExitCode.DATA_FOLDER, "lost entries");
+        assertRefused(node, ExitCode.DATA_DIRECTORY, "lost entries");
     }
 
     @Test
@@ -298,7 +298,7 @@ class RestartTest {
 
     private static void assertRefused(TestNode node, Path identity, String content, String why) throws Exception {
         Files.writeString(identity, content);
-        assertRefused(node, ExitCode.DATA_FOLDER, why);
+        assertRefused(node, ExitCode.DATA_DIRECTORY, why);
     }
 
     private static void awaitSnapshot(Path folder) throws Exception {
@@ -358,6 +358,6 @@ class RestartTest {
     void when_theOnlyNodeCannotTellWhatWasDamaged_then_itStaysDown() throws Exception {
         TestNode node = stoppedWithRecord();
         Files.writeString(node.config().dataDir().resolve("raft/damaged"), "[{");
-        assertRefused(node, ExitCode.DATA_FOLDER, "cannot repair itself without another member");
+        assertRefused(node, ExitCode.DATA_DIRECTORY, "cannot repair itself without another member");
     }
 }

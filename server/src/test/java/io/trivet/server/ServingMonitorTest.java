@@ -21,7 +21,7 @@ class ServingMonitorTest implements ClusterContact {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final List<Boolean> changes = new ArrayList<>();
     private Duration staleness;
-    private Contact contact = Contact.NO_MAJORITY;
+    private Contact contact = Contact.NO_QUORUM;
     private int checks;
     private ServingMonitor monitor;
 
@@ -64,7 +64,7 @@ class ServingMonitorTest implements ClusterContact {
     @Test
     void when_theNodeIsCutOff_then_itServesAgainOnceAReadIsConfirmed() {
         check(Duration.ZERO);
-        contact = Contact.CUT_OFF;
+        contact = Contact.PARTITIONED;
         check(LONG);
         check(LONG);
         check(Duration.ZERO);
@@ -81,14 +81,14 @@ class ServingMonitorTest implements ClusterContact {
     @Test
     void when_aNodeThatIsCutOffLearnsThatTheOthersHaveEnded_then_itServesAgain() {
         check(Duration.ZERO);
-        for (Contact now : List.of(Contact.LEADER, Contact.CUT_OFF, Contact.LEADER)) {
+        for (Contact now : List.of(Contact.LEADER, Contact.PARTITIONED, Contact.LEADER)) {
             contact = now;
             scheduler.advance(Duration.ofSeconds(1));
             check(LONG);
         }
         assertEquals(List.of(true, false), changes);
 
-        contact = Contact.NO_MAJORITY;
+        contact = Contact.NO_QUORUM;
         scheduler.advance(Duration.ofSeconds(1));
         check(LONG);
         assertEquals(List.of(true, false, true), changes);
@@ -113,7 +113,7 @@ class ServingMonitorTest implements ClusterContact {
         assertEquals(PATIENCE, check(Duration.ZERO));
         assertEquals(PATIENCE.minusSeconds(1), check(Duration.ofSeconds(1)));
         assertEquals(Duration.ofMillis(50), check(PATIENCE));
-        contact = Contact.CUT_OFF;
+        contact = Contact.PARTITIONED;
         assertEquals(Duration.ofMillis(50), check(LONG));
         assertEquals(List.of(true, false), changes);
     }

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.server.RawHttp.Answer;
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
@@ -131,7 +131,7 @@ class TakeoverTest extends ChangingCluster {
         await(() -> read("b3", "k").startsWith("only"));
         stopAll();
         decide("b1", committed, "b1", "b2", "b3");
-        try (DataFolder source = DataFolder.stopped(folder.resolve("b1"));
+        try (DataDirectory source = DataDirectory.stopped(folder.resolve("b1"));
                 Store store = Store.open(source.store(), clusterId, new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
             NodeIdentity decided = source.identity();
             LogFork.complete(source, store);
@@ -156,10 +156,10 @@ class TakeoverTest extends ChangingCluster {
         await(() -> read("b2", "k").equals("v"));
         stopAll();
         decide("b1", Long.MAX_VALUE, "b1", "b2");
-        Formation first;
-        try (DataFolder source = DataFolder.stopped(folder.resolve("b1"));
-                DataFolder told = DataFolder.stopped(folder.resolve("b2"))) {
-            first = source.identity().formation();
+        Incarnation first;
+        try (DataDirectory source = DataDirectory.stopped(folder.resolve("b1"));
+                DataDirectory told = DataDirectory.stopped(folder.resolve("b2"))) {
+            first = source.identity().incarnation();
             told.update(told.identity().admitted(first).with(State.TAKING_OVER, NodeIdentity.EMPTY));
         }
         start("b2", "a1", "b2");
@@ -356,15 +356,15 @@ class TakeoverTest extends ChangingCluster {
     private void decide(String source, long committedIndex, String... ids) throws Exception {
         List<Member> members = new ArrayList<>();
         for (String id : ids) {
-            try (DataFolder data = DataFolder.stopped(folder.resolve(id))) {
+            try (DataDirectory data = DataDirectory.stopped(folder.resolve(id))) {
                 Address at = address(id);
                 members.add(new Member(id, data.identity().instance(), at.raft(), "127.0.0.1:" + at.http()));
             }
         }
-        try (DataFolder data = DataFolder.stopped(folder.resolve(source))) {
+        try (DataDirectory data = DataDirectory.stopped(folder.resolve(source))) {
             Takeover takeover = new Takeover(
                     Instant.now(),
-                    List.of(data.identity().formation().id()),
+                    List.of(data.identity().incarnation().id()),
                     source,
                     List.of(ids),
                     List.of("a1"),
@@ -375,7 +375,7 @@ class TakeoverTest extends ChangingCluster {
                     1_000,
                     0,
                     Map.of());
-            Formation formation = new Formation(NodeIdentity.random(), members, takeover);
+            Incarnation formation = new Incarnation(NodeIdentity.random(), members, takeover);
             data.update(data.identity().admitted(formation).with(State.TAKING_OVER, NodeIdentity.EMPTY));
         }
     }

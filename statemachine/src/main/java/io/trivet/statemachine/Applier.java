@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Applier {
     /** How many records are prefetched for commands at a time. This bounds memory, as records may be long. */
-    private static final int LOOKED_UP_AT_ONCE = 8;
+    private static final int PREFETCH_KEYS = 8;
 
     /** A batch is written once it reaches this size, but never in the middle of an entry. */
     private static final long BATCH_BYTES = 8 << 20;
@@ -171,8 +171,8 @@ final class Applier {
             return List.of(migrate(entry, migrate, pending));
         }
         List<Outcome> outcomes = new ArrayList<>(writes.size());
-        for (int i = 0; i < writes.size(); i += LOOKED_UP_AT_ONCE) {
-            List<Write> next = writes.subList(i, Math.min(i + LOOKED_UP_AT_ONCE, writes.size()));
+        for (int i = 0; i < writes.size(); i += PREFETCH_KEYS) {
+            List<Write> next = writes.subList(i, Math.min(i + PREFETCH_KEYS, writes.size()));
             pending.lookUp(keys(next));
             for (Write write : next) {
                 outcomes.add(authorize(write, entry.index(), pending));
@@ -198,14 +198,14 @@ final class Applier {
         if (!pending.useToken(write)) {
             return pending.rejected(Reason.TOKEN_CHANGED);
         }
-        return once(write, index, pending);
+        return applyOnce(write, index, pending);
     }
 
     /**
      * Applies a write at most once per idempotency key. A rejected write stores no outcome, and may be retried with the
      * same key. The exceptions are a missing lease and a lost lock, because neither ever comes back.
      */
-    private static Outcome once(Write write, long index, ApplyBatch pending) {
+    private static Outcome applyOnce(Write write, long index, ApplyBatch pending) {
         IdempotencyKey key = write.idempotencyKey();
         if (key == null) {
             return underLock(write, index, pending);
@@ -258,7 +258,7 @@ final class Applier {
                 || command instanceof Command.RenewLock
                 || command instanceof Command.GrantLease
                 || command instanceof Command.RenewLease
-                || command instanceof Command.EndLease;
+                || command instanceof Command.RevokeLease;
     }
 
     private static Outcome execute(Command command, long index, ApplyBatch pending) {
@@ -283,8 +283,8 @@ final class Applier {
             return lease == null
                     ? pending.rejected(Reason.LEASE_NOT_FOUND)
                     : leased(pending.leases().renew(pending.batch(), lease), pending);
-        } else if (command instanceof Command.EndLease end) {
-            return new Expiration(pending).end(end.lease());
+        } else if (command instanceof Command.RevokeLease end) {
+            return new Expiration(pending).revoke(end.lease());
         } else if (command instanceof Command.Expire expire) {
             return new Expiration(pending).expire(expire);
         } else if (command instanceof Command.CreateToken create) {
@@ -304,7 +304,7 @@ final class Applier {
     }
 
     private static boolean readsDatabase(Command command) {
-        return command instanceof Command.EndLease
+        return command instanceof Command.RevokeLease
                 || command instanceof Command.Compact
                 || command instanceof Command.Expire
                 || command instanceof Command.TakeOver
@@ -413,18 +413,18 @@ final class Applier {
     /** Applies a migration step. Like a takeover, it is one batch, written after all earlier entries. */
     private Outcome migrate(Entry entry, Command.Migrate migrate, ApplyBatch pending) {
         pending.lookUp(List.of()); // drops prefetched rows that the step may replace
-        Migrating step = new Migrating(database, pending, published.migration());
+        MigrationApplier step = new MigrationApplier(database, pending, published.migration());
         Outcome outcome = step.apply(migrate, entry.index());
         pending.advance(entry.index(), entry.term());
         if (step.replacesRecords()) {
-            counts.forgetBefore(entry.index());
+            counts.invalidateBefore(entry.index());
             published.publish(
                     published.state().withCompactedRevision(pending.state().compactedRevision()));
         }
         pending.write();
         published.publishRare(database);
         if (step.replacesRecords()) {
-            database.forgetCachedValues(); // the next migration numbers its values from the start again
+            database.invalidateCachedValues(); // the next migration numbers its values from the start again
             published.rewritten();
             published.replaced();
         }

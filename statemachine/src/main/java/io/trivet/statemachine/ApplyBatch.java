@@ -171,7 +171,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     /** Removes the expired tokens. */
     void expireTokens() {
-        tokens.removeOver(batch, leases.time());
+        tokens.removeExpired(batch, leases.time());
     }
 
     Locking locking() {
@@ -231,14 +231,14 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     /** Writes all changes of a transaction at one new revision. */
     void change(Collection<KeyDraft> changes) {
-        int keysMore = 0;
+        int keyDelta = 0;
         for (KeyDraft change : changes) {
             if (change.row == null) {
                 locking.handOver(change);
             }
-            keysMore += (change.row == null ? 0 : 1) - (change.before == null ? 0 : 1);
+            keyDelta += (change.row == null ? 0 : 1) - (change.before == null ? 0 : 1);
         }
-        long revision = nextRevision(keysMore);
+        long revision = nextRevision(keyDelta);
         int ordinal = 0;
         for (KeyDraft change : changes) {
             write(change, revision, ordinal++);
@@ -262,8 +262,8 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
             batch.deleteValue(LongValues.key(previous), RecordCodec.bytesApart(previous));
         }
         setRow(key, previous, whole == null ? null : values.put(batch, whole));
-        int keysMore = (whole == null ? 0 : 1) - (previous == null ? 0 : 1);
-        state = state.withKeys(state.keys() + keysMore);
+        int keyDelta = (whole == null ? 0 : 1) - (previous == null ? 0 : 1);
+        state = state.withKeys(state.keys() + keyDelta);
     }
 
     /** Sets both the current and the compacted revision. The store must have no history. */
@@ -467,8 +467,8 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         state = Rebase.into(database, batch, state, leases, level, bump);
     }
 
-    /** @param keysMore the change in the number of keys at this revision */
-    private long nextRevision(int keysMore) {
+    /** @param keyDelta the change in the number of keys at this revision */
+    private long nextRevision(int keyDelta) {
         long revision = state.revision() + 1;
         state = new StoreState(
                 state.appliedIndex(),
@@ -476,7 +476,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
                 revision,
                 state.compactedRevision(),
                 state.wallMillis(),
-                state.keys() + keysMore);
+                state.keys() + keyDelta);
         return revision;
     }
 

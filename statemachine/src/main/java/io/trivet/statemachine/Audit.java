@@ -113,7 +113,7 @@ final class Audit {
         longValues += RecordCodec.isValueApart(row) ? fingerprint(LongValues.key(row), RecordCodec.bytesApart(row)) : 0;
         read(row);
         long revision = record.modRevision();
-        requireSound(key, record);
+        requireConsistentVersion(key, record);
         require(revision <= state.revision(), "a record is newer than the store", key);
         if (revision <= state.compactedRevision()) {
             return;
@@ -145,9 +145,9 @@ final class Audit {
         return first;
     }
 
-    private static void requireSound(byte[] key, KeyRecord record) {
-        boolean sound = CopiedRecord.isSound(record.createRevision(), record.modRevision(), record.version());
-        require(sound, "a record's version contradicts its revisions", key);
+    private static void requireConsistentVersion(byte[] key, KeyRecord record) {
+        boolean consistent = CopiedRecord.isConsistent(record.createRevision(), record.modRevision(), record.version());
+        require(consistent, "a record's version contradicts its revisions", key);
     }
 
     /**
@@ -265,11 +265,11 @@ final class Audit {
 
     private static void require(boolean agrees, String problem, byte[] key) {
         if (!agrees) {
-            throw disagreement(problem, key);
+            throw inconsistency(problem, key);
         }
     }
 
-    private static StoreException disagreement(String problem, byte[] key) {
+    private static StoreException inconsistency(String problem, byte[] key) {
         String text = new String(key, StandardCharsets.ISO_8859_1);
         boolean printable = text.chars().allMatch(c -> c > ' ' && c < 0x7F);
         return new StoreException("the store contradicts itself: " + problem + ", key "

@@ -13,7 +13,7 @@ public interface ChangeListener {
     void changed(List<KeyChange> changes);
 
     /** Whether the listener wants changes now; if not, it receives none. Any thread; must not block. */
-    default boolean isAwaiting() {
+    default boolean wantsChanges() {
         return true;
     }
 

@@ -21,7 +21,7 @@ final class Expiration {
     /** After deleting this many bytes, the rest is left to a later command, because expiry blocks other writes. */
     private static final long MAX_BYTES = 8 << 20;
 
-    private static final int LOOKED_UP_AT_ONCE = 8;
+    private static final int PREFETCH_KEYS = 8;
 
     private final ApplyBatch batch;
     private long records;
@@ -32,7 +32,7 @@ final class Expiration {
     }
 
     /** Revokes a lease. Its keys must be in the database. */
-    Outcome end(long id) {
+    Outcome revoke(long id) {
         Lease lease = batch.leases().lease(id);
         if (lease == null) {
             return batch.rejected(Reason.LEASE_NOT_FOUND);
@@ -65,7 +65,7 @@ final class Expiration {
      */
     private void expire(Lease lease) {
         ExpiryTime expiry = batch.leases().time().renewed(lease.expiry());
-        if (batch.leases().time().isOver(expiry)) {
+        if (batch.leases().time().hasExpired(expiry)) {
             delete(lease, true);
         } else if (!expiry.equals(lease.expiry())) {
             batch.leases().setExpiry(batch.batch(), lease, expiry);
@@ -73,7 +73,7 @@ final class Expiration {
     }
 
     private void expireRecords(List<byte[]> keys) {
-        TreeMap<byte[], KeyDraft> over = new TreeMap<>(Arrays::compareUnsigned);
+        TreeMap<byte[], KeyDraft> expiredRecords = new TreeMap<>(Arrays::compareUnsigned);
         forEach(keys, MAX_BYTES, key -> {
             byte[] row = batch.currentRow(key);
             KeyRecord record = row != null && RecordCodec.expires(row) ? RecordCodec.decodeWithoutValue(row) : null;
@@ -81,20 +81,20 @@ final class Expiration {
                     record == null ? null : record.expiryAt(batch.leases().time());
             if (row == null || record == null || expiry == null) {
                 return;
-            } else if (batch.leases().time().isOver(expiry)) {
-                over.put(key, deleted(key, row, true));
+            } else if (batch.leases().time().hasExpired(expiry)) {
+                expiredRecords.put(key, deleted(key, row, true));
             } else if (!expiry.equals(record.expiry())) {
                 batch.replace(key, RecordCodec.encode(batch.record(row).withExpiry(expiry)));
                 bytes += RecordCodec.wholeBytes(row);
             }
         });
-        change(over.values());
+        change(expiredRecords.values());
     }
 
     /** Visits keys, prefetching a few at a time, until {@code maxBytes} have been deleted. */
     private void forEach(List<byte[]> keys, long maxBytes, Consumer<byte[]> use) {
-        for (int i = 0; i < keys.size() && bytes < maxBytes; i += LOOKED_UP_AT_ONCE) {
-            List<byte[]> next = keys.subList(i, Math.min(i + LOOKED_UP_AT_ONCE, keys.size()));
+        for (int i = 0; i < keys.size() && bytes < maxBytes; i += PREFETCH_KEYS) {
+            List<byte[]> next = keys.subList(i, Math.min(i + PREFETCH_KEYS, keys.size()));
             batch.lookUp(next);
             next.forEach(use);
         }

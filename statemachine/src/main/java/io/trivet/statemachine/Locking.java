@@ -77,7 +77,7 @@ final class Locking {
 
     /** Refreshes the requests that are still waiting. */
     Outcome keepWaiting(Command.KeepWaiting keep) {
-        keep.tickets().forEach(one -> waiters.hear(batch.batch(), one.key(), one.ticket(), time()));
+        keep.tickets().forEach(one -> waiters.refresh(batch.batch(), one.key(), one.ticket(), time()));
         return new Outcome.LockQueued(batch.state().revision());
     }
 

@@ -27,8 +27,8 @@ record OpenStore(
         TableMerger merger) {
 
     /** Creates an empty store, which is on disk when this returns. */
-    static void create(Path folder, String clusterId, StoreOptions options) {
-        try (Database database = Database.create(folder, options)) {
+    static void create(Path directory, String clusterId, StoreOptions options) {
+        try (Database database = Database.create(directory, options)) {
             clear(database, clusterId);
             database.flush();
         }
@@ -51,8 +51,8 @@ record OpenStore(
      * @param rows the row cache, which must hold no rows of another store
      * @throws StoreException when it cannot be read, is of a newer format, or belongs to another cluster
      */
-    static OpenStore open(Path folder, String clusterId, StoreOptions options, StoreDisk disk, RowCache rows) {
-        Database database = Database.open(folder, options, disk);
+    static OpenStore open(Path directory, String clusterId, StoreOptions options, StoreDisk disk, RowCache rows) {
+        Database database = Database.open(directory, options, disk);
         try {
             return of(database, clusterId, options, rows);
         } catch (RuntimeException | Error e) {
@@ -81,9 +81,9 @@ record OpenStore(
                 new TableMerger(database));
     }
 
-    void checkpoint(Path folder) {
+    void checkpoint(Path directory) {
         applier.requireHealthy();
         database.flush();
-        database.checkpoint(folder);
+        database.checkpoint(directory);
     }
 }

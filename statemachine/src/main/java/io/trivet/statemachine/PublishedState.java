@@ -73,7 +73,7 @@ final class PublishedState {
         List<KeyChange> withValues = null;
         List<KeyChange> whole = null;
         for (ChangeListener listener : listeners) {
-            if (changes.isEmpty() || !listener.isAwaiting()) {
+            if (changes.isEmpty() || !listener.wantsChanges()) {
                 continue;
             }
             if (withValues == null) {

@@ -95,15 +95,15 @@ public final class StoreView {
     }
 
     /** Lists up to {@code max} leases with ids above {@code after}, in order. */
-    public List<Lease> leases(long behind, int most) {
-        return ExpiryRows.leases(view, behind, most).stream()
+    public List<Lease> leases(long after, int max) {
+        return ExpiryRows.leases(view, after, max).stream()
                 .map(lease -> lease.at(time))
                 .toList();
     }
 
     /** Lists up to {@code max} keys of a lease from {@code start} on, in order. */
-    public List<byte[]> keysOfLease(long id, byte[] start, int most) {
-        return ExpiryRows.keys(view, id, start, most);
+    public List<byte[]> keysOfLease(long id, byte[] start, int max) {
+        return ExpiryRows.keys(view, id, start, max);
     }
 
     /** Whether each key of a lease lies in one of the ranges. */
@@ -119,17 +119,17 @@ public final class StoreView {
     /**
      * Finds what is due to expire.
      *
-     * @param most the maximum number of records and leases
+     * @param max the maximum number of records and leases
      */
-    public Due findDue(int most) {
+    public Due findDue(int max) {
         long nextToken = published.accounts().tokens().values().stream()
                 .map(Token::expiry)
                 .filter(Objects::nonNull)
-                .mapToLong(time::end)
+                .mapToLong(time::effectiveDeadline)
                 .min()
                 .orElse(Long.MAX_VALUE);
         Due due = Migration.of(view) == null
-                ? ExpiryRows.findDue(view, most)
+                ? ExpiryRows.findDue(view, max)
                 : new Due(List.of(), List.of(), time.millis(), Long.MAX_VALUE);
         return due.orAt(nextToken); // any Expire removes the expired tokens
     }

@@ -1,7 +1,7 @@
 package io.trivet.statemachine;
 
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Command.Transaction.Answer;
+import io.trivet.statemachine.command.Command.Transaction.ResponseFormat;
 import io.trivet.statemachine.command.Comparison;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
@@ -51,7 +51,7 @@ final class TransactionRun {
      * The limit on how often a transaction may skip a record that it has deleted itself. Each range operation skips
      * those in its range again.
      */
-    private static final int MAX_PASSED = 1_000_000;
+    private static final int MAX_SKIPPED = 1_000_000;
 
     /** The fixed cost of examining a record, in bytes, added to its size. */
     private static final int ROW_BYTES = 64;
@@ -104,9 +104,9 @@ final class TransactionRun {
     private int steps;
     private int changes;
     private long changedBytes;
-    private int passed;
+    private int skipped;
     private long readBytes;
-    private AnswerSize answer = new AnswerSize(Answer.JSON);
+    private ResponseSize responseSize = new ResponseSize(ResponseFormat.JSON);
     private boolean needsCapacity;
 
     private final @Nullable ApplyBatch batch;
@@ -130,7 +130,7 @@ final class TransactionRun {
     }
 
     Outcome run(Command.Transaction transaction) {
-        answer = new AnswerSize(transaction.answer());
+        responseSize = new ResponseSize(transaction.responseFormat());
         List<OperationResult> results = new ArrayList<>();
         boolean succeeds;
         try {
@@ -228,7 +228,7 @@ final class TransactionRun {
             return delete(delete);
         } else if (operation instanceof Operation.Get get) {
             byte[] row = row(get.key());
-            return new OperationResult.Got(get.key(), row == null ? null : addToAnswer(get.key(), row));
+            return new OperationResult.Got(get.key(), row == null ? null : addToResponse(get.key(), row));
         } else if (operation instanceof Operation.ListRange list) {
             return list(list);
         } else if (operation instanceof Operation.Select select) {
@@ -281,7 +281,7 @@ final class TransactionRun {
             throw new RejectedException(Reason.KEY_NOT_FOUND);
         }
         Item previous =
-                before != null && put.returnsRecords() ? new Item(put.key(), addToAnswer(put.key(), before)) : null;
+                before != null && put.returnsRecords() ? new Item(put.key(), addToResponse(put.key(), before)) : null;
         KeyRecord kept = keepsValue ? decoded(before) : null;
         boolean created = kept == null
                 ? put(put.key(), put.contentType(), put.value(), put.lifetime())
@@ -353,7 +353,7 @@ final class TransactionRun {
         if (row == null) {
             return new OperationResult.Deleted(0);
         }
-        List<Item> records = delete.returnsRecords() ? List.of(new Item(key, addToAnswer(key, row))) : List.of();
+        List<Item> records = delete.returnsRecords() ? List.of(new Item(key, addToResponse(key, row))) : List.of();
         markDeleted(draft(key));
         return new OperationResult.Deleted(1, records);
     }
@@ -373,7 +373,7 @@ final class TransactionRun {
             }
             deleted.add(draft);
             if (delete.returnsRecords()) {
-                records.add(new Item(key, addToAnswer(key, row)));
+                records.add(new Item(key, addToResponse(key, row)));
             }
             return true;
         });
@@ -402,7 +402,7 @@ final class TransactionRun {
         }
         List<Item> items = new ArrayList<>();
         for (ListResult.Item item : filtered.items()) {
-            addToAnswer(item.key(), item.record());
+            addToResponse(item.key(), item.record());
             items.add(new Item(item.key(), item.record()));
         }
         return new OperationResult.Selected(items, filtered.count(), filtered.hasMore());
@@ -447,7 +447,7 @@ final class TransactionRun {
             }
             read(list.values() ? RecordCodec.wholeBytes(row) : row.length);
             KeyRecord listed = records.withCurrentExpiry(record(row, list.values()));
-            addToAnswer(key, listed);
+            addToResponse(key, listed);
             items.add(new Item(key, listed));
             return true;
         });
@@ -459,20 +459,20 @@ final class TransactionRun {
      * exceeding it.
      */
     long responseBytes() {
-        return answer.bytes();
+        return responseSize.bytes();
     }
 
     /** Counts a row toward the size of the response, and returns its record as the response shows it. */
-    private KeyRecord addToAnswer(byte[] key, byte[] row) {
+    private KeyRecord addToResponse(byte[] key, byte[] row) {
         KeyRecord record = records.withCurrentExpiry(records.record(row));
-        addToAnswer(key, record);
+        addToResponse(key, record);
         return record;
     }
 
-    private void addToAnswer(byte[] key, KeyRecord record) {
+    private void addToResponse(byte[] key, KeyRecord record) {
         ReadBudget.spend((long) ROW_BYTES + key.length); // a value was counted when it was loaded
-        answer.add(key, record);
-        if (answer.isTooLarge()) {
+        responseSize.add(key, record);
+        if (responseSize.isTooLarge()) {
             throw new RejectedException(Reason.ANSWER_TOO_LARGE);
         }
     }
@@ -505,7 +505,7 @@ final class TransactionRun {
                 : changed.subMap(range.start(), true, range.end(), false);
         var ours = (reverse ? own.descendingMap() : own).values().iterator();
         KeyDraft[] next = {ours.hasNext() ? ours.next() : null};
-        boolean goesOn = walkStored(range, reverse, (key, row) -> {
+        boolean continues = walkStored(range, reverse, (key, row) -> {
             while (next[0] != null) {
                 int order = Arrays.compareUnsigned(next[0].key, key);
                 if (reverse ? order < 0 : order > 0) {
@@ -521,10 +521,10 @@ final class TransactionRun {
             }
             return visitor.visit(key, row);
         });
-        while (goesOn && next[0] != null) {
+        while (continues && next[0] != null) {
             KeyDraft mine = next[0];
             next[0] = ours.hasNext() ? ours.next() : null;
-            goesOn = visit(mine, visitor);
+            continues = visit(mine, visitor);
         }
     }
 
@@ -532,7 +532,7 @@ final class TransactionRun {
         byte[] row = mine.readRow();
         if (row != null) {
             return visitor.visit(mine.key, row);
-        } else if (++passed > MAX_PASSED) {
+        } else if (++skipped > MAX_SKIPPED) {
             throw new RejectedException(Reason.TOO_LARGE);
         }
         return true;

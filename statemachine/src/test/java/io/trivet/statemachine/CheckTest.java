@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
@@ -134,9 +134,9 @@ class CheckTest {
                 damaged[40] ^= 1;
                 store.scrub(file);
                 Files.write(file, damaged);
-                assertThrows(DamagedException.class, () -> store.scrub(file), file::toString);
+                assertThrows(CorruptException.class, () -> store.scrub(file), file::toString);
                 Files.delete(file);
-                assertThrows(DamagedException.class, () -> store.scrub(file), file::toString);
+                assertThrows(CorruptException.class, () -> store.scrub(file), file::toString);
                 Files.write(file, sound);
             }
             store.scrub(folder.resolve("store/999999.sst")); // as one that a compaction has replaced

@@ -145,7 +145,7 @@ class CheckpointTest {
                 target.apply(List.of(entry(1, put("old", "value " + steps))));
                 old = target.view(StoreView::digest);
             }
-            StoreFolder swap = new StoreFolder(folder.resolve("target" + steps));
+            StoreDirectory swap = new StoreDirectory(folder.resolve("target" + steps));
             List<Runnable> all =
                     List.of(() -> swap.stage(checkpoint), swap::commit, swap::retire, swap::promote, swap::discard);
             all.subList(0, steps).forEach(Runnable::run);

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.disk.Disk;
@@ -208,7 +208,7 @@ class GarbageCollectionTest {
             flipped[at] ^= (byte) (1 << at % 8);
             for (byte[] damaged : List.of(flipped, Arrays.copyOf(sound, at))) {
                 Files.write(copy, damaged);
-                assertThrows(DamagedException.class, () -> ImmutableFiles.verify(copy, "000009.blob"), "byte " + at);
+                assertThrows(CorruptException.class, () -> ImmutableFiles.verify(copy, "000009.blob"), "byte " + at);
             }
         }
     }
@@ -247,7 +247,7 @@ class GarbageCollectionTest {
     private Set<Path> blobFiles() throws Exception {
         Poll.until(() -> store.figures().tableBytes()
                 == Disk.list(folder.resolve("store")).stream()
-                        .filter(ImmutableFiles::isOne)
+                        .filter(ImmutableFiles::isImmutable)
                         .mapToLong(file -> file.toFile().length())
                         .sum());
         return Disk.list(folder.resolve("store")).stream()

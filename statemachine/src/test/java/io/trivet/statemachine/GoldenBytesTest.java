@@ -268,7 +268,7 @@ class GoldenBytesTest {
                 new Command.Put(KEY, VALUE, "text/plain", Condition.ALWAYS, new Lifetime.OfLease(7)));
         requireTimed("09" + time + "00000002" + "3173", new Command.GrantLease(1_000, "1s"));
         requireTimed("0a" + id, new Command.RenewLease(7));
-        requireTimed("0b" + id, new Command.EndLease(7));
+        requireTimed("0b" + id, new Command.RevokeLease(7));
         requireTimed("0c" + "00000001" + PUT_KEY + "00000001" + id, new Command.Expire(List.of(KEY), List.of(7L)));
         requireTimed(
                 "06" + "00000000" + "00000001" + "08" + "01" + "03" + PUT_KEY + "0000000000000001" + "00000000",

@@ -212,12 +212,12 @@ class LongValuesTest {
     void when_longValuesAreSuperseded_then_theyCountAsThePast_untilATakeoverForgetsThem() {
         apply(new Command.RaiseLevel(Level.NEWEST));
         apply(put("k", "v".repeat(300_000)));
-        assertFalse(store.isPastLongerThan(200_000));
+        assertFalse(store.isHistoryLargerThan(200_000));
         apply(put("k", LONG));
         store.flush();
-        assertTrue(store.isPastLongerThan(200_000));
+        assertTrue(store.isHistoryLargerThan(200_000));
         apply(new Command.TakeOver(10, Membership.NONE));
-        assertFalse(store.isPastLongerThan(200_000));
+        assertFalse(store.isHistoryLargerThan(200_000));
         assertEquals(1, rows().get(Family.VALUES).size());
         assertEquals(1, store.view(StoreView::audit).keys());
     }

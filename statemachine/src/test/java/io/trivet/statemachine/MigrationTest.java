@@ -150,7 +150,7 @@ class MigrationTest {
     void when_aMigrationRuns_then_clientsDoNotWriteAndNoLeaseExpires() {
         copy();
         refused(Reason.MIGRATING, TestLog.put("a", "y"));
-        refused(Reason.MIGRATING, new Command.EndLease(LEASE));
+        refused(Reason.MIGRATING, new Command.RevokeLease(LEASE));
         refused(Reason.MIGRATING, new Command.GrantLease(0, 1_000, "1s"));
         time += 30_000;
         apply(new Command.Expire(List.of(), List.of(LEASE)));

@@ -141,7 +141,7 @@ final class Model {
                     : leases.leased(revision, leases.grant(grant, clock));
         } else if (command instanceof Command.RenewLease renew) {
             return leases.renew(revision, renew.lease());
-        } else if (command instanceof Command.EndLease end) {
+        } else if (command instanceof Command.RevokeLease end) {
             return leases.leases.containsKey(end.lease())
                     ? new Outcome.RecordsDeleted(
                             revision + (keysOf(end.lease()).isEmpty() ? 0 : 1), end(end.lease(), Kind.DELETE))

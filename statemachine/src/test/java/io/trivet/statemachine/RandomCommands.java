@@ -175,7 +175,7 @@ final class RandomCommands {
         } else if (kind < 3) {
             return new Command.RenewLease(lease());
         } else if (kind == 3) {
-            return new Command.EndLease(lease());
+            return new Command.RevokeLease(lease());
         }
         List<byte[]> some = new ArrayList<>(KEYS.subList(random.nextInt(KEYS.size()), KEYS.size()));
         return new Command.Expire(some, new ArrayList<>(leases.subList(Math.max(0, leases.size() - 5), leases.size())));

@@ -131,7 +131,7 @@ public final class Rows {
         for (Path file : Disk.list(live)) {
             try {
                 Path target = copy.resolve(file.getFileName());
-                if (ImmutableFiles.isOne(file)) {
+                if (ImmutableFiles.isImmutable(file)) {
                     Files.createLink(target, file);
                 } else {
                     Files.copy(file, target);

@@ -228,7 +228,7 @@ final class Script {
                 yield new Command.GrantLease(words.skip("id") ? words.number() : 0, ttl, "as given");
             }
             case "renew" -> new Command.RenewLease(lease(words));
-            case "end" -> new Command.EndLease(lease(words));
+            case "end" -> new Command.RevokeLease(lease(words));
             case "expire" -> expire();
             case "delete" -> new Command.Delete(words.bytes(), condition(words));
             case "compact" -> new Command.Compact(words.number());

@@ -48,7 +48,7 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
     }
 
     /** Returns this name with the start of RANDOM replaced by up to eight hex digits. */
-    public ObjectName marked(String digits) {
+    public ObjectName withRandomPrefix(String digits) {
         return new ObjectName(timeline, after, end, digits + random.substring(digits.length()), isEncrypted);
     }
 

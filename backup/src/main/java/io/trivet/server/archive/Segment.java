@@ -1,7 +1,7 @@
 package io.trivet.server.archive;
 
 import io.trivet.statemachine.checkpoint.Sha256;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.NewerFormatException;
 import java.io.BufferedInputStream;
@@ -63,7 +63,7 @@ public record Segment(Stamp previous, List<Entry> entries) {
      *
      * @param decrypted the content of the object
      * @throws IOException when the stream fails
-     * @throws DamagedException when it is not the segment of this name
+     * @throws CorruptException when it is not the segment of this name
      * @throws NewerFormatException when a later release has written it
      */
     public static Segment read(ObjectName name, InputStream decrypted) throws IOException {
@@ -93,9 +93,9 @@ public record Segment(Stamp previous, List<Entry> entries) {
                     "its name does not describe its entries");
             return new Segment(previous, entries);
         } catch (EOFException e) {
-            throw new DamagedException("it ends early", e);
+            throw new CorruptException("it ends early", e);
         } catch (ZipException | UTFDataFormatException e) {
-            throw new DamagedException("it cannot be decoded: " + e.getMessage(), e);
+            throw new CorruptException("it cannot be decoded: " + e.getMessage(), e);
         }
     }
 
@@ -118,7 +118,7 @@ public record Segment(Stamp previous, List<Entry> entries) {
 
     private static void require(boolean holds, String problem) {
         if (!holds) {
-            throw new DamagedException(problem, null);
+            throw new CorruptException(problem, null);
         }
     }
 }

@@ -89,7 +89,7 @@ public final class WorkDirectory implements AutoCloseable {
         try (DirectoryStream<Path> others = Files.newDirectoryStream(Disk.parent(path), PREFIX + "*")) {
             for (Path other : others) {
                 try {
-                    if (!OWN.contains(other) && isOfOwner(other)) {
+                    if (!OWN.contains(other) && hasSameOwner(other)) {
                         deleteIfUnlocked(other);
                     }
                 } catch (IOException e) {
@@ -99,7 +99,7 @@ public final class WorkDirectory implements AutoCloseable {
         }
     }
 
-    private boolean isOfOwner(Path directory) throws IOException {
+    private boolean hasSameOwner(Path directory) throws IOException {
         return Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
                 && Files.getOwner(directory).equals(owner);
     }
@@ -132,8 +132,8 @@ public final class WorkDirectory implements AutoCloseable {
      */
     public synchronized Path newFile() throws IOException {
         if (lock.isOpen()) {
-            Disk.makeFolders(path);
-            if (!isOfOwner(path)) {
+            Disk.makeDirectories(path);
+            if (!hasSameOwner(path)) {
                 throw new IOException(path + " was replaced by another user; choose a private directory with --tmp");
             } else if (Files.notExists(path.resolve(LOCK))) {
                 FileChannel removed = lock;
@@ -148,7 +148,7 @@ public final class WorkDirectory implements AutoCloseable {
     public synchronized void close() {
         FileChannel held = lock;
         try (held) {
-            for (int attempt = 1; isOfOwner(path); attempt++) {
+            for (int attempt = 1; hasSameOwner(path); attempt++) {
                 try {
                     delete(path);
                 } catch (DirectoryNotEmptyException | NoSuchFileException e) {

@@ -19,7 +19,7 @@ public final class BackupException extends Exception {
         /** The running node that was asked for the backup has failed. */
         NODE(ExitCode.CLUSTER),
         /** The data directory of a stopped node cannot be used. */
-        DATA_FOLDER(ExitCode.DATA_FOLDER);
+        DATA_DIRECTORY(ExitCode.DATA_DIRECTORY);
 
         private final ExitCode exitCode;
 

@@ -18,13 +18,13 @@ import java.util.function.Function;
  * A backup from the first node that provides one.
  *
  * @param connect creates a client that uses only the given node
- * @param patience how long a node may send nothing, and how long all may be busy
+ * @param timeout how long a node may send nothing, and how long all may be busy
  * @param isStale whether a node may provide the backup without a quorum
  */
 public record ClusterBackup(
         List<URI> nodes,
         Function<URI, TrivetClient> connect,
-        Duration patience,
+        Duration timeout,
         boolean isStale,
         Consumer<String> warnings) {
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -62,7 +62,7 @@ public record ClusterBackup(
                 }
                 try (TrivetClient client = connect.apply(node)) {
                     return attempt.from(
-                            new NodeBackup(node, client, patience, isStale ? age -> warnOfAge(node, age) : null));
+                            new NodeBackup(node, client, timeout, isStale ? age -> warnOfAge(node, age) : null));
                 } catch (BackupException e) {
                     if (e.kind() != BackupException.Kind.NODE || isFinal.getAsBoolean()) {
                         throw e;
@@ -72,7 +72,7 @@ public record ClusterBackup(
                     last = e;
                 }
             }
-            if (busy.isEmpty() || System.nanoTime() - begun > patience.toNanos()) {
+            if (busy.isEmpty() || System.nanoTime() - begun > timeout.toNanos()) {
                 throw Objects.requireNonNull(last);
             }
             Thread.sleep(PAUSE.toMillis());

@@ -1,8 +1,8 @@
 package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.DataRemoval;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 /** A data directory as a restore finds it. If it has data, it is locked until it is vacated or closed. One thread. */
 final class Destination implements AutoCloseable {
     private final Path root;
-    private final @Nullable DataFolder old;
+    private final @Nullable DataDirectory old;
 
     /** The result of an interrupted move, which was finished when the directory was opened. */
     private final @Nullable Path movedAside;
 
-    private Destination(Path root, @Nullable DataFolder old, @Nullable Path movedAside) {
+    private Destination(Path root, @Nullable DataDirectory old, @Nullable Path movedAside) {
         this.root = root;
         this.old = old;
         this.movedAside = movedAside;
@@ -30,9 +30,9 @@ final class Destination implements AutoCloseable {
 
     /** Finishes an interrupted move, and locks the directory if it has data. */
     static Destination open(Path root) throws BackupException {
-        Path movedAside = DataFolder.finishMoveAside(root);
+        Path movedAside = DataDirectory.finishMoveAside(root);
         try {
-            return new Destination(root, DataFolder.isUsed(root) ? DataFolder.stopped(root) : null, movedAside);
+            return new Destination(root, DataDirectory.isUsed(root) ? DataDirectory.stopped(root) : null, movedAside);
         } catch (IOException e) {
             throw Kind.DISK.failed("cannot look into " + root, e);
         }
@@ -55,7 +55,7 @@ final class Destination implements AutoCloseable {
         }
     }
 
-    private static long storedRevision(DataFolder old) {
+    private static long storedRevision(DataDirectory old) {
         try (Database database = Database.openToRead(old.store(), StoppedNode.STORE)) {
             return Meta.open(database).revision();
         } catch (StoreException e) { // a corrupt store may be the reason for the restore
@@ -96,7 +96,7 @@ final class Destination implements AutoCloseable {
      */
     static void requireUsable(Path root, Path backup) throws BackupException {
         if (Files.exists(root) && !Files.isDirectory(root)) {
-            throw Kind.DATA_FOLDER.because(root + " is a file, and no data directory");
+            throw Kind.DATA_DIRECTORY.because(root + " is a file, and no data directory");
         }
         try {
             if (Files.exists(backup)

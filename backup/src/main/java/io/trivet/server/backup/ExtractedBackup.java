@@ -48,7 +48,7 @@ public final class ExtractedBackup implements AutoCloseable {
      */
     public static ExtractedBackup open(Path file, Path parent, Progress progress) throws BackupException {
         Restorable backup = Restorable.inspect(file, RecordLimits.HIGHEST, progress);
-        return open(backup, makeFolder(parent), progress);
+        return open(backup, createTemporaryDirectory(parent), progress);
     }
 
     /**
@@ -86,14 +86,14 @@ public final class ExtractedBackup implements AutoCloseable {
             throws BackupException {
         try (Worker checksums = new Worker("trivet-checksums")) {
             List<String> warnings = writeStore(directory, backup, progress, extracted.andThen(file -> {
-                if (ImmutableFiles.isOne(file)) {
+                if (ImmutableFiles.isImmutable(file)) {
                     checksums.submit(() -> ImmutableFiles.verify(file));
                 }
             }));
             checksums.await();
             return new ExtractedBackup(backup, Store.open(directory, backup.clusterId(), STORE), warnings, temporary);
         } catch (StoreException e) {
-            throw damaged(backup.path(), e);
+            throw corrupt(backup.path(), e);
         } catch (IOException e) {
             throw Kind.DISK.failed("cannot verify " + directory, e);
         }
@@ -108,11 +108,11 @@ public final class ExtractedBackup implements AutoCloseable {
         }
     }
 
-    static BackupException damaged(Path file, StoreException e) {
+    static BackupException corrupt(Path file, StoreException e) {
         return Kind.NOT_A_BACKUP.failed("the digests of " + file + " are right, but its store is not", e);
     }
 
-    private static Path makeFolder(Path parent) throws BackupException {
+    private static Path createTemporaryDirectory(Path parent) throws BackupException {
         try {
             return Files.createTempDirectory(parent, ".trivet-backup-");
         } catch (IOException e) {
@@ -123,7 +123,7 @@ public final class ExtractedBackup implements AutoCloseable {
     private static void recreate(Path directory) throws BackupException {
         try {
             Disk.deleteTree(directory);
-            Disk.makeFolders(directory);
+            Disk.makeDirectories(directory);
         } catch (IOException e) {
             throw Kind.DISK.failed("cannot make " + directory, e);
         }
@@ -151,11 +151,11 @@ public final class ExtractedBackup implements AutoCloseable {
         }
     }
 
-    private static void delete(Path folder) {
+    private static void delete(Path directory) {
         try {
-            Disk.deleteTree(folder);
+            Disk.deleteTree(directory);
         } catch (IOException e) {
-            LOG.warn("{} is of no more use and could not be deleted: {}", folder, Disk.reason(e));
+            LOG.warn("{} is of no more use and could not be deleted: {}", directory, Disk.reason(e));
         }
     }
 }

@@ -45,7 +45,7 @@ public enum FileKind {
             return COMPRESSED;
         } else if (text.startsWith("age-encryption.org/")) {
             return ENCRYPTED;
-        } else if (EtcdFile.isOne(head)) {
+        } else if (EtcdFile.looksLikeEtcdFile(head)) {
             return ETCD;
         } else if (V2.matcher(text).lookingAt()) {
             return ETCD_V2;

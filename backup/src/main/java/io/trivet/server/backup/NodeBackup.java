@@ -17,20 +17,21 @@ import org.jspecify.annotations.Nullable;
 public final class NodeBackup implements Source {
     private final URI node;
     private final TrivetClient client;
-    private final Duration patience;
+    private final Duration idleTimeout;
     private final @Nullable Consumer<Optional<Duration>> stale;
 
     /**
      * @param client a client that uses only this node
-     * @param patience how long the node may send nothing
+     * @param idleTimeout how long the node may send nothing
      * @param stale receives how old the node's data may be; the node then needs no quorum. Null for a linearizable
      *     backup
      */
-    public NodeBackup(URI node, TrivetClient client, Duration patience, @Nullable Consumer<Optional<Duration>> stale) {
+    public NodeBackup(
+            URI node, TrivetClient client, Duration idleTimeout, @Nullable Consumer<Optional<Duration>> stale) {
         this.stale = stale;
         this.node = node;
         this.client = client;
-        this.patience = patience;
+        this.idleTimeout = idleTimeout;
     }
 
     @Override
@@ -38,9 +39,9 @@ public final class NodeBackup implements Source {
         Watched target = new Watched(out);
         try {
             if (stale == null) {
-                client.backup(target, patience);
+                client.backup(target, idleTimeout);
             } else {
-                stale.accept(client.staleBackup(target, patience));
+                stale.accept(client.staleBackup(target, idleTimeout));
             }
         } catch (TrivetException e) {
             if (target.failure != null) {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The backups of a cluster that are older than one that was just saved in the same directory. One is deleted only on proof that a newer,
- * verified backup {@linkplain Incarnation#continues continues} it. One thread.
+ * verified backup {@linkplain BackupIncarnation#continues continues} it. One thread.
  */
 public final class OldBackups {
     private static final Logger LOG = LoggerFactory.getLogger(OldBackups.class);
@@ -34,7 +34,7 @@ public final class OldBackups {
     private final Report report;
 
     /** A cache: reading a backup's incarnation takes as long as copying its file. */
-    private final Map<Path, Incarnation> incarnations = new HashMap<>();
+    private final Map<Path, BackupIncarnation> incarnations = new HashMap<>();
 
     private OldBackups(Saved saved, Report report) {
         this.saved = saved;
@@ -91,7 +91,7 @@ public final class OldBackups {
                 return "its revision " + revision
                         + " is higher than that of the new backup, so the cluster may have lost data";
             }
-            Incarnation old = incarnation(file);
+            BackupIncarnation old = incarnation(file);
             if (!old.isKnown() || !saved.incarnation().isKnown()) {
                 return "it may be of another incarnation of the cluster, as "
                         + (old.isKnown() ? "the new backup" : "it") + " lists no members";
@@ -105,7 +105,7 @@ public final class OldBackups {
         }
     }
 
-    private boolean continues(Path newer, Incarnation old) {
+    private boolean continues(Path newer, BackupIncarnation old) {
         try {
             return incarnation(newer).continues(old);
         } catch (BackupException e) {
@@ -114,10 +114,10 @@ public final class OldBackups {
         }
     }
 
-    private Incarnation incarnation(Path file) throws BackupException {
-        Incarnation known = incarnations.get(file);
+    private BackupIncarnation incarnation(Path file) throws BackupException {
+        BackupIncarnation known = incarnations.get(file);
         if (known == null) {
-            known = Incarnation.read(file);
+            known = BackupIncarnation.read(file);
             incarnations.put(file, known);
         }
         return known;

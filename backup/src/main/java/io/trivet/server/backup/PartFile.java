@@ -99,7 +99,7 @@ final class PartFile implements AutoCloseable {
             out.flush();
             syncs.submit(() -> channel.force(true));
             Saved saved =
-                    requireSound(source, BackupFile.inspect(path), progress); // extracting it compares every digest
+                    requireIntact(source, BackupFile.inspect(path), progress); // extracting it compares every digest
             syncs.await();
             return saved;
         } catch (IOException e) {
@@ -109,9 +109,9 @@ final class PartFile implements AutoCloseable {
         }
     }
 
-    private Saved requireSound(Source source, BackupFile backup, Progress progress) throws BackupException {
+    private Saved requireIntact(Source source, BackupFile backup, Progress progress) throws BackupException {
         try {
-            Verification.Intact store = Verification.requireSound(new TrivetBackup(path, backup), work(), progress);
+            Verification.Intact store = Verification.requireIntact(new TrivetBackup(path, backup), work(), progress);
             return new Saved(path, backup, store.incarnation(), store.wallMillis());
         } catch (BackupException e) {
             throw e.kind() == Kind.NOT_A_BACKUP

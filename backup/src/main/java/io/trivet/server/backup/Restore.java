@@ -6,7 +6,7 @@ import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.ArchiveNote;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.DataRemoval;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
@@ -171,7 +171,7 @@ public final class Restore {
      */
     public static boolean hasData(NodeConfig config) throws BackupException {
         Path root = config.dataDir().toAbsolutePath().normalize();
-        DataFolder.finishMoveAside(root); // outside the try: a failure here does not mean that there is data
+        DataDirectory.finishMoveAside(root); // outside the try: a failure here does not mean that there is data
         try (Destination destination = Destination.open(root)) {
             NodeIdentity node = destination.node();
             return node != null && !(node.state() == State.NEW && node.origin().equals(NodeIdentity.EMPTY));
@@ -237,7 +237,7 @@ public final class Restore {
                 warnings.addAll(warnings(etcd.accounts()));
             }
             if (owner.isPresent()) {
-                give(owner.get());
+                transferOwnership(owner.get());
             }
             return new Result(backup, revision, usedRevision, tokens, false, aside, warnings);
         }
@@ -255,7 +255,7 @@ public final class Restore {
     }
 
     /** Gives the directory to the node's user, who could otherwise not use what root has restored. */
-    private void give(NodeUser owner) throws BackupException {
+    private void transferOwnership(NodeUser owner) throws BackupException {
         try {
             owner.ownAll(root);
         } catch (IOException e) {
@@ -265,8 +265,8 @@ public final class Restore {
 
     private void requirePermission(NodeIdentity identity) throws BackupException {
         if (!moveAside) {
-            throw Kind.DATA_FOLDER.because("the data directory " + root + " holds " + identity.nodeId() + " of cluster "
-                    + identity.clusterId() + " already; --move-aside keeps it under another name");
+            throw Kind.DATA_DIRECTORY.because("the data directory " + root + " holds " + identity.nodeId()
+                    + " of cluster " + identity.clusterId() + " already; --move-aside keeps it under another name");
         }
     }
 
@@ -277,7 +277,7 @@ public final class Restore {
     private void requireNewRevisions(long used, long backedUp) throws BackupException {
         if (!isBumpChosen && used >= backedUp + bump) {
             long enough = ((used - backedUp) / DEFAULT_BUMP + 2) * DEFAULT_BUMP;
-            throw Kind.DATA_FOLDER.because("the data directory " + root + " is at revision " + used
+            throw Kind.DATA_DIRECTORY.because("the data directory " + root + " is at revision " + used
                     + ", and the new cluster would use revisions above " + (backedUp + bump)
                     + " again: give --bump-revision " + enough + ", on all members");
         }
@@ -285,35 +285,35 @@ public final class Restore {
 
     /** Returns the number of tokens in the restored store. */
     private int fill(StagedBackup staged, @Nullable Path aside) throws BackupException {
-        try (DataFolder folder = DataFolder.restore(config)) {
+        try (DataDirectory directory = DataDirectory.restore(config)) {
             observer.done(Step.MARKED);
-            DataRemoval.clear(folder);
-            staged.moveTo(root, folder.store());
+            DataRemoval.clear(directory);
+            staged.moveTo(root, directory.store());
             observer.done(Step.INSTALLED);
-            RestoredStore.rebase(folder.store(), config.clusterId(), bump, StoppedNode.STORE);
+            RestoredStore.rebase(directory.store(), config.clusterId(), bump, StoppedNode.STORE);
             if (dropTokens) {
-                RestoredStore.removeTokens(folder.store(), StoppedNode.STORE);
+                RestoredStore.removeTokens(directory.store(), StoppedNode.STORE);
             }
             observer.done(Step.REBASED);
             int tokens;
-            try (Store store = Store.open(folder.store(), config.clusterId(), StoppedNode.STORE)) {
+            try (Store store = Store.open(directory.store(), config.clusterId(), StoppedNode.STORE)) {
                 tokens = store.tokens().size();
                 KnownDigests digests = new KnownDigests();
                 if (staged.backup() instanceof TrivetBackup own) {
-                    digests.learn(folder.store(), own.file().manifest());
+                    digests.learn(directory.store(), own.file().manifest());
                 }
                 RaftBootstrap.make(
                         config.members().stream().map(NodeConfig.Member::raft).toList(),
-                        folder.raft(),
+                        directory.raft(),
                         store,
                         version,
                         digests);
             }
             if (aside != null) { // the backup may lack the archiver's token
-                ArchiveNote.copy(aside, folder.raft());
+                ArchiveNote.copy(aside, directory.raft());
             }
             observer.done(Step.BOOTSTRAPPED);
-            folder.update(folder.identity().with(State.NEW, origin(staged)));
+            directory.update(directory.identity().with(State.NEW, origin(staged)));
             return tokens;
         } catch (IOException | UncheckedIOException | StoreException e) {
             throw Kind.DISK.failed("the restore into " + root + " failed, and can be run again", e);

@@ -49,7 +49,7 @@ final class StagedBackup implements AutoCloseable {
             } else {
                 copy(verified.store(), directory.store());
             }
-            Disk.syncFolder(directory.store());
+            Disk.syncDirectory(directory.store());
         } catch (IOException e) {
             throw Kind.DISK.failed("cannot write " + directory.store(), e);
         }

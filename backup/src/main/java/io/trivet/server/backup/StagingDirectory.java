@@ -32,7 +32,7 @@ final class StagingDirectory implements AutoCloseable {
         Path parent = Disk.parent(root);
         String prefix = DataFiles.staging(root).getFileName().toString();
         try {
-            Disk.makeFolders(parent);
+            Disk.makeDirectories(parent);
             deleteAbandoned(parent, prefix);
             if (!Disk.exists(root)) {
                 return new StagingDirectory(Files.createTempDirectory(parent, prefix + "."));

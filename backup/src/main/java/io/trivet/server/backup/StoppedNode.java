@@ -2,10 +2,10 @@ package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.failure.Refusal;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.log.DamagedLogException;
+import io.trivet.server.log.CorruptLogException;
 import io.trivet.server.raft.OfflineLog;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.BackupFile;
@@ -52,14 +52,14 @@ public final class StoppedNode implements Source {
 
     @Override
     public void writeTo(OutputStream out) throws IOException, BackupException {
-        try (DataFolder folder = DataFolder.forReading(dataDir)) {
-            if (folder.identity().state() == NodeIdentity.State.RESTORING) {
+        try (DataDirectory directory = DataDirectory.forReading(dataDir)) {
+            if (directory.identity().state() == NodeIdentity.State.RESTORING) {
                 throw failed("a restore into it was interrupted", null);
             }
-            Path checkpoint = prepare(folder);
+            Path checkpoint = prepare(directory);
             BackupFile.write(checkpoint, out);
         } catch (Refusal e) {
-            throw Kind.DATA_FOLDER.because(e);
+            throw Kind.DATA_DIRECTORY.because(e);
         } catch (StoreException e) {
             throw failed(String.valueOf(e.getMessage()), e);
         } finally {
@@ -69,7 +69,7 @@ public final class StoppedNode implements Source {
 
     @Override
     public Kind blame() {
-        return Kind.DATA_FOLDER;
+        return Kind.DATA_DIRECTORY;
     }
 
     /** Deletes the copy. A failure is logged, and does not fail the backup. */
@@ -86,9 +86,9 @@ public final class StoppedNode implements Source {
         return dataDir.toString();
     }
 
-    private Path prepare(DataFolder folder) throws BackupException {
+    private Path prepare(DataDirectory directory) throws BackupException {
         Path checkpoint = work.resolve("checkpoint");
-        replayed(folder, store -> {
+        replayed(directory, store -> {
             store.checkpoint(checkpoint);
             return CheckpointManifest.write(checkpoint, version, Instant.now());
         });
@@ -96,28 +96,29 @@ public final class StoppedNode implements Source {
     }
 
     /** The revision at the end of the node's log. After a crash, its store has an earlier one. */
-    long revision(DataFolder folder) throws BackupException {
+    long revision(DataDirectory directory) throws BackupException {
         try {
-            return replayed(folder, Store::revision);
+            return replayed(directory, Store::revision);
         } finally {
             clear();
         }
     }
 
-    private <T> T replayed(DataFolder folder, Function<Store, T> use) throws BackupException {
+    private <T> T replayed(DataDirectory directory, Function<Store, T> use) throws BackupException {
         try {
-            copy(folder);
+            copy(directory);
         } catch (IOException | UncheckedIOException e) {
             throw Kind.DISK.failed("cannot copy " + dataDir + " to " + work, e);
         }
-        try (Store store = Store.open(DataFiles.store(work), folder.identity().clusterId(), STORE)) {
+        try (Store store =
+                Store.open(DataFiles.store(work), directory.identity().clusterId(), STORE)) {
             if (salvages) {
-                OfflineLog.salvage(folder.raft(), store);
+                OfflineLog.salvage(directory.raft(), store);
             } else {
-                OfflineLog.replay(folder.raft(), store);
+                OfflineLog.replay(directory.raft(), store);
             }
             return use.apply(store);
-        } catch (DamagedLogException e) {
+        } catch (CorruptLogException e) {
             throw failed(e.getMessage() + "; --salvage saves what comes before that", e);
         } catch (IOException | StoreException e) {
             throw failed(String.valueOf(e.getMessage()), e);
@@ -127,10 +128,10 @@ public final class StoppedNode implements Source {
     /**
      * Copies the store, including the directories beside it that a crash leaves while a snapshot replaces the store.
      */
-    private void copy(DataFolder folder) throws IOException {
+    private void copy(DataDirectory directory) throws IOException {
         Disk.deleteTree(work);
-        Disk.makeFolders(work);
-        for (Path path : Disk.list(folder.root())) {
+        Disk.makeDirectories(work);
+        for (Path path : Disk.list(directory.root())) {
             if (DataFiles.isOfStore(path)) {
                 ImmutableFiles.copyDatabase(path, work.resolve(path.getFileName()));
             }
@@ -138,6 +139,6 @@ public final class StoppedNode implements Source {
     }
 
     private BackupException failed(String why, @Nullable Exception cause) {
-        return Kind.DATA_FOLDER.because("no backup can be made from " + dataDir + ": " + why, cause);
+        return Kind.DATA_DIRECTORY.because("no backup can be made from " + dataDir + ": " + why, cause);
     }
 }

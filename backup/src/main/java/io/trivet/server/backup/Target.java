@@ -10,7 +10,7 @@ public interface Target {
      *
      * @param wallMillis the clock of its store
      */
-    record Saved(Path file, BackupFile backup, Incarnation incarnation, long wallMillis) {
+    record Saved(Path file, BackupFile backup, BackupIncarnation incarnation, long wallMillis) {
         Saved at(Path name) {
             return new Saved(name, backup, incarnation, wallMillis);
         }

@@ -21,7 +21,7 @@ import java.util.function.LongConsumer;
  */
 public record Verification(Restorable backup, AuditReport audit, String content) {
     /** Facts from a verified store that its manifest lacks. */
-    record Intact(Incarnation incarnation, long wallMillis) {}
+    record Intact(BackupIncarnation incarnation, long wallMillis) {}
 
     /**
      * Verifies a backup file.
@@ -41,11 +41,11 @@ public record Verification(Restorable backup, AuditReport audit, String content)
      *
      * @param work a directory for the store, which is created and deleted here
      */
-    static Intact requireSound(Restorable digested, Path work, Progress progress) throws BackupException {
+    static Intact requireIntact(Restorable digested, Path work, Progress progress) throws BackupException {
         try (ExtractedBackup backup = ExtractedBackup.open(digested, work, progress)) {
             audit(digested.path(), backup, progress);
             Store store = backup.store();
-            return new Intact(new Incarnation(store.membership(), digested.revision()), store.wallMillis());
+            return new Intact(new BackupIncarnation(store.membership(), digested.revision()), store.wallMillis());
         }
     }
 
@@ -78,7 +78,7 @@ public record Verification(Restorable backup, AuditReport audit, String content)
         try {
             return backup.store().view(view -> all.apply(view.withProgress(progress)));
         } catch (StoreException e) {
-            throw ExtractedBackup.damaged(file, e);
+            throw ExtractedBackup.corrupt(file, e);
         }
     }
 }

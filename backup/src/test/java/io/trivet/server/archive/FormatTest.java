@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.Proposal;
@@ -123,14 +123,14 @@ class FormatTest {
         byte[] whole = segment();
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
-            assertThrows(DamagedException.class, () -> read(SEGMENT, cut));
+            assertThrows(CorruptException.class, () -> read(SEGMENT, cut));
         }
         for (int at = 0; at < unzipped().length; at++) {
             byte[] changed = unzipped();
             changed[at] ^= 1;
-            assertThrows(DamagedException.class, () -> read(SEGMENT, zip(changed)));
+            assertThrows(CorruptException.class, () -> read(SEGMENT, zip(changed)));
         }
-        assertThrows(DamagedException.class, () -> read(SEGMENT.replace("0af3", "0af4"), whole));
+        assertThrows(CorruptException.class, () -> read(SEGMENT.replace("0af3", "0af4"), whole));
     }
 
     @Test

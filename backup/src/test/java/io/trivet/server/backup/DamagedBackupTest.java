@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
@@ -15,7 +15,7 @@ import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -84,7 +84,7 @@ class DamagedBackupTest implements Source {
     @Test
     void when_itIsSaved_then_theNodeIsBlamedAndNothingStays() throws Exception {
         Path backups = folder.resolve("backups");
-        Target target = new FolderTarget(backups, Clock.systemUTC());
+        Target target = new DirectoryTarget(backups, Clock.systemUTC());
 
         BackupException refused = assertThrows(BackupException.class, () -> target.save(this, Progress.NONE));
 
@@ -100,7 +100,7 @@ class DamagedBackupTest implements Source {
             writeTo(out);
         }
         NodeConfig config = ConfigLoader.load(null, List.of("data_dir=" + folder.resolve("data")));
-        DataFolder.open(config).close();
+        DataDirectory.open(config).close();
         List<Path> before = Disk.list(config.dataDir());
 
         BackupException refused = assertThrows(
@@ -112,7 +112,7 @@ class DamagedBackupTest implements Source {
 
     @Test
     void when_aManifestIsWrittenOfIt_then_noDigestCoversTheDamage() {
-        assertThrows(DamagedException.class, () -> CheckpointManifest.verify(checkpoint));
-        assertThrows(DamagedException.class, () -> CheckpointManifest.write(checkpoint, "test", Instant.EPOCH));
+        assertThrows(CorruptException.class, () -> CheckpointManifest.verify(checkpoint));
+        assertThrows(CorruptException.class, () -> CheckpointManifest.write(checkpoint, "test", Instant.EPOCH));
     }
 }

@@ -52,7 +52,7 @@ class OldBackupsTest {
         Command command = new Command.TakeOver(revision + 1, new Membership(0, listed, words(removed)));
         Clock clock = Clock.fixed(Instant.parse("2026-12-20T" + hour + ":00:00Z"), ZoneOffset.UTC);
         Saved saved = EmptyStore.in(Files.createTempDirectory(temporary, hour), "test", command)
-                .saveTo(new FolderTarget(folder, clock));
+                .saveTo(new DirectoryTarget(folder, clock));
         return saved.at(Files.move(saved.file(), folder.resolve(name(hour)), StandardCopyOption.REPLACE_EXISTING));
     }
 

@@ -13,7 +13,7 @@ import io.trivet.server.backup.Restore.Step;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.statemachine.Store;
@@ -91,7 +91,7 @@ class RestoreTest {
             assertEquals("someone else's", Files.readString(aside().resolve("store/data")));
         }
         if (step != Step.VERIFIED) {
-            Refusal refused = assertThrows(Refusal.class, () -> DataFolder.open(config));
+            Refusal refused = assertThrows(Refusal.class, () -> DataDirectory.open(config));
             assertTrue(String.valueOf(refused.getMessage()).contains("trivet restore again"), refused.getMessage());
         }
         restore(config, true, passed -> {});
@@ -109,7 +109,7 @@ class RestoreTest {
         }
         fillWithOtherNode(config);
         assertThrows(Killed.class, () -> restore(config, true, killedAfter(Step.MOVED_ASIDE)));
-        Refusal refused = assertThrows(Refusal.class, () -> DataFolder.open(config));
+        Refusal refused = assertThrows(Refusal.class, () -> DataDirectory.open(config));
         assertTrue(String.valueOf(refused.getMessage()).contains("was interrupted"), refused.getMessage());
 
         Files.writeString(config.dataDir().resolve("node.json.new"), "{");
@@ -207,9 +207,9 @@ class RestoreTest {
 
         BackupException refused = assertThrows(BackupException.class, () -> restoreAll(Progress.NONE));
 
-        assertEquals(Kind.DATA_FOLDER, refused.kind());
+        assertEquals(Kind.DATA_DIRECTORY, refused.kind());
         assertFalse(Files.exists(config(1).dataDir()));
-        DataFolder.open(config(3)).close(); // it is not locked any more
+        DataDirectory.open(config(3)).close(); // it is not locked any more
     }
 
     @Test
@@ -303,7 +303,7 @@ class RestoreTest {
     void when_aSavedBackupIsRestored_then_itsOriginHasTheDigestOfTheFile() throws Exception {
         String digest = restore(config(1), false, step -> {}).backup().digest();
 
-        try (DataFolder restored = DataFolder.open(config(1))) {
+        try (DataDirectory restored = DataDirectory.open(config(1))) {
             assertTrue(restored.identity().origin().startsWith("backup:" + digest + "+" + BUMP + "@"));
         }
     }
@@ -313,7 +313,7 @@ class RestoreTest {
         NodeConfig config = config(1);
         fillWithOtherNode(config);
         BackupException refused = assertThrows(BackupException.class, () -> restore(config, false, step -> {}));
-        assertEquals(Kind.DATA_FOLDER, refused.kind());
+        assertEquals(Kind.DATA_DIRECTORY, refused.kind());
         assertTrue(String.valueOf(refused.getMessage()).contains("--move-aside"), refused.getMessage());
         assertEquals("someone else's", Files.readString(config.dataDir().resolve("store/data")));
     }
@@ -327,7 +327,7 @@ class RestoreTest {
         BackupException refused = assertThrows(
                 BackupException.class,
                 () -> new Restore(config(1), BUMP, false, false, "test").run(other, Progress.NONE));
-        assertEquals(Kind.DATA_FOLDER, refused.kind());
+        assertEquals(Kind.DATA_DIRECTORY, refused.kind());
         assertThrows(
                 BackupException.class,
                 () -> new Restore(config(1), BUMP + 1, false, false, "test").run(file, Progress.NONE));
@@ -337,7 +337,7 @@ class RestoreTest {
     @Test
     void when_membersChangeAfterARestore_then_noNodeStartsUntilItIsRestoredAgain() throws Exception {
         restore(alone(), false, step -> {});
-        Refusal refused = assertThrows(Refusal.class, () -> DataFolder.open(config(1)));
+        Refusal refused = assertThrows(Refusal.class, () -> DataDirectory.open(config(1)));
         assertTrue(String.valueOf(refused.getMessage()).contains("restored for other members"), refused.getMessage());
         assertThrows(BackupException.class, () -> restore(config(1), false, step -> {}));
         assertFalse(restore(config(1), true, step -> {}).again());
@@ -359,7 +359,7 @@ class RestoreTest {
     @Test
     void when_nodeRuns_then_itsFolderIsNotMovedAside() throws Exception {
         NodeConfig config = config(1);
-        try (DataFolder running = DataFolder.open(config)) {
+        try (DataDirectory running = DataDirectory.open(config)) {
             Refusal refused = assertThrows(Refusal.class, () -> restore(config, true, step -> {}));
             assertTrue(String.valueOf(refused.getMessage()).contains("in use"), refused.getMessage());
             assertTrue(Files.exists(running.root().resolve("node.json")));
@@ -405,7 +405,7 @@ class RestoreTest {
 
     /** @return the digest of the restored store */
     private static byte[] assertRestored(NodeConfig config) throws Exception {
-        try (DataFolder restored = DataFolder.open(config)) {
+        try (DataDirectory restored = DataDirectory.open(config)) {
             NodeIdentity identity = restored.identity();
             assertEquals(State.NEW, identity.state());
             assertTrue(identity.origin().matches("backup:[0-9a-f]{64}\\+" + BUMP + "@[0-9a-f]{16}"), identity.origin());
@@ -421,7 +421,7 @@ class RestoreTest {
     }
 
     private static void fillWithOtherNode(NodeConfig config) throws Exception {
-        try (DataFolder other = DataFolder.open(config)) {
+        try (DataDirectory other = DataDirectory.open(config)) {
             other.prepareRaft();
             Files.createDirectories(other.store());
             Files.writeString(other.store().resolve("data"), "someone else's");

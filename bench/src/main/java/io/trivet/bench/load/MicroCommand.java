@@ -40,7 +40,7 @@ final class MicroCommand implements ToolCommand {
     /** JMH prints the progress. */
     @Override
     public int run(PrintStream out) throws IOException, InterruptedException {
-        Path root = ProjectRoot.find().folder();
+        Path root = ProjectRoot.find().directory();
         Path libraries = root.resolve("cli/target/lib");
         Path scratch = Files.createDirectories(root.resolve("data").resolve("micro"));
         List<String> command = new ArrayList<>();

@@ -44,7 +44,7 @@ final class CertsCommand extends ToolCommand {
             paramLabel = "DIR",
             description = "the output directory for ca.crt, ca.key, and each NAME.crt and NAME.key")
     @SuppressWarnings("NullAway.Init") // picocli sets it
-    private Path folder;
+    private Path directory;
 
     @Option(
             names = "--config",
@@ -107,15 +107,15 @@ final class CertsCommand extends ToolCommand {
     }
 
     private CertificateAuthority authority() throws TlsException {
-        Path certificate = folder.resolve(AUTHORITY + ".crt");
-        Path key = folder.resolve(AUTHORITY + ".key");
+        Path certificate = directory.resolve(AUTHORITY + ".crt");
+        Path key = directory.resolve(AUTHORITY + ".key");
         if (Files.exists(certificate) || Files.exists(key)) {
             return CertificateAuthority.read(certificate, key);
         }
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException e) {
-            throw misuse("cannot create the directory " + folder);
+            throw misuse("cannot create the directory " + directory);
         }
         // A CA and its successor need different names: grpc-java trusts only one CA of each name.
         String name = "Trivet CA "
@@ -140,8 +140,8 @@ final class CertsCommand extends ToolCommand {
 
     /** @param owner the key's owner, if that is not the user of this process */
     private void write(String name, Credential credential, Optional<NodeUser> owner) throws TlsException {
-        Path certificate = folder.resolve(name + ".crt");
-        Path key = folder.resolve(name + ".key");
+        Path certificate = directory.resolve(name + ".crt");
+        Path key = directory.resolve(name + ".key");
         credential.write(certificate, key);
         if (owner.isPresent()) {
             try {

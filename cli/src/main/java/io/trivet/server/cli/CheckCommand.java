@@ -68,14 +68,14 @@ final class CheckCommand extends ClusterCommand {
     }
 
     private void report(Map<String, CheckedMember> members) throws ClusterException {
-        boolean areSound = true;
+        boolean areIntact = true;
         for (Map.Entry<String, CheckedMember> member : members.entrySet()) {
             CheckedMember.Result result =
                     Objects.requireNonNull(member.getValue().result());
             printf("%-12s %s%n", member.getKey(), result.text());
-            areSound &= result.isSound();
+            areIntact &= result.isIntact();
         }
-        if (!areSound) {
+        if (!areIntact) {
             throw new ClusterException(
                     "not all members have passed the check; see " + Installation.file("docs/repair.md"));
         }

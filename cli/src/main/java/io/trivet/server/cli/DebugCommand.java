@@ -1,6 +1,6 @@
 package io.trivet.server.cli;
 
-import io.trivet.client.http.Answer;
+import io.trivet.client.http.CallResult;
 import io.trivet.server.Version;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.config.ConfigException;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "It contains no records. Review the log before you send it."
         })
 final class DebugCommand extends ClusterCommand {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final long TOOL_SECONDS = 30;
     private static final int LOG_BYTES = 20 << 20;
 
@@ -89,11 +89,11 @@ final class DebugCommand extends ClusterCommand {
     }
 
     private byte[] ask(URI node, String path) throws Exception {
-        Answer answer = endpoints.get(node, path, PATIENCE).get();
-        if (answer.status() == 0) {
-            throw new IOException(answer.sentence());
+        CallResult response = endpoints.get(node, path, REQUEST_TIMEOUT).get();
+        if (response.status() == 0) {
+            throw new IOException(response.sentence());
         }
-        return answer.body();
+        return response.body();
     }
 
     private static byte[] configuration(Path config) throws ConfigException {
@@ -108,15 +108,15 @@ final class DebugCommand extends ClusterCommand {
      * content.
      */
     private static byte[] files(NodeConfig config) throws IOException {
-        Path folder = config.dataDir();
+        Path directory = config.dataDir();
         StringBuilder text = new StringBuilder()
-                .append(Files.getFileStore(folder).getUsableSpace())
+                .append(Files.getFileStore(directory).getUsableSpace())
                 .append(" bytes are free\n");
-        try (Stream<Path> tree = Files.walk(folder)) {
+        try (Stream<Path> tree = Files.walk(directory)) {
             for (Path path : tree.filter(Files::isRegularFile).sorted().toList()) {
                 text.append(Files.size(path))
                         .append('\t')
-                        .append(folder.relativize(path))
+                        .append(directory.relativize(path))
                         .append('\n');
             }
         }

@@ -6,7 +6,7 @@ import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.cli.options.ClusterCommand;
-import io.trivet.server.cli.options.Patience;
+import io.trivet.server.cli.options.PollTimeout;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /** {@code trivet leader}: shows the leader, or changes it. */
 @Command(name = "leader", description = "Transfers leadership to a member. Without NODE, prints the leader.")
 final class LeaderCommand extends ClusterCommand {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
 
     @Parameters(paramLabel = "NODE", arity = "0..1", description = "the name of the new leader")
     private @Nullable String node;
@@ -86,13 +86,13 @@ final class LeaderCommand extends ClusterCommand {
      */
     private static @Nullable String successor(TrivetClient client, @Nullable String before)
             throws InterruptedException {
-        Patience patience = new Patience(PATIENCE);
+        PollTimeout timeout = new PollTimeout(TRANSFER_TIMEOUT);
         do {
             String leader = client.status().leader();
             if (leader != null && !leader.equals(before)) {
                 return leader;
             }
-        } while (patience.pause());
+        } while (timeout.pause());
         return null;
     }
 }

@@ -89,8 +89,8 @@ final class MemberCommand extends CommandGroup {
             @Option(names = "--observer", description = "adds a non-voting replica") boolean observer)
             throws ClusterException, ConfigException, InterruptedException {
         try (TrivetClient client = endpoints.connect()) {
-            added(client, id, raft, http, observer);
-            caughtUp(client, waiting, id, observer);
+            addMember(client, id, raft, http, observer);
+            awaitCaughtUp(client, waiting, id, observer);
         }
     }
 
@@ -102,7 +102,7 @@ final class MemberCommand extends CommandGroup {
             throws ClusterException, ConfigException, InterruptedException {
         try (TrivetClient client = endpoints.connect()) {
             change(id, "promoted", () -> client.promoteMember(id), MemberCommand::isSeenLater);
-            caughtUp(client, waiting, id, false);
+            awaitCaughtUp(client, waiting, id, false);
         }
     }
 
@@ -117,7 +117,7 @@ final class MemberCommand extends CommandGroup {
             throws ClusterException, ConfigException, InterruptedException {
         try (TrivetClient client = endpoints.connect()) {
             change(id, "demoted", () -> client.demoteMember(id), MemberCommand::isSeenLater);
-            caughtUp(client, waiting, id, true);
+            awaitCaughtUp(client, waiting, id, true);
         }
     }
 
@@ -129,7 +129,7 @@ final class MemberCommand extends CommandGroup {
             @Mixin Endpoints endpoints, @Parameters(paramLabel = "ID", description = "the name of the node") String id)
             throws ClusterException, ConfigException {
         try (TrivetClient client = endpoints.connect()) {
-            removed(client, id);
+            removeMember(client, id);
         }
     }
 
@@ -159,21 +159,21 @@ final class MemberCommand extends CommandGroup {
             }
             boolean observer = member.map(Member::observer).orElse(false);
             if (member.isPresent()) {
-                removed(client, id);
+                removeMember(client, id);
             }
             try {
-                added(client, id, newRaft, newHttp, observer);
+                addMember(client, id, newRaft, newHttp, observer);
             } catch (ClusterException | TrivetException e) {
                 throw new ClusterException(Failures.sentence(e) + "; " + id
                         + " is removed, go on with: " + Installation.command("member add " + id) + " --raft " + newRaft
                         + " --http "
                         + newHttp + (observer ? " --observer" : ""));
             }
-            caughtUp(client, waiting, id, observer);
+            awaitCaughtUp(client, waiting, id, observer);
         }
     }
 
-    private void removed(TrivetClient client, String id) throws ClusterException {
+    private void removeMember(TrivetClient client, String id) throws ClusterException {
         change(
                 id,
                 "removed",
@@ -182,14 +182,14 @@ final class MemberCommand extends CommandGroup {
         print("removed " + id);
     }
 
-    private void added(TrivetClient client, String id, String raft, String http, boolean observer)
+    private void addMember(TrivetClient client, String id, String raft, String http, boolean observer)
             throws ClusterException {
         Runnable add = observer ? () -> client.addObserver(id, raft, http) : () -> client.addMember(id, raft, http);
         change(id, "added", add, () -> member(client, id).isPresent());
         print("added " + id + "; start its node with an empty data directory, if it does not run yet");
     }
 
-    /** Accepts an unknown outcome of a role change, because {@link #caughtUp} then waits for the new role. */
+    /** Accepts an unknown outcome of a role change, because {@link #awaitCaughtUp} then waits for the new role. */
     private static boolean isSeenLater() {
         return true;
     }
@@ -212,7 +212,7 @@ final class MemberCommand extends CommandGroup {
     }
 
     /** Waits until a member has all data and, unless it is an observer, votes; prints each change of its state. */
-    private void caughtUp(TrivetClient client, WaitOption waiting, String id, boolean observer)
+    private void awaitCaughtUp(TrivetClient client, WaitOption waiting, String id, boolean observer)
             throws ClusterException, InterruptedException {
         Duration given = waiting.time;
         Duration time = given == null ? WITHOUT_PROGRESS : given;

@@ -25,7 +25,7 @@ record NodeSummary(@Nullable Path file, NodeConfig config) {
     /** One line, for the log. */
     String line() {
         return "trivet " + Version.current() + " starts " + config.nodeId() + " of cluster " + config.clusterId()
-                + ": configuration " + source() + ", data directory " + dataFolder() + ", HTTP " + http() + ", Raft "
+                + ": configuration " + source() + ", data directory " + dataDirectory() + ", HTTP " + http() + ", Raft "
                 + raft();
     }
 
@@ -34,7 +34,7 @@ record NodeSummary(@Nullable Path file, NodeConfig config) {
         printRow(out, "configuration", source());
         printRow(out, "node", config.nodeId());
         printRow(out, "cluster", config.clusterId());
-        printRow(out, "data folder", dataFolder());
+        printRow(out, "data folder", dataDirectory());
         printRow(out, "HTTP", http());
         printRow(out, "Raft", raft());
         String title = "members";
@@ -65,7 +65,7 @@ record NodeSummary(@Nullable Path file, NodeConfig config) {
         return file == null ? "none" : file.toAbsolutePath().normalize().toString();
     }
 
-    private Path dataFolder() {
+    private Path dataDirectory() {
         return config.dataDir().toAbsolutePath().normalize();
     }
 

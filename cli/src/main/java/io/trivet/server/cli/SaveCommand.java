@@ -3,8 +3,8 @@ package io.trivet.server.cli;
 import io.trivet.server.Version;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.ClusterBackup;
+import io.trivet.server.backup.DirectoryTarget;
 import io.trivet.server.backup.FileTarget;
-import io.trivet.server.backup.FolderTarget;
 import io.trivet.server.backup.OldBackups;
 import io.trivet.server.backup.Source;
 import io.trivet.server.backup.StoppedNode;
@@ -80,14 +80,14 @@ final class SaveCommand extends ClusterCommand {
     @Option(
             names = "--patience",
             paramLabel = "DURATION",
-            converter = FlagConverter.Patience.class,
+            converter = FlagConverter.Timeout.class,
             defaultValue = "2m",
             description =
                     "how long a node may send nothing before the next is tried, and how long to wait while all nodes "
                             + "are busy with other backups; a node first reads what is new since its last snapshot; by default "
                             + "2m")
     @SuppressWarnings("NullAway.Init") // picocli sets it
-    private Duration patience;
+    private Duration idleTimeout;
 
     @Override
     protected void run() throws BackupException, ConfigException, InterruptedException {
@@ -100,8 +100,8 @@ final class SaveCommand extends ClusterCommand {
         if (keep != null && Files.notExists(file)) {
             warn("there is no directory " + file + " yet, and it is made; is the disk for backups mounted?");
         }
-        Target target = keep == null ? new FileTarget(file, force) : new FolderTarget(file, Clock.systemUTC());
-        Saved saved = dataDir == null ? cluster().save(node -> save(target, node)) : fromFolder(target, dataDir);
+        Target target = keep == null ? new FileTarget(file, force) : new DirectoryTarget(file, Clock.systemUTC());
+        Saved saved = dataDir == null ? cluster().save(node -> save(target, node)) : fromDirectory(target, dataDir);
         print(saved);
         if (keep != null) {
             OldBackups.delete(saved, keep, new Rotation());
@@ -149,13 +149,13 @@ final class SaveCommand extends ClusterCommand {
     }
 
     private ClusterBackup cluster() throws ConfigException {
-        return new ClusterBackup(endpoints.all(), endpoints::connectTo, patience, isStale, this::warn);
+        return new ClusterBackup(endpoints.all(), endpoints::connectTo, idleTimeout, isStale, this::warn);
     }
 
-    private Saved fromFolder(Target target, Path folder) throws BackupException {
+    private Saved fromDirectory(Target target, Path directory) throws BackupException {
         Path absolute = file.toAbsolutePath().normalize();
         Path work = absolute.resolveSibling(absolute.getFileName() + ".trivet-work");
-        return save(target, new StoppedNode(folder, work, Version.current(), salvages));
+        return save(target, new StoppedNode(directory, work, Version.current(), salvages));
     }
 
     private Saved save(Target target, Source source) throws BackupException {

@@ -18,7 +18,7 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.failure.Refusal.Reason;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.tls.CertificateExpiry;
 import io.trivet.server.tls.TlsException;
 import io.trivet.server.tls.TlsFiles;
@@ -114,10 +114,10 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
         LogConfiguration.fallBack();
         LoggerFactory.getLogger(ServerCommand.class).info("{}", summary.line());
         Notifier systemd = Notifier.start();
-        FatalExit end = new FatalExit(log::drain, systemd::exits);
+        FatalExit fatalExit = new FatalExit(log::drain, systemd::exits);
         AtomicReference<@Nullable Node> node = new AtomicReference<>();
-        Thread.setDefaultUncaughtExceptionHandler(end::uncaught);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> end.stop(node.get()), "trivet-stop"));
+        Thread.setDefaultUncaughtExceptionHandler(fatalExit::uncaught);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> fatalExit.stop(node.get()), "trivet-stop"));
         try {
             ServiceMounts.check(config);
             if (!mayForm && isUnused(config.dataDir())) {
@@ -125,19 +125,19 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
                         summary.source()
                                 + " lists no members, so this node would form a cluster of its own; set node_id and members there");
             }
-            Host host = new Host(end, systemd, new LogbackLevels(SystemScheduler.INSTANCE), 1);
+            Host host = new Host(fatalExit, systemd, new LogbackLevels(SystemScheduler.INSTANCE), 1);
             node.set(Node.start(config, host).awaitStart());
             new CountDownLatch(1).await(); // runs until a signal arrives
             return ExitCode.OK.code();
             // also an Error, as for a missing native library: a half-started node must not keep running
         } catch (Throwable e) {
-            return end.notStarted(e);
+            return fatalExit.notStarted(e);
         }
     }
 
     private static boolean isUnused(Path dataDir) {
         try {
-            return !DataFolder.isUsed(dataDir);
+            return !DataDirectory.isUsed(dataDir);
         } catch (IOException e) { // the start fails too, and names the cause
             return false;
         }

@@ -2,12 +2,12 @@ package io.trivet.server.cli;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Iterators;
-import io.trivet.client.http.Answer;
 import io.trivet.client.http.Call;
+import io.trivet.client.http.CallResult;
 import io.trivet.client.http.Transport;
 import io.trivet.server.Host;
 import io.trivet.server.Supervisor;
-import io.trivet.server.cli.options.Patience;
+import io.trivet.server.cli.options.PollTimeout;
 import io.trivet.server.cli.process.FatalExit;
 import io.trivet.server.cli.process.LogbackLevels;
 import io.trivet.server.cli.process.NodeProperties;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
 @Command(name = "training-run", hidden = true, description = "For the build: runs a training workload for the JVM.")
 final class TrainingCommand implements Callable<Integer> {
     private static final List<String> NODES = List.of("node0", "node1", "node2");
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     /** The index of the only node that requires tokens. The others ignore them, so the JVM profiles both paths. */
     private static final int GUARDED = 2;
 
@@ -58,11 +58,11 @@ final class TrainingCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Main.logOnlyWarnings();
         NodeProperties.set();
-        Path folder = Files.createTempDirectory("trivet-training");
+        Path directory = Files.createTempDirectory("trivet-training");
         Host host = new Host(new FatalExit(), Supervisor.NONE, new LogbackLevels(SystemScheduler.INSTANCE), 1);
         try (Ports ports = new Ports();
-                EmbeddedCluster cluster = new EmbeddedCluster("training", folder::resolve, ports, host)) {
-            Certificates certificates = new Certificates(folder);
+                EmbeddedCluster cluster = new EmbeddedCluster("training", directory::resolve, ports, host)) {
+            Certificates certificates = new Certificates(directory);
             for (String id : NODES) {
                 List<String> settings = new ArrayList<>(certificates.settings());
                 if (id.equals(NODES.get(GUARDED))) {
@@ -77,7 +77,7 @@ final class TrainingCommand implements Callable<Integer> {
                             .toList(),
                     certificates.sockets());
         } finally {
-            Disk.deleteTree(folder);
+            Disk.deleteTree(directory);
         }
         return ExitCode.OK.code();
     }
@@ -126,18 +126,18 @@ final class TrainingCommand implements Callable<Integer> {
      * moment.
      */
     private byte[] use(String method, URI node, String path, String body) throws Exception {
-        Call call = new Call(Call.Kind.REPEATABLE_WRITE, method, path, PATIENCE)
+        Call call = new Call(Call.Kind.REPEATABLE_WRITE, method, path, TIMEOUT)
                 .withoutTimeoutParameter()
                 .body(body.getBytes(StandardCharsets.UTF_8));
-        Patience patience = new Patience(PATIENCE);
-        try (Transport transport = new Transport(List.of(node), null, PATIENCE, () -> rootToken, true, false)) {
+        PollTimeout timeout = new PollTimeout(TIMEOUT);
+        try (Transport transport = new Transport(List.of(node), null, TIMEOUT, () -> rootToken, true, false)) {
             while (true) {
-                Answer response = transport.send(call).get();
+                CallResult response = transport.send(call).get();
                 if (response.status() / 100 == 2) {
                     return response.body();
-                } else if (!patience.pause()) {
+                } else if (!timeout.pause()) {
                     throw new ClusterException(
-                            method + " " + path + " is not served within " + PATIENCE.toSeconds() + " s");
+                            method + " " + path + " is not served within " + TIMEOUT.toSeconds() + " s");
                 }
             }
         }

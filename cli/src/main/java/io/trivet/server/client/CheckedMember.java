@@ -12,7 +12,7 @@ public final class CheckedMember {
     private static final int DIGEST_DIGITS = 12;
 
     /** @param text the verdict, printed after the member's name */
-    public record Result(boolean isSound, String text) {}
+    public record Result(boolean isIntact, String text) {}
 
     private final long index;
     private final Member before;
@@ -60,15 +60,15 @@ public final class CheckedMember {
         Integrity.Repair repair = member.integrity().repair();
         if (member.integrity().damaged()) {
             return new Result(false, "damaged: " + member.fault());
-        } else if (!MemberProgress.answers(member)) {
+        } else if (!MemberProgress.responds(member)) {
             return unchanged.compareTo(SILENCE) < 0
                     ? null
                     : notChecked(
-                            MemberProgress.answers(before)
+                            MemberProgress.responds(before)
                                     ? "it has stopped responding; its log says why"
                                     : "it does not respond");
         } else if (repair != null
-                && MemberProgress.answers(before)
+                && MemberProgress.responds(before)
                 && !repair.equals(before.integrity().repair())) {
             return new Result(false, "was damaged: it " + RepairText.of(repair));
         } else if (check == null || check.index() < index) {

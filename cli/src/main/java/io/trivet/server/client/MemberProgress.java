@@ -13,7 +13,7 @@ public final class MemberProgress {
 
     private MemberProgress() {}
 
-    public static boolean answers(Member member) {
+    public static boolean responds(Member member) {
         return !member.role().equals("unreachable");
     }
 

@@ -243,14 +243,14 @@ final class Cluster {
             return checked.result() != null;
         });
         System.out.println("trivet check: " + checked.result().text());
-        if (checked.result().isSound()) {
+        if (checked.result().isIntact()) {
             List<Path> skipped = FileSteps.unseen(() -> {
                 unread.keySet().retainAll(filesToScrub().keySet());
                 return List.copyOf(unread.values());
             });
             assertEquals(List.of(), skipped, "the check says sound, and has not read these");
         }
-        return checked.result().isSound();
+        return checked.result().isIntact();
     }
 
     private static boolean isData(Path file) {

@@ -41,7 +41,7 @@ public final class Call {
     @Nullable Duration hedgedTimeout;
 
     private boolean isUrgent;
-    private @Nullable Predicate<Answer> isEnough;
+    private @Nullable Predicate<CallResult> isEnough;
     boolean isStreamed;
 
     /**
@@ -107,7 +107,7 @@ public final class Call {
         return this;
     }
 
-    /** Delivers the body of a 200 as {@link Answer#stream}, such as for a {@link Download}. */
+    /** Delivers the body of a 200 as {@link CallResult#stream}, such as for a {@link Download}. */
     public Call streamed() {
         isStreamed = true;
         return this;
@@ -139,8 +139,8 @@ public final class Call {
      * Tries each node once, until one returns a result that matches. By default, the call is retried for as long as
      * that can help.
      */
-    public Call untilOneGives(Predicate<Answer> answer) {
-        this.isEnough = answer;
+    public Call untilOneGives(Predicate<CallResult> condition) {
+        this.isEnough = condition;
         return this;
     }
 
@@ -149,7 +149,7 @@ public final class Call {
         return attempts.get() > 1;
     }
 
-    boolean isEnough(Answer given) {
+    boolean isEnough(CallResult given) {
         return isEnough == null ? !given.isTemporary() : isEnough.test(given);
     }
 
@@ -157,8 +157,8 @@ public final class Call {
      * Whether the call gives up after trying each node once. A write that cannot be retried usually comes from an
      * operator, who wants to know at once that no node responds.
      */
-    boolean isImpatient(boolean isNobodyThere) {
-        return isEnough != null || (kind == Kind.WRITE && isNobodyThere);
+    boolean givesUpAfterOneRound(boolean areAllSilent) {
+        return isEnough != null || (kind == Kind.WRITE && areAllSilent);
     }
 
     /** Whether the call gets the next free connection. A wait for a lock does not, as it would keep that for long. */
@@ -167,7 +167,7 @@ public final class Call {
     }
 
     /** Whether the call counts toward the concurrency limit. */
-    boolean isOrdinary() {
+    boolean countsTowardLimit() {
         return !isUrgent && !isStreamed && wait.isZero();
     }
 

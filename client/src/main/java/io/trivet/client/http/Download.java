@@ -34,9 +34,9 @@ public final class Download {
      */
     public static CompletableFuture<Void> start(Transport transport, BodyStream body, Duration timeout, Sink sink) {
         Download download = new Download(transport, body, timeout, sink);
-        Runnable forget = transport.atClose(() -> download.end.cancel(false));
+        Runnable deregister = transport.atClose(() -> download.end.cancel(false));
         download.end.whenComplete((done, failure) -> {
-            forget.run();
+            deregister.run();
             body.close();
         });
         download.read();

@@ -34,7 +34,7 @@ final class Exchange {
      * How long to wait on one node before trying another, because a node that holds a response back looks like a dead
      * one. A call that waits for a lock keeps its place.
      */
-    private static final Duration ASK_AGAIN = Duration.ofSeconds(15);
+    private static final Duration MAX_WAIT_PER_NODE = Duration.ofSeconds(15);
 
     /**
      * How long to wait for a connection before a node's next address is tried too. It is at most a third of an
@@ -49,7 +49,7 @@ final class Exchange {
     private final Call call;
     private final long waitNanos;
     private final long start;
-    final CompletableFuture<Answer> answer = new CompletableFuture<>();
+    final CompletableFuture<CallResult> result = new CompletableFuture<>();
 
     private volatile @Nullable Request sending;
 
@@ -61,7 +61,7 @@ final class Exchange {
     private @Nullable URI next;
 
     /** The most informative failure so far, which is the result if nothing better comes. */
-    private @Nullable Answer last;
+    private @Nullable CallResult last;
 
     /** The nodes that did not respond to their last attempt, and why. */
     private final Map<URI, Throwable> silent = new LinkedHashMap<>();
@@ -72,7 +72,7 @@ final class Exchange {
         this.start = transport.nanoTime();
         this.failingSince = start;
         this.waitNanos = nanos(call.wait);
-        answer.whenComplete((given, failure) -> {
+        result.whenComplete((given, failure) -> {
             Request current = sending;
             if (current != null && (given == null || given.stream() == null)) {
                 current.discard();
@@ -91,7 +91,7 @@ final class Exchange {
     }
 
     void attempt() {
-        if (answer.isDone()) {
+        if (result.isDone()) {
             return;
         }
         URI node = next != null ? next : transport.nodes().current();
@@ -102,14 +102,14 @@ final class Exchange {
             end(
                     last != null
                             ? last
-                            : Answer.none(node, new HttpTimeoutException("there was no time left to ask"), false));
+                            : CallResult.none(node, new HttpTimeoutException("there was no time left to ask"), false));
             return;
         }
         int shares = call.kind == Call.Kind.WRITE ? 1 : ATTEMPTS; // it is not retried without a response
         Duration share = Duration.ofNanos(Math.min(left, nanos(call.timeout) / shares));
         Duration time = call.preparation.isZero() ? share : call.preparation;
         Duration held = Duration.ofNanos(Math.max(0, start + waitNanos - now));
-        boolean isPart = held.compareTo(ASK_AGAIN) > 0;
+        boolean isPart = held.compareTo(MAX_WAIT_PER_NODE) > 0;
         Request request;
         try {
             request = request(node, time, shortest(held, MAX_SERVER_TIME));
@@ -118,21 +118,21 @@ final class Exchange {
             transport.connections().send(request, shortest(time.dividedBy(3), NEXT_ADDRESS), call.takesPrecedence());
         } catch (Throwable e) { // an invalid header, or anything from the supplier of the token
             if (isUnsure) { // an earlier attempt may have been applied
-                end(Objects.requireNonNullElseGet(last, () -> Answer.none(node, e, true)));
+                end(Objects.requireNonNullElseGet(last, () -> CallResult.none(node, e, true)));
             } else {
-                answer.completeExceptionally(e);
+                result.completeExceptionally(e);
             }
             return;
         }
-        if (answer.isDone()) {
+        if (result.isDone()) {
             request.discard();
         }
         CompletableFuture<Response> awaited = call.hedgedTimeout == null ? request.response() : hedge(request);
         Runnable giveUp = call.hedgedTimeout == null ? request::cancel : () -> awaited.cancel(false);
-        Future<?> timer = transport.after(isPart ? ASK_AGAIN : held.plus(time), giveUp);
+        Future<?> timer = transport.after(isPart ? MAX_WAIT_PER_NODE : held.plus(time), giveUp);
         BiConsumer<@Nullable Response, @Nullable Throwable> ended = (response, failure) -> {
             timer.cancel(false);
-            if (answer.isDone()) { // no caller waits any more
+            if (result.isDone()) { // no caller waits any more
                 return;
             }
             boolean isOver = isPart && failure != null && Failures.unwrap(failure) instanceof CancellationException;
@@ -144,7 +144,7 @@ final class Exchange {
                 next = transport.nodes().after(node);
                 attempt();
             } else {
-                decide(response != null ? Answer.of(node, response) : none(request, failure, time));
+                decide(response != null ? CallResult.of(node, response) : none(request, failure, time));
             }
         };
         awaited.whenCompleteAsync(ended, transport::run);
@@ -156,18 +156,19 @@ final class Exchange {
      */
     private CompletableFuture<Response> hedge(Request request) {
         CompletableFuture<Response> awaited = request.response().copy();
-        answer.whenComplete((given, failure) -> request.cancel());
+        result.whenComplete((given, failure) -> request.cancel());
         awaited.whenComplete((response, givenUp) -> {
             if (givenUp != null) {
-                request.response().thenAcceptAsync(late -> acceptLate(Answer.of(request.node(), late)), transport::run);
+                request.response()
+                        .thenAcceptAsync(late -> acceptLate(CallResult.of(request.node(), late)), transport::run);
             }
         });
         return awaited;
     }
 
-    private void acceptLate(Answer late) {
+    private void acceptLate(CallResult late) {
         if (late.isDecided()) {
-            answer.complete(late);
+            result.complete(late);
         }
     }
 
@@ -183,13 +184,13 @@ final class Exchange {
                 node, call.method, call.target(serverTime, held), headers, call.body.apply(held), call.isStreamed);
     }
 
-    private static Answer none(Request request, @Nullable Throwable failure, Duration time) {
+    private static CallResult none(Request request, @Nullable Throwable failure, Duration time) {
         Throwable cause = failure == null
                 ? new IllegalStateException("there is neither a response nor a failure")
                 : Failures.unwrap(failure);
         // With TLS 1.3 a node may refuse the client's certificate after the request has arrived, which it then ignores.
         boolean mayHaveArrived = request.stop() && !(cause instanceof SSLHandshakeException);
-        return Answer.none(
+        return CallResult.none(
                 request.node(),
                 cause instanceof CancellationException
                         ? new HttpTimeoutException("no complete response in " + time.toMillis() + " ms")
@@ -197,9 +198,9 @@ final class Exchange {
                 mayHaveArrived);
     }
 
-    private void decide(Answer given) {
+    private void decide(CallResult given) {
         attempts++;
-        if (last == null || given.worth() >= last.worth()) {
+        if (last == null || given.informativeness() >= last.informativeness()) {
             last = given;
         }
         if (given.cause() == null) {
@@ -216,9 +217,9 @@ final class Exchange {
             end(given);
             return;
         } else if (attempts >= nodes
-                && (given.isStubborn()
-                        || call.isImpatient(silent.size() == nodes)
-                        || (transport.failsFast() && !isUnsure && isNobodyThere()))) {
+                && (given.isPersistentFailure()
+                        || call.givesUpAfterOneRound(silent.size() == nodes)
+                        || (transport.failsFast() && !isUnsure && allRefuseConnections()))) {
             end(last);
             return;
         }
@@ -230,12 +231,12 @@ final class Exchange {
         if (attempts % nodes != 0) {
             attempt();
         } else {
-            long most = FIRST_PAUSE_MILLIS << Math.min(attempts / nodes, MAX_DOUBLINGS);
-            pause(ThreadLocalRandom.current().nextLong(most / 2, most));
+            long maxPause = FIRST_PAUSE_MILLIS << Math.min(attempts / nodes, MAX_DOUBLINGS);
+            pause(ThreadLocalRandom.current().nextLong(maxPause / 2, maxPause));
         }
     }
 
-    private boolean isNobodyThere() {
+    private boolean allRefuseConnections() {
         return silent.size() == transport.nodes().size()
                 && silent.values().stream().allMatch(ConnectException.class::isInstance);
     }
@@ -249,17 +250,17 @@ final class Exchange {
         }
     }
 
-    private void end(Answer given) {
+    private void end(CallResult given) {
         Map<URI, Throwable> nodes = silent.isEmpty() ? given.silent() : Collections.unmodifiableMap(silent);
-        answer.complete(given.ended(isUnsure && !given.isDecided(), nodes));
+        result.complete(given.ended(isUnsure && !given.isDecided(), nodes));
     }
 
     /** Fails the call, because the client is closed. */
     void abandon() {
         Request current = sending;
         boolean mayBeDone = isUnsure || (current != null && current.stop());
-        Answer none =
-                Answer.none(transport.nodes().current(), new CancellationException("the client is closed"), mayBeDone);
-        answer.complete(none.ended(call.kind != Call.Kind.READ && mayBeDone, none.silent()));
+        CallResult none = CallResult.none(
+                transport.nodes().current(), new CancellationException("the client is closed"), mayBeDone);
+        result.complete(none.ended(call.kind != Call.Kind.READ && mayBeDone, none.silent()));
     }
 }

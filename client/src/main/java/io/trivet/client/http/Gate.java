@@ -6,15 +6,15 @@ import java.util.concurrent.Executor;
 
 /** Limits the number of concurrent calls, and queues the rest. Thread-safe. */
 final class Gate {
-    private final int width;
+    private final int maxRunning;
     private final int maxWaiting;
     private final Executor executor;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
-    private int inside;
+    private int running;
 
     /** @param executor runs the queued calls */
-    Gate(int width, int maxWaiting, Executor executor) {
-        this.width = width;
+    Gate(int maxRunning, int maxWaiting, Executor executor) {
+        this.maxRunning = maxRunning;
         this.maxWaiting = maxWaiting;
         this.executor = executor;
     }
@@ -26,10 +26,10 @@ final class Gate {
      */
     boolean enter(Runnable call) {
         synchronized (this) {
-            if (inside == width) {
+            if (running == maxRunning) {
                 return waiting.size() < maxWaiting && waiting.add(call);
             }
-            inside++;
+            running++;
         }
         call.run();
         return true;
@@ -40,7 +40,7 @@ final class Gate {
         synchronized (this) {
             next = waiting.poll();
             if (next == null) {
-                inside--;
+                running--;
             }
         }
         if (next != null) {

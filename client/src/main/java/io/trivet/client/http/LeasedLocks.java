@@ -35,7 +35,7 @@ public final class LeasedLocks {
         Call read(List<String> keys);
 
         /** What a successful read has found at each key. */
-        List<Holder> holders(Answer answer);
+        List<Holder> holders(CallResult response);
 
         Call release(String key, long token);
     }
@@ -84,7 +84,7 @@ public final class LeasedLocks {
 
     private void release(Held lock) {
         if (lease.isAlive()) {
-            transport.giveBack(requests.release(lock.key, lock.token), answer -> null, lease::isAlive);
+            transport.giveBack(requests.release(lock.key, lock.token), response -> null, lease::isAlive);
         }
     }
 
@@ -116,10 +116,10 @@ public final class LeasedLocks {
         }
         int size = Math.min(batchSize, entries.size());
         List<String> keys = entries.stream().limit(size).map(Entry::key).toList();
-        transport.send(lease.hedged(requests.read(keys))).whenComplete((answer, failure) -> {
-            int status = failure == null ? answer.status() : 0;
+        transport.send(lease.hedged(requests.read(keys))).whenComplete((response, failure) -> {
+            int status = failure == null ? response.status() : 0;
             if (status == 200) {
-                List<Holder> holders = requests.holders(answer);
+                List<Holder> holders = requests.holders(response);
                 for (int i = 0; i < size; i++) {
                     found(entries.get(i), holders.get(i), renewedNanos);
                 }

@@ -48,12 +48,12 @@ public final class Renewal {
             return;
         }
         long sent = transport.nanoTime();
-        transport.send(tenure.hedged(request.apply(tenure.timeout()))).whenComplete((answer, failure) -> {
-            if (answer != null && answer.status() == 200) {
+        transport.send(tenure.hedged(request.apply(tenure.timeout()))).whenComplete((response, failure) -> {
+            if (response != null && response.status() == 200) {
                 tenure.renewed(sent);
                 schedule(untilDue());
                 renewed.run();
-            } else if (answer != null && LOST.contains(answer.code())) {
+            } else if (response != null && LOST.contains(response.code())) {
                 tenure.end(Tenure.End.LOST);
             } else {
                 schedule(tenure.retryPause());

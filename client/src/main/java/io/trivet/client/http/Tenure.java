@@ -39,10 +39,10 @@ public final class Tenure {
         this.ttl = ttl;
         this.renewedNanos = sentNanos;
         awaitExpiry();
-        Runnable forget = transport.atClose(() -> end(End.LOST));
+        Runnable deregister = transport.atClose(() -> end(End.LOST));
         ended.thenRun(() -> {
             expiry.cancel(false);
-            forget.run();
+            deregister.run();
         });
     }
 

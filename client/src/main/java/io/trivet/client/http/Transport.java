@@ -115,23 +115,23 @@ public final class Transport implements AutoCloseable {
      * Sends a call, and completes with its result, whatever the status. Cancelling the future cancels the call. It
      * fails only if the request cannot be sent at all.
      */
-    public CompletableFuture<Answer> send(Call call) {
+    public CompletableFuture<CallResult> send(Call call) {
         Exchange exchange = new Exchange(this, call);
-        CompletableFuture<Answer> answer = exchange.answer;
-        Runnable forget = atClose(exchange::abandon);
-        answer.whenComplete((given, failure) -> forget.run());
-        if (!call.isOrdinary()) {
+        CompletableFuture<CallResult> response = exchange.result;
+        Runnable deregister = atClose(exchange::abandon);
+        response.whenComplete((given, failure) -> deregister.run());
+        if (!call.countsTowardLimit()) {
             exchange.attempt();
         } else if (!gate.enter(() -> {
-            answer.whenComplete((given, failure) -> gate.leave());
+            response.whenComplete((given, failure) -> gate.leave());
             exchange.attempt();
         })) {
-            answer.complete(Answer.none(
+            response.complete(CallResult.none(
                     nodes.current(),
                     new RejectedExecutionException("too many calls of this client are under way"),
                     false));
         }
-        return answer;
+        return response;
     }
 
     /**
@@ -144,17 +144,17 @@ public final class Transport implements AutoCloseable {
      * @return completes after the first attempt, and never fails
      */
     public CompletableFuture<Void> giveBack(
-            Call call, Function<Answer, @Nullable Call> next, BooleanSupplier mayBeTaken) {
+            Call call, Function<CallResult, @Nullable Call> next, BooleanSupplier mayBeTaken) {
         if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
             return CompletableFuture.completedFuture(null);
         }
         return finish(call)
-                .thenCompose(answer -> {
-                    Call following = next.apply(answer);
-                    return following == null ? CompletableFuture.completedFuture(answer) : finish(following);
+                .thenCompose(response -> {
+                    Call following = next.apply(response);
+                    return following == null ? CompletableFuture.completedFuture(response) : finish(following);
                 })
-                .handle((answer, failure) -> {
-                    if (answer == null || !answer.isFinal()) {
+                .handle((response, failure) -> {
+                    if (response == null || !response.isFinal()) {
                         after(RETRY_PAUSE, () -> retry(call, next, mayBeTaken));
                     }
                     leave();
@@ -162,17 +162,17 @@ public final class Transport implements AutoCloseable {
                 });
     }
 
-    private void retry(Call call, Function<Answer, @Nullable Call> next, BooleanSupplier mayBeTaken) {
+    private void retry(Call call, Function<CallResult, @Nullable Call> next, BooleanSupplier mayBeTaken) {
         if (!closed.get() && mayBeTaken.getAsBoolean()) {
             call.timeout = RETRY_TIMEOUT; // the first one may be too short for any response
             giveBack(call, next, mayBeTaken);
         }
     }
 
-    private CompletableFuture<Answer> finish(Call call) {
+    private CompletableFuture<CallResult> finish(Call call) {
         Exchange exchange = new Exchange(this, call);
         exchange.attempt();
-        return exchange.answer;
+        return exchange.result;
     }
 
     /**
@@ -180,10 +180,10 @@ public final class Transport implements AutoCloseable {
      *
      * @param result may throw
      */
-    public <T> CompletableFuture<T> send(Call call, Function<Answer, T> result) {
-        CompletableFuture<Answer> answer = send(call);
-        CompletableFuture<T> made = answer.thenApply(result);
-        made.whenComplete((done, failure) -> answer.cancel(false));
+    public <T> CompletableFuture<T> send(Call call, Function<CallResult, T> result) {
+        CompletableFuture<CallResult> response = send(call);
+        CompletableFuture<T> made = response.thenApply(result);
+        made.whenComplete((done, failure) -> response.cancel(false));
         return made;
     }
 

@@ -41,7 +41,7 @@ public final class TimedRequest implements Executor {
     /** The time of the current phase that is already attributed to a wait. */
     private long explained;
 
-    private boolean lasts;
+    private boolean isLongRunning;
 
     /** @param begun when the request arrived, by {@link Scheduler#nanoTime} */
     public TimedRequest(Scheduler scheduler, Executor thread, long begun) {
@@ -95,13 +95,13 @@ public final class TimedRequest implements Executor {
     /**
      * Marks the request as long-running by design, such as a watch, or a request for a lock that another client holds.
      */
-    public void expectToLast() {
-        lasts = true;
+    public void markLongRunning() {
+        isLongRunning = true;
     }
 
     /** Whether the request is long-running by design. */
-    public boolean lasts() {
-        return lasts;
+    public boolean isLongRunning() {
+        return isLongRunning;
     }
 
     /** The nanoseconds that the request has waited, by reason. */

@@ -30,7 +30,7 @@ public final class MemoryBudget {
      * Long-lived objects have priority. They may grow to this percentage, and the {@link #YIELDING} shares shrink by
      * the excess.
      */
-    private static final int MOST_LASTING = 77;
+    private static final int MAX_LASTING = 77;
 
     private static final int YIELDING = 2 * TRANSFERS + BUFFERS + SORTS;
 
@@ -79,7 +79,7 @@ public final class MemoryBudget {
 
     /** Computes one of the {@link #YIELDING} shares, reduced by the excess of long-lived objects. */
     private long share(int percent, long lasting) {
-        long taken = Math.min(lasting, mostLastingBytes()) - lastingBytes();
+        long taken = Math.min(lasting, maxLastingBytes()) - lastingBytes();
         return share(percent) - Math.max(0, taken) / YIELDING * percent;
     }
 
@@ -113,8 +113,8 @@ public final class MemoryBudget {
         return share(LASTING);
     }
 
-    public long mostLastingBytes() {
-        return share(MOST_LASTING);
+    public long maxLastingBytes() {
+        return share(MAX_LASTING);
     }
 
     public long largestSortBytes() {
@@ -126,7 +126,7 @@ public final class MemoryBudget {
     }
 
     /** How many comparisons and operations one transaction may have in all. */
-    public long mostTransactionParts() {
+    public long maxTransactionParts() {
         return share(LARGEST_TRANSACTION) / TRANSACTION_PART_BYTES;
     }
 

@@ -17,10 +17,10 @@ public record OpenFiles(long limit) {
     private static final int OTHERS = 150;
 
     private static final int FOR_IO_THREAD = 2;
-    private static final int MOST_FOR_STORE = 512;
+    private static final int MAX_FOR_STORE = 512;
 
     /** The maximum number of connections to the Raft port. Each member opens a few. */
-    private static final int MOST_FOR_MEMBERS = 1000;
+    private static final int MAX_FOR_MEMBERS = 1000;
 
     private static final long LOG_FILE_BYTES = 8 << 20;
 
@@ -49,12 +49,12 @@ public record OpenFiles(long limit) {
 
     /** How many table files RocksDB may keep open. It opens the others each time that it reads them. */
     public int forStore() {
-        return (int) Math.min(MOST_FOR_STORE, limit / 10);
+        return (int) Math.min(MAX_FOR_STORE, limit / 10);
     }
 
     /** How many connections the Raft port may have. */
     public int forMembers() {
-        return (int) Math.min(MOST_FOR_MEMBERS, limit / 10);
+        return (int) Math.min(MAX_FOR_MEMBERS, limit / 10);
     }
 
     /** How many connections of clients a node may have: {@code http.max_connections} at most, and 0 if no file is left for them. */
@@ -66,8 +66,8 @@ public record OpenFiles(long limit) {
 
     /** A limit that leaves room for all of {@code http.max_connections}. */
     public static long wanted(NodeConfig config) {
-        return MOST_FOR_STORE
-                + MOST_FOR_MEMBERS
+        return MAX_FOR_STORE
+                + MAX_FOR_MEMBERS
                 + forLongestLog(config)
                 + forOthers(config)
                 + config.http().maxConnections();

@@ -27,8 +27,8 @@ final class Quantity {
     /** A duration, converted to milliseconds, in which a number without a unit means seconds. */
     static final Quantity SECONDS = new Quantity(durations(List.of(unit("s", 1_000))), "ms");
 
-    private static final int LONGEST = 40;
-    private static final BigDecimal MOST = BigDecimal.valueOf(Long.MAX_VALUE);
+    private static final int MAX_LENGTH = 40;
+    private static final BigDecimal MAX_AMOUNT = BigDecimal.valueOf(Long.MAX_VALUE);
     private static final Pattern AMOUNT = Pattern.compile("([0-9](?:[0-9_.,' ]*[0-9])?(?:e\\+[0-9]{1,2})?) ?([a-z]*)");
     private static final Pattern DECIMAL = Pattern.compile("[0-9]+(?:[.,][0-9]+)?(?:e\\+[0-9]+)?");
     private static final Pattern GROUPED = Pattern.compile("[1-9][0-9]{0,2}([.,' ])[0-9]{3}(?:\\1[0-9]{3})*");
@@ -52,7 +52,7 @@ final class Quantity {
      */
     Map<Long, String> meanings(String text) {
         String plain = plain(text);
-        if (plain.length() > LONGEST) {
+        if (plain.length() > MAX_LENGTH) {
             return new LinkedHashMap<>();
         }
         Map<Long, String> sums = Map.of(0L, "");
@@ -93,7 +93,7 @@ final class Quantity {
                 BigDecimal value = number.multiply(unit.factor);
                 if (isWhole(value) || unit.factor.compareTo(BigDecimal.ONE) != 0) {
                     long rounded =
-                            value.min(MOST).setScale(0, RoundingMode.DOWN).longValueExact();
+                            value.min(MAX_AMOUNT).setScale(0, RoundingMode.DOWN).longValueExact();
                     amounts.putIfAbsent(
                             rounded, isWhole(number) ? number.toBigInteger() + unit.name : rounded + smallest);
                 }

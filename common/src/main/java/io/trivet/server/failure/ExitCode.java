@@ -13,7 +13,7 @@ public enum ExitCode {
     /** The command line or the configuration is wrong. */
     CONFIGURATION(2),
     /** The data directory cannot be used, or the cluster refuses a node that has it. */
-    DATA_FOLDER(4),
+    DATA_DIRECTORY(4),
     /** An address cannot be listened on. */
     ADDRESS(5),
     /** The storage or the log failed while the node was running or starting. */

@@ -41,7 +41,7 @@ public final class FailureException extends RuntimeException {
     }
 
     /** The failure of a request whose token has expired, or was revoked or changed meanwhile. Nothing was done. */
-    public static FailureException tokenEnded() {
+    public static FailureException tokenInvalidated() {
         return new FailureException(new Failure.Unauthenticated("the token has expired, or was revoked or changed"));
     }
 

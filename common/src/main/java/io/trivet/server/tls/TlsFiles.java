@@ -31,7 +31,7 @@ public final class TlsFiles {
     private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
     /** How long unusable files go unreported, because they are replaced one after the other. */
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(15);
 
     /** How many peers are examined for their CAs in one {@link #refresh}. */
     private static final int MAX_NEW_PEERS = 64;
@@ -207,7 +207,7 @@ public final class TlsFiles {
         if (failsSince == null) {
             failsSince = now;
         }
-        if (!isReported && !now.isBefore(failsSince.plus(PATIENCE))) {
+        if (!isReported && !now.isBefore(failsSince.plus(RELOAD_TIMEOUT))) {
             isReported = true;
             LOG.warn("{} keeps the certificate that it has: {}", section, e.getMessage());
         }

@@ -22,7 +22,7 @@ import org.xnio.channels.AcceptingChannel;
 
 /** Threads that wait for sockets and handle their events one after another. Nothing that runs on them may block. */
 public final class IoThreads implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
     private final XnioWorker worker;
     private final BooleanSupplier isIsolated;
@@ -124,7 +124,7 @@ public final class IoThreads implements AutoCloseable {
     public void close() {
         worker.shutdown();
         try {
-            worker.awaitTermination(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            worker.awaitTermination(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -33,9 +33,9 @@ public final class Listener implements AutoCloseable {
         /**
          * Handles a message on an I/O thread, which must not be blocked.
          *
-         * @param answer sends the response, from any thread and without blocking; call it at most once
+         * @param response sends the response, from any thread and without blocking; call it at most once
          */
-        void received(Message message, Consumer<Message> answer);
+        void received(Message message, Consumer<Message> response);
 
         /**
          * Whether the peer meant to reach another node. Checked after each message; if true, the connection is closed.
@@ -199,18 +199,18 @@ public final class Listener implements AutoCloseable {
         @Override
         public void received(long call, Message message) {
             if (message.type() == Message.HELLO.type()) {
-                answer(call, message);
+                respond(call, message);
             } else if (call == FrameConnection.NO_CALL) {
-                handler.received(message, answer -> {});
+                handler.received(message, response -> {});
             } else {
-                handler.received(message, answer -> answer(call, answer));
+                handler.received(message, response -> respond(call, response));
             }
             if (handler.isMisdirected()) {
                 connection.close();
             }
         }
 
-        private void answer(long call, Message message) {
+        private void respond(long call, Message message) {
             try {
                 connection.send(call, message);
             } catch (IOException e) {

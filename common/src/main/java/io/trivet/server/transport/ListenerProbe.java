@@ -25,7 +25,7 @@ public final class ListenerProbe {
     private ListenerProbe() {}
 
     /** Probes an address. Blocks until the deadline at most, apart from resolving the host's name. */
-    public static boolean answers(String host, int port, Deadline deadline) {
+    public static boolean isResponsive(String host, int port, Deadline deadline) {
         InetSocketAddress address = new InetSocketAddress(host, port);
         byte[] echo = ByteBuffer.allocate(Long.BYTES).putLong(CALL).array();
         return responds(address, FrameConnection.greeting(CALL), echo, deadline)

@@ -129,7 +129,7 @@ public final class PeerConnection implements AutoCloseable {
      *
      * @param deadline is postponed, as far as it allows, while the connection transfers bytes or its thread is busy
      * @param callback receives the response on an I/O thread, perhaps before this method returns. Or it receives, on
-     *     any thread, an {@link UnsentException} or {@link UnansweredException}, soon after the deadline at the latest.
+     *     any thread, an {@link UnsentException} or {@link NoResponseException}, soon after the deadline at the latest.
      *     It must not block
      */
     public void ask(Message message, Deadline deadline, BiConsumer<@Nullable Message, @Nullable Throwable> callback) {
@@ -156,7 +156,7 @@ public final class PeerConnection implements AutoCloseable {
     }
 
     /** Sends a message that needs no response, if there is a connection. Whether it has arrived is never known. */
-    public void tell(Message message) {
+    public void sendOneWay(Message message) {
         Session now = current;
         if (now != null && now.isVerified()) {
             try {
@@ -187,7 +187,7 @@ public final class PeerConnection implements AutoCloseable {
     void keepAlive() {
         Session now = current;
         if (now != null && now.connection.isOpen()) {
-            now.ask(Message.HELLO, Deadline.after(KEEP_ALIVE_TIMEOUT, scheduler), (answer, failure) -> {});
+            now.ask(Message.HELLO, Deadline.after(KEEP_ALIVE_TIMEOUT, scheduler), (response, failure) -> {});
         }
     }
 
@@ -404,14 +404,14 @@ public final class PeerConnection implements AutoCloseable {
         CompletableFuture<Message> ask(
                 Message message, Deadline deadline, BiConsumer<@Nullable Message, @Nullable Throwable> callback) {
             long call = calls.incrementAndGet();
-            CompletableFuture<Message> answer = new CompletableFuture<>();
-            pending.put(call, answer);
-            CompletableFuture<Message> ended = deadline.limit(
-                            answer, this::late, task -> connection.later(Duration.ZERO, task), connection::poll)
-                    .whenComplete((answered, failure) -> {
+            CompletableFuture<Message> response = new CompletableFuture<>();
+            pending.put(call, response);
+            CompletableFuture<Message> completed = deadline.limit(
+                            response, this::late, task -> connection.later(Duration.ZERO, task), connection::poll)
+                    .whenComplete((result, failure) -> {
                         pending.remove(call);
                         if (failure == null) {
-                            callback.accept(answered, null);
+                            callback.accept(result, null);
                         } else {
                             callback.accept(null, Threads.unwrap(failure));
                             checkLater(0);
@@ -424,13 +424,13 @@ public final class PeerConnection implements AutoCloseable {
                 connection.send(call, message);
             } catch (IOException e) {
                 connection.close();
-                answer.completeExceptionally(lost());
+                response.completeExceptionally(lost());
             }
-            return ended;
+            return completed;
         }
 
-        private UnansweredException late() {
-            return new UnansweredException("no answer came from " + PeerConnection.this + " in time");
+        private NoResponseException late() {
+            return new NoResponseException("no answer came from " + PeerConnection.this + " in time");
         }
 
         /**
@@ -440,7 +440,7 @@ public final class PeerConnection implements AutoCloseable {
         void awaitAcceptance(String refusal) throws IOException {
             Deadline deadline = Deadline.after(HANDSHAKE_TIMEOUT, scheduler);
             try {
-                ask(Message.HELLO, deadline, (answer, failure) -> {}).join();
+                ask(Message.HELLO, deadline, (response, failure) -> {}).join();
             } catch (CompletionException e) {
                 boolean isSilent = connection.isOpen();
                 connection.close();
@@ -474,11 +474,11 @@ public final class PeerConnection implements AutoCloseable {
             }
         }
 
-        private UnansweredException lost() {
+        private NoResponseException lost() {
             if (wasSilent) { // it may be frozen
                 return late();
             }
-            return new UnansweredException(
+            return new NoResponseException(
                     connection.hasReceived()
                             ? "the connection to " + PeerConnection.this + " was lost"
                             : "what listens at " + PeerConnection.this + " does not answer like a Trivet node");
@@ -487,15 +487,15 @@ public final class PeerConnection implements AutoCloseable {
         @Override
         public void received(long call, Message message) {
             askedAt = 0;
-            CompletableFuture<Message> answer = pending.get(call);
-            if (answer != null) {
-                answer.complete(message);
+            CompletableFuture<Message> response = pending.get(call);
+            if (response != null) {
+                response.complete(message);
             }
         }
 
         @Override
         public void closed() {
-            pending.values().forEach(answer -> answer.completeExceptionally(lost()));
+            pending.values().forEach(response -> response.completeExceptionally(lost()));
         }
     }
 }

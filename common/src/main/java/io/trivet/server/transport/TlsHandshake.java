@@ -100,7 +100,7 @@ public final class TlsHandshake {
 
     private void takeOver(Duration limit) {
         try {
-            timeout = connection.getIoThread().executeAfter(this::cutOff, limit.toMillis(), TimeUnit.MILLISECONDS);
+            timeout = connection.getIoThread().executeAfter(this::timeOut, limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             return; // the thread is shutting down, which closes the connection
         }
@@ -120,7 +120,7 @@ public final class TlsHandshake {
         }
     }
 
-    private void cutOff() {
+    private void timeOut() {
         fail(refusal != null ? refusal : new SocketTimeoutException("the TLS handshake timed out"));
     }
 
@@ -128,7 +128,7 @@ public final class TlsHandshake {
         if (timeout == null) {
             return; // it timed out during a computation
         } else if (refusal != null) {
-            awaitEnd(refusal);
+            awaitClose(refusal);
             return;
         }
         try {
@@ -301,12 +301,12 @@ public final class TlsHandshake {
         if (engine.getUseClientMode()) {
             fail(reason);
         } else {
-            awaitEnd(reason);
+            awaitClose(reason);
         }
     }
 
     /** Discards input until the peer closes the connection, or the timeout expires. */
-    private void awaitEnd(IOException reason) {
+    private void awaitClose(IOException reason) {
         int count;
         try {
             count = source.read(TlsBuffer.out());

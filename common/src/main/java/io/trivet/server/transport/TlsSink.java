@@ -29,7 +29,7 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     /** Encrypted bytes that the socket did not accept. */
     private ByteBuffer unsent = TlsBuffer.EMPTY;
 
-    private volatile boolean isEnding;
+    private volatile boolean isClosing;
 
     TlsSink(StreamSinkConduit next, SSLEngine engine) {
         super(next);
@@ -83,7 +83,7 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     }
 
     /** Sends TLS's own response to a received record, for example after a key update. */
-    void answer(HandshakeStatus status) throws IOException {
+    void respond(HandshakeStatus status) throws IOException {
         HandshakeStatus current = status;
         if (current == HandshakeStatus.NEED_TASK) {
             TlsHandshake.runTasks(engine);
@@ -112,12 +112,12 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     @Override
     public boolean flush() throws IOException {
         synchronized (this) {
-            boolean owesEnd = isEnding && !engine.isOutboundDone(); // earlier data had to go first
-            if (!(owesEnd ? sendOwn() : sendRest())) {
+            boolean owesCloseNotify = isClosing && !engine.isOutboundDone(); // earlier data had to go first
+            if (!(owesCloseNotify ? sendOwn() : sendRest())) {
                 return false;
             }
         }
-        if (isEnding) {
+        if (isClosing) {
             next.terminateWrites(); // without the lock, because it may notify close listeners
         }
         return next.flush();
@@ -126,7 +126,7 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     /** Sends close_notify, so that the peer knows that the data was not truncated. */
     @Override
     public void terminateWrites() throws IOException {
-        isEnding = true;
+        isClosing = true;
         engine.closeOutbound();
         boolean isSent;
         try {
@@ -141,7 +141,7 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
 
     @Override
     public boolean isWriteShutdown() {
-        return isEnding || next.isWriteShutdown();
+        return isClosing || next.isWriteShutdown();
     }
 
     @Override

@@ -31,7 +31,7 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
     private ByteBuffer decrypted = TlsBuffer.EMPTY;
 
     /** Whether the end of the stream was reached. */
-    private boolean isEnded;
+    private boolean isAtEof;
 
     /** Whether there may be data, or the end of the stream, to report without a socket event. */
     private volatile boolean hasMore;
@@ -64,16 +64,16 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
         int before = into.position();
         ByteBuffer in = TlsBuffer.in(received);
         try {
-            boolean goesOn = !isEnded;
-            while (goesOn && into.hasRemaining()) {
-                goesOn = decrypted.hasRemaining() ? moveDecrypted(into) : decryptRecord(in, into, before);
+            boolean continues = !isAtEof;
+            while (continues && into.hasRemaining()) {
+                continues = decrypted.hasRemaining() ? moveDecrypted(into) : decryptRecord(in, into, before);
             }
-            hasMore = isEnded || (goesOn && (decrypted.hasRemaining() || in.hasRemaining()));
+            hasMore = isAtEof || (continues && (decrypted.hasRemaining() || in.hasRemaining()));
         } finally {
             received = TlsBuffer.rest(in);
         }
         int count = into.position() - before;
-        if (count > 0 || !isEnded) {
+        if (count > 0 || !isAtEof) {
             return count;
         }
         hasMore = false;
@@ -101,14 +101,14 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
         }
         return switch (result.getStatus()) {
             case OK -> {
-                sink.answer(result.getHandshakeStatus());
+                sink.respond(result.getHandshakeStatus());
                 yield true;
             }
             // A reader that gets something reads again, or waits for the next event.
             case BUFFER_UNDERFLOW -> into.position() == before && receive(in);
             case BUFFER_OVERFLOW -> throw new IOException("a TLS record is longer than allowed");
             case CLOSED -> {
-                isEnded = true;
+                isAtEof = true;
                 yield false;
             }
         };
@@ -116,7 +116,7 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
 
     private boolean receive(ByteBuffer in) throws IOException {
         int count = TlsBuffer.fill(in, next);
-        isEnded = count < 0;
+        isAtEof = count < 0;
         return count > 0;
     }
 

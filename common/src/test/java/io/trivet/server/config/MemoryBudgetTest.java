@@ -17,7 +17,7 @@ class MemoryBudgetTest {
     void when_allSharesAreUsed_then_theHeapHasRoomLeft(long heapMib) {
         MemoryBudget budget = MemoryBudget.ofHeap(heapMib * MIB);
 
-        for (long lasting : List.of(budget.lastingBytes(), budget.lastingBytes() * 3 / 2, budget.mostLastingBytes())) {
+        for (long lasting : List.of(budget.lastingBytes(), budget.lastingBytes() * 3 / 2, budget.maxLastingBytes())) {
             long sum = budget.raftLogBytes()
                     + 2 * budget.transferBytes(lasting)
                     + lasting

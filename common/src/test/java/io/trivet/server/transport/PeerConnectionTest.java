@@ -168,9 +168,9 @@ class PeerConnectionTest {
 
     @Test
     void when_aMessageNeedsNoAnswer_then_itArrivesInItsTurn_butOpensNoConnection() throws Exception {
-        connection.tell(new Message(2, new byte[0]));
+        connection.sendOneWay(new Message(2, new byte[0]));
         connect();
-        connection.tell(new Message(3, new byte[0]));
+        connection.sendOneWay(new Message(3, new byte[0]));
         assertEquals(4, ask(new Message(4, new byte[0]), LONG).get().type());
         assertEquals(List.of(1, 3, 4), List.copyOf(receivedTypes));
     }
@@ -218,7 +218,7 @@ class PeerConnectionTest {
                     .get(60, TimeUnit.SECONDS);
         } while (!received.isDone());
         listener.close();
-        assertInstanceOf(UnansweredException.class, failure(answer));
+        assertInstanceOf(NoResponseException.class, failure(answer));
         listener = echo();
         connect();
     }
@@ -233,7 +233,7 @@ class PeerConnectionTest {
             connection = others.to("127.0.0.1", port, () -> {}, () -> {});
             CompletableFuture<Message> first = ask(new Message(1, new byte[1]), Duration.ofSeconds(1));
             clock.advance(Duration.ofSeconds(1));
-            assertInstanceOf(UnansweredException.class, failure(first));
+            assertInstanceOf(NoResponseException.class, failure(first));
             assertTrue(connection.isOpen(), "one answer that is late may be the other side's affair");
             CompletableFuture<Message> waiting = ask(new Message(1, new byte[1]), LONG);
             clock.advance(Duration.ofSeconds(3));
@@ -261,7 +261,7 @@ class PeerConnectionTest {
                 clock.advance(Duration.ofMillis(3_900));
                 accepted.getOutputStream().write(echo, 0, 50);
                 clock.advance(Duration.ofMillis(100));
-                assertInstanceOf(UnansweredException.class, failure(probe));
+                assertInstanceOf(NoResponseException.class, failure(probe));
                 awaitSilenceCheck();
                 accepted.getOutputStream().write(echo, 50, echo.length - 50);
 
@@ -287,7 +287,7 @@ class PeerConnectionTest {
                         .get();
                 accepted.getOutputStream().write(FrameConnection.greeting(1));
                 clock.advance(Duration.ofSeconds(4));
-                assertInstanceOf(UnansweredException.class, failure(probe));
+                assertInstanceOf(NoResponseException.class, failure(probe));
 
                 assertEquals(
                         Message.HELLO.type(), response.get(60, TimeUnit.SECONDS).type());
@@ -324,7 +324,7 @@ class PeerConnectionTest {
                 assertFalse(unanswered.isDone());
 
                 clock.advance(Duration.ofMillis(1_100));
-                assertInstanceOf(UnansweredException.class, failure(unanswered));
+                assertInstanceOf(NoResponseException.class, failure(unanswered));
             }
         } finally {
             isBusy.set(false);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Copies etcd's users and roles. etcd's API does not return password hashes, so they are read from a snapshot. */
 final class AccountCopy {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration SNAPSHOT_READ_TIMEOUT = Duration.ofSeconds(60);
 
     private final Reads etcd;
 
@@ -94,7 +94,9 @@ final class AccountCopy {
                         path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
                 Connection.Responses<SnapshotResponse> snapshot = etcd.snapshot()) {
             OutputStream out = Channels.newOutputStream(file);
-            for (SnapshotResponse part = snapshot.next(PATIENCE); part != null; part = snapshot.next(PATIENCE)) {
+            for (SnapshotResponse part = snapshot.next(SNAPSHOT_READ_TIMEOUT);
+                    part != null;
+                    part = snapshot.next(SNAPSHOT_READ_TIMEOUT)) {
                 part.getBlob().writeTo(out);
             }
             if (!snapshot.hasEnded()) {

@@ -2,7 +2,7 @@ package io.trivet.server.migrate;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.RangeResponse;
-import io.trivet.server.migrate.Mirror.EndedException;
+import io.trivet.server.migrate.Mirror.MigrationOverException;
 import io.trivet.server.migration.RecordLimits;
 import org.jspecify.annotations.Nullable;
 
@@ -39,13 +39,13 @@ final class Comparison {
      * Whether the comparison so far is still valid, because the cluster has only followed etcd since the last page. A
      * new copy would have discarded the cluster's history.
      */
-    boolean holds() throws CallException, InterruptedException {
+    boolean isStillValid() throws CallException, InterruptedException {
         return mirror.revision() == revision || cluster.has(revision + 1);
     }
 
     /** Returns whether all records are equal, with their revisions, versions and leases. The mirror must have caught up. */
-    boolean run(Quiet quiet) throws CallException, EndedException, InterruptedException {
-        if (!holds()) {
+    boolean run(Quiet quiet) throws CallException, MigrationOverException, InterruptedException {
+        if (!isStillValid()) {
             next = ByteString.EMPTY;
         }
         revision = mirror.revision();
@@ -85,7 +85,7 @@ final class Comparison {
         }
     }
 
-    private boolean comparePage(ByteString start) throws CallException, EndedException, InterruptedException {
+    private boolean comparePage(ByteString start) throws CallException, MigrationOverException, InterruptedException {
         RangeResponse ours = Pages.head(cluster.page(start, null, revision));
         RangeResponse theirs = etcd.pageLike(ours, start, revision);
         long member = etcd.member();

@@ -48,7 +48,7 @@ final class Connection implements AutoCloseable {
     private final Peer peer;
     private Duration timeout = TIMEOUT;
     private int current;
-    private boolean hasAnswered;
+    private boolean hasResponded;
     private @Nullable ManagedChannel channel;
 
     /** The authentication token; null when a login is needed. */
@@ -101,7 +101,7 @@ final class Connection implements AutoCloseable {
         /** Moves the connection away from this stream's node, and returns the failure to throw. */
         CallException lost(String reason) {
             if (node.equals(node())) {
-                turn();
+                switchNode();
             }
             return new CallException(
                     Kind.UNAVAILABLE, peer.name() + " has stopped sending: " + node + " (" + reason + ")");
@@ -139,12 +139,12 @@ final class Connection implements AutoCloseable {
             try {
                 return callLoggedIn(method, requests, type);
             } catch (StatusException e) {
-                CallException failure = peer.explain(e.getStatus(), node(), hasAnswered);
+                CallException failure = peer.explain(e.getStatus(), node(), hasResponded);
                 if (failure.kind() != Kind.UNAVAILABLE) {
                     throw failure;
                 }
                 reasons.add(node() + " (" + failure.getMessage() + ")");
-                turn();
+                switchNode();
             }
         }
         throw new CallException(Kind.UNAVAILABLE, reasons.toString());
@@ -198,7 +198,7 @@ final class Connection implements AutoCloseable {
         } catch (ExecutionException e) {
             throw Status.fromThrowable(e).asException();
         }
-        hasAnswered = true;
+        hasResponded = true;
         return responses;
     }
 
@@ -273,7 +273,7 @@ final class Connection implements AutoCloseable {
      * Switches to the next node, with a new channel: a new channel connects at once, whereas a failed one would back
      * off. A stream on the old channel continues until it fails or is closed.
      */
-    private void turn() {
+    private void switchNode() {
         if (channel != null) {
             channel.shutdown();
             channel = null;

@@ -3,7 +3,7 @@ package io.trivet.server.migrate;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.MigrationResponse.Result;
 import io.trivet.etcd.StoredAccounts;
-import io.trivet.server.migrate.Mirror.EndedException;
+import io.trivet.server.migrate.Mirror.MigrationOverException;
 import java.time.Duration;
 import java.util.List;
 
@@ -39,7 +39,7 @@ final class Finish {
     }
 
     /** Returns the revision at which the cluster is opened. */
-    long run(AccountCopy accounts) throws CallException, EndedException, InterruptedException {
+    long run(AccountCopy accounts) throws CallException, MigrationOverException, InterruptedException {
         accounts.check(target.status());
         if (!mirror.hasBegun()) {
             quiet.await(); // a refusal leaves the cluster unchanged
@@ -52,9 +52,9 @@ final class Finish {
                     return mirror.revision();
                 }
             } catch (CallException e) {
-                mirror.forget();
+                mirror.resetPosition();
                 retries.after(e);
-            } catch (EndedException e) {
+            } catch (MigrationOverException e) {
                 if (!isSent || e.finishedAt == 0) {
                     throw e;
                 }
@@ -64,7 +64,7 @@ final class Finish {
         }
     }
 
-    private void catchUp() throws CallException, EndedException, InterruptedException {
+    private void catchUp() throws CallException, MigrationOverException, InterruptedException {
         quiet.require();
         long goal = etcd.newest();
         while (mirror.revision() < goal) {
@@ -81,16 +81,16 @@ final class Finish {
      * Opens the cluster for writes. Returns false if the copy was restarted meanwhile, or if users were created in the
      * cluster.
      */
-    private boolean open(AccountCopy accounts) throws CallException, EndedException, InterruptedException {
+    private boolean open(AccountCopy accounts) throws CallException, MigrationOverException, InterruptedException {
         quiet.await();
         StoredAccounts stored = accounts.read(target.status());
-        List<Long> ended = leases.copyAll(quiet);
+        List<Long> goneLeases = leases.copyAll(quiet);
         catchUp();
-        leases.requireNoRecords(ended);
+        leases.requireNoRecords(goneLeases);
         etcd.requireIntact();
         while (true) { // another command may replicate a lease's expiry before the step arrives
             catchUp();
-            if (!comparison.holds()) {
+            if (!comparison.isStillValid()) {
                 return false;
             }
             isSent = true;
@@ -103,7 +103,7 @@ final class Finish {
             if (result == Result.DONE) {
                 return true;
             }
-            mirror.forget();
+            mirror.resetPosition();
             if (result != Result.ELSEWHERE) {
                 return false;
             }

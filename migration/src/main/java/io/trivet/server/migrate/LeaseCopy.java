@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Copies the remaining TTLs of etcd's leases to the cluster. Watches do not report leases, so it polls each one. */
 final class LeaseCopy {
-    static final int CALLS_AT_ONCE = 64;
+    static final int CONCURRENT_CALLS = 64;
 
     private static final int LEASES_PER_STEP = 1_024;
     private static final int NAMED_LEASES = 5;
 
-    private static final Duration LEAST_PAUSE = Duration.ofSeconds(5);
+    private static final Duration MIN_PAUSE = Duration.ofSeconds(5);
 
     /**
      * The pause is this many times as long as a pass took, so that even many leases take a small share of etcd's time.
@@ -69,18 +69,18 @@ final class LeaseCopy {
             hasWarned = true;
         }
         copied.clear();
-        List<Long> ended = copy(Stream.concat(theirs.stream(), target.reads().leases().stream()), quiet);
+        List<Long> goneLeases = copy(Stream.concat(theirs.stream(), target.reads().leases().stream()), quiet);
         long now = System.nanoTime();
-        dueAt = now + Math.max(LEAST_PAUSE.toNanos(), PAUSE_PER_WORK * (now - begun));
-        return ended;
+        dueAt = now + Math.max(MIN_PAUSE.toNanos(), PAUSE_PER_WORK * (now - begun));
+        return goneLeases;
     }
 
     /**
      * Fails if a record is attached to one of these leases. etcd keeps a record for ever if it has lost the lease, but
      * the cluster would delete it at once.
      */
-    void requireNoRecords(List<Long> ended) throws CallException, InterruptedException {
-        for (long id : ended) {
+    void requireNoRecords(List<Long> goneLeases) throws CallException, InterruptedException {
+        for (long id : goneLeases) {
             List<ByteString> keys = target.reads().keysOfLease(id);
             if (!keys.isEmpty()) {
                 throw CallException.refused(RecordLimits.name(
@@ -107,15 +107,15 @@ final class LeaseCopy {
      * and the next step of {@link Mirror} notices it.
      */
     private List<Long> copy(Stream<Long> ids, @Nullable Quiet quiet) throws CallException, InterruptedException {
-        List<Long> ended = new ArrayList<>();
+        List<Long> goneLeases = new ArrayList<>();
         for (List<Long> step :
                 Lists.partition(ids.filter(id -> id > 0).distinct().toList(), LEASES_PER_STEP)) {
             MigrationRequest.Leases.Builder leases = MigrationRequest.Leases.newBuilder();
-            for (List<Long> calls : Lists.partition(step, CALLS_AT_ONCE)) {
-                long askedAt = Quiet.millis();
+            for (List<Long> calls : Lists.partition(step, CONCURRENT_CALLS)) {
+                long requestedAt = Quiet.millis();
                 for (LeaseTimeToLiveResponse lease : etcd.timesToLive(calls)) {
                     if (quiet != null) {
-                        quiet.requireUntouched(lease, askedAt);
+                        quiet.requireUntouched(lease, requestedAt);
                     }
                     leases.addLeases(lease);
                 }
@@ -124,8 +124,8 @@ final class LeaseCopy {
             copied.addAll(step);
             leases.getLeasesList().stream()
                     .filter(lease -> lease.getGrantedTTL() == 0)
-                    .forEach(lease -> ended.add(lease.getID()));
+                    .forEach(lease -> goneLeases.add(lease.getID()));
         }
-        return ended;
+        return goneLeases;
     }
 }

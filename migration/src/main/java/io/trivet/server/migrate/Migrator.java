@@ -3,7 +3,7 @@ package io.trivet.server.migrate;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.MigrationStatus;
-import io.trivet.server.migrate.Mirror.EndedException;
+import io.trivet.server.migrate.Mirror.MigrationOverException;
 import io.trivet.statemachine.storage.Migration;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,7 +72,7 @@ public final class Migrator implements AutoCloseable {
                     witness.find(); // to warn before clients are down
                     follow(etcd, mirror, leases);
                 }
-            } catch (EndedException e) {
+            } catch (MigrationOverException e) {
                 if (e.finishedAt == 0) {
                     throw CallException.refused("another command has aborted the migration");
                 }
@@ -138,7 +138,7 @@ public final class Migrator implements AutoCloseable {
     }
 
     private void follow(Reads etcd, Mirror mirror, LeaseCopy leases)
-            throws CallException, EndedException, InterruptedException {
+            throws CallException, MigrationOverException, InterruptedException {
         Retries retries = new Retries(screen, null);
         long checkedAt = System.nanoTime();
         while (true) {
@@ -163,7 +163,7 @@ public final class Migrator implements AutoCloseable {
     }
 
     private void finish(Reads etcd, Mirror mirror, LeaseCopy leases, Witness witness, Cutover cutover)
-            throws CallException, EndedException, InterruptedException {
+            throws CallException, MigrationOverException, InterruptedException {
         try (Quiet quiet = new Quiet(etcd, cutover.quietTime(), target.status())) {
             Finish finish = new Finish(etcd, target, mirror, leases, screen, quiet, witness);
             long revision;

@@ -27,7 +27,7 @@ final class Mirror implements AutoCloseable {
      * has listed only part of the keys finds its revision compacted. The second is replicated as a change, so that a
      * watch can begin there.
      */
-    private static final int REVISIONS_IN_HAND = 2;
+    private static final int LAG_REVISIONS = 2;
 
     private static final Duration IDLE = Duration.ofMillis(500);
 
@@ -42,11 +42,11 @@ final class Mirror implements AutoCloseable {
     private boolean hasEmptiedLeases;
 
     /** Another command has finished or aborted the migration. */
-    static final class EndedException extends Exception {
+    static final class MigrationOverException extends Exception {
         /** The revision at which the migration was finished; 0 after an abort. */
         final long finishedAt;
 
-        private EndedException(long finishedAt) {
+        private MigrationOverException(long finishedAt) {
             this.finishedAt = finishedAt;
         }
     }
@@ -75,7 +75,7 @@ final class Mirror implements AutoCloseable {
     }
 
     /** Does a bounded piece of work. With nothing to do, it waits briefly for etcd's next change. */
-    void step() throws CallException, EndedException, InterruptedException {
+    void step() throws CallException, MigrationOverException, InterruptedException {
         MigrationPosition here = steps.position();
         try {
             if (here == null) {
@@ -87,7 +87,7 @@ final class Mirror implements AutoCloseable {
             }
         } catch (CallException e) {
             MigrationPosition stuck = steps.position();
-            forget();
+            resetPosition();
             if (e.isFinal() || e.kind() == Kind.UNAVAILABLE) {
                 throw e;
             }
@@ -103,17 +103,17 @@ final class Mirror implements AutoCloseable {
     }
 
     /** Drops the cached position, so that the next step reads it from the cluster. */
-    void forget() {
+    void resetPosition() {
         steps.setPosition(null);
     }
 
     /** Checks that this etcd can be copied into the cluster. Changes nothing in the cluster. */
-    MigrationStatus check() throws CallException, EndedException, InterruptedException {
+    MigrationStatus check() throws CallException, MigrationOverException, InterruptedException {
         MigrationStatus status = target.status();
         long own = status.getPosition().getRevision();
         long theirs = etcd.revision(); // read second: another command may advance the copy
         if (!status.hasSource() && hasBegun) {
-            throw new EndedException(status.getFinishedAt());
+            throw new MigrationOverException(status.getFinishedAt());
         } else if (!status.hasSource() && status.getKeys() > 0) {
             throw CallException.refused("the cluster has records, " + status.getKeys()
                     + " of them, which trivet list shows; a migration needs a cluster without any");
@@ -133,7 +133,7 @@ final class Mirror implements AutoCloseable {
         return status;
     }
 
-    private void resume() throws CallException, EndedException, InterruptedException {
+    private void resume() throws CallException, MigrationOverException, InterruptedException {
         MigrationStatus status = check();
         long own = status.getPosition().getRevision();
         if (status.hasSource() && (changes.hasAfter(own) || etcd.has(own))) {
@@ -147,7 +147,7 @@ final class Mirror implements AutoCloseable {
             screen.say("etcd has compacted revision " + own + ": copying what differs");
         }
         long latest = etcd.newest();
-        long revision = Math.max(Math.max(1, own), latest - REVISIONS_IN_HAND);
+        long revision = Math.max(Math.max(1, own), latest - LAG_REVISIONS);
         while (revision < latest && !etcd.has(revision)) {
             revision++;
         }
@@ -158,9 +158,9 @@ final class Mirror implements AutoCloseable {
      * Restarts the copy at etcd's newest revision, and skips the revisions in between. Equal records are not written
      * again.
      */
-    void copyAgain(String reason) throws CallException, EndedException, InterruptedException {
+    void copyAgain(String reason) throws CallException, MigrationOverException, InterruptedException {
         screen.say(reason + ": copying what differs");
-        forget();
+        resetPosition();
         check();
         begin(etcd.newest());
     }
@@ -170,7 +170,7 @@ final class Mirror implements AutoCloseable {
      * that etcd has since deleted. So the copy restarts after deleting every record that has a lease. If a lease
      * exceeds the limit again, it really is too large now.
      */
-    private void emptyLeases(String reason) throws CallException, EndedException, InterruptedException {
+    private void emptyLeases(String reason) throws CallException, MigrationOverException, InterruptedException {
         if (hasEmptiedLeases) {
             throw CallException.refused(reason + ": 100,000 records or 64 MiB; spread them over several leases");
         }
@@ -206,8 +206,8 @@ final class Mirror implements AutoCloseable {
     }
 
     private void copy(MigrationPosition here) throws CallException, InterruptedException {
-        if (here.getRevision() < etcd.newest() - REVISIONS_IN_HAND
-                && !advance(here, etcd.newest() - REVISIONS_IN_HAND, here.getNextKey())) {
+        if (here.getRevision() < etcd.newest() - LAG_REVISIONS
+                && !advance(here, etcd.newest() - LAG_REVISIONS, here.getNextKey())) {
             return;
         }
         MigrationPosition from = Objects.requireNonNull(steps.position());
@@ -228,7 +228,7 @@ final class Mirror implements AutoCloseable {
         if (page.next() != null) {
             steps.sendCopy(from, at(from.getRevision(), page.next()), page.records());
         } else if (page.records().isEmpty() || steps.sendCopy(from, from, page.records())) {
-            end(from);
+            completeCopy(from);
         }
     }
 
@@ -254,8 +254,8 @@ final class Mirror implements AutoCloseable {
         return steps.sendCopy(from, at(reached, nextKey), records) && reached == revision;
     }
 
-    private void end(MigrationPosition here) throws CallException, InterruptedException {
-        if (etcd.revision() >= here.getRevision() + REVISIONS_IN_HAND) {
+    private void completeCopy(MigrationPosition here) throws CallException, InterruptedException {
+        if (etcd.revision() >= here.getRevision() + LAG_REVISIONS) {
             advance(here, here.getRevision() + 1, null);
         } else if (steps.sendCopy(here, at(here.getRevision(), null), List.of())
                 && etcd.newest() == here.getRevision()) {
@@ -314,7 +314,7 @@ final class Mirror implements AutoCloseable {
         if (records.isEmpty()) {
             MigrationStatus status = target.status();
             if (!status.hasSource() || !status.getPosition().equals(from)) {
-                forget();
+                resetPosition();
             }
         } else {
             steps.send(

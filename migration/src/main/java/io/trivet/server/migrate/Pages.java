@@ -39,7 +39,7 @@ final class Pages {
     }
 
     private final Source source;
-    private final int mostKeys;
+    private final int maxKeys;
 
     /** The limit of the next request. It adapts to the size of the values. */
     private int limit;
@@ -47,11 +47,11 @@ final class Pages {
     /** How many leading bits the keys of the last narrow range shared. The next search begins there. */
     private int prefixBits;
 
-    /** @param mostKeys the maximum limit of a request */
-    Pages(Source source, int mostKeys) {
+    /** @param maxKeys the maximum limit of a request */
+    Pages(Source source, int maxKeys) {
         this.source = source;
-        this.mostKeys = mostKeys;
-        this.limit = mostKeys;
+        this.maxKeys = maxKeys;
+        this.limit = maxKeys;
     }
 
     /** The first key after a page; null after the last page. */
@@ -76,7 +76,7 @@ final class Pages {
         ByteString to = end;
         boolean isNarrow = false;
         for (long bytes = 0; bytes < wantedBytes && page.getKvsCount() < scale * PAGE_KEYS; ) {
-            if (!isNarrow && mostKeys < NARROW_KEYS) {
+            if (!isNarrow && maxKeys < NARROW_KEYS) {
                 to = narrowEnd(from, end, revision);
             }
             RangeResponse part = part(request(from, to, revision), wantedBytes);
@@ -143,7 +143,7 @@ final class Pages {
                 RangeResponse part = source.range(request.setLimit(limit));
                 if (part.getKvsCount() > 0) {
                     long fitting = wantedBytes * part.getKvsCount() / part.getSerializedSize();
-                    limit = (int) Math.max(1, Math.min(fitting, Math.min(4 * limit, mostKeys)));
+                    limit = (int) Math.max(1, Math.min(fitting, Math.min(4 * limit, maxKeys)));
                 }
                 return part;
             } catch (CallException e) {
@@ -192,7 +192,7 @@ final class Pages {
             long tried = keys > NARROW_KEYS ? bits + step : bits - step;
             bits = tried > wide && tried < narrow ? (int) tried : (wide + narrow) / 2;
         }
-        prefixBits = narrowKeys > mostKeys ? narrow : wide;
+        prefixBits = narrowKeys > maxKeys ? narrow : wide;
         return Difference.earlier(endOfPrefix(start, prefixBits), end);
     }
 

@@ -36,9 +36,9 @@ public record Peer(
     /**
      * Translates the status of a failed call. If a node is unavailable, the message is only the reason.
      *
-     * @param hasAnswered whether any node has responded, which shows that the TLS options are right
+     * @param hasResponded whether any node has responded, which shows that the TLS options are right
      */
-    CallException explain(Status status, URI node, boolean hasAnswered) {
+    CallException explain(Status status, URI node, boolean hasResponded) {
         String text = Text.line(String.valueOf(status.getDescription()).replace("etcdserver: ", ""));
         if (isAboutToken(status) || status.getCode() == Status.Code.PERMISSION_DENIED) {
             String refusal = name + " refuses: " + text;
@@ -61,7 +61,7 @@ public record Peer(
             default -> text.contains("learner") ? Kind.UNAVAILABLE : Kind.REFUSED;
         };
         if (kind == Kind.UNAVAILABLE) {
-            return new CallException(kind, reason(status, text, node, hasAnswered));
+            return new CallException(kind, reason(status, text, node, hasResponded));
         } else if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             return CallException.refused(node
                     + (name.equals(ETCD) ? " does not speak etcd's API v3" : " is no node of Trivet 0.6 or later"));
@@ -82,7 +82,7 @@ public record Peer(
                 || text.contains("auth store is old");
     }
 
-    private String reason(Status status, String text, URI node, boolean hasAnswered) {
+    private String reason(Status status, String text, URI node, boolean hasResponded) {
         for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof NotSslRecordException) {
                 return TlsProblem.NO_TLS + "; write http:// in place of https://";
@@ -100,7 +100,7 @@ public record Peer(
             return "no response in time";
         } else if (status.getCause() == null && !text.contains("Network closed")) {
             return text;
-        } else if (hasAnswered) {
+        } else if (hasResponded) {
             return "it closed the connection";
         }
         return "it closed the connection; "

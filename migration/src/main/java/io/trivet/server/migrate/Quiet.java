@@ -38,10 +38,10 @@ final class Quiet implements AutoCloseable {
      * @param term etcd's Raft term; a new leader renews all leases
      */
     private record Deadline(long earliest, long latest, long term) {
-        static Deadline of(LeaseTimeToLiveResponse lease, long askedAt) {
+        static Deadline of(LeaseTimeToLiveResponse lease, long requestedAt) {
             long seconds = Math.min(lease.getTTL(), CopiedLease.MAX_TTL);
             return new Deadline(
-                    askedAt + TimeUnit.SECONDS.toMillis(Math.min(seconds, lease.getGrantedTTL())) - ROUNDING_MILLIS,
+                    requestedAt + TimeUnit.SECONDS.toMillis(Math.min(seconds, lease.getGrantedTTL())) - ROUNDING_MILLIS,
                     millis() + TimeUnit.SECONDS.toMillis(seconds) + ROUNDING_MILLIS,
                     lease.getHeader().getRaftTerm());
         }
@@ -60,9 +60,9 @@ final class Quiet implements AutoCloseable {
         this.endsAt = System.nanoTime()
                 + time.minusMillis(isCopied ? cluster.getUnchangedMillis() : 0).toNanos();
         changes.beginAfter(checked);
-        for (List<Long> leases : Lists.partition(etcd.leases(), LeaseCopy.CALLS_AT_ONCE)) {
-            long askedAt = millis();
-            etcd.timesToLive(leases).forEach(lease -> deadlines.put(lease.getID(), Deadline.of(lease, askedAt)));
+        for (List<Long> leases : Lists.partition(etcd.leases(), LeaseCopy.CONCURRENT_CALLS)) {
+            long requestedAt = millis();
+            etcd.timesToLive(leases).forEach(lease -> deadlines.put(lease.getID(), Deadline.of(lease, requestedAt)));
         }
     }
 
@@ -90,11 +90,11 @@ final class Quiet implements AutoCloseable {
     /**
      * Fails if a client has granted, renewed or revoked a lease. Such changes create no revision.
      *
-     * @param askedAt when the TTL was requested, by {@link #millis}
+     * @param requestedAt when the TTL was requested, by {@link #millis}
      */
-    void requireUntouched(LeaseTimeToLiveResponse lease, long askedAt) throws CallException {
+    void requireUntouched(LeaseTimeToLiveResponse lease, long requestedAt) throws CallException {
         Deadline before = deadlines.get(lease.getID());
-        Deadline now = Deadline.of(lease, askedAt);
+        Deadline now = Deadline.of(lease, requestedAt);
         String name = "the lease " + Long.toHexString(lease.getID());
         if (lease.getGrantedTTL() == 0) {
             if (!isDue(lease.getID())) {

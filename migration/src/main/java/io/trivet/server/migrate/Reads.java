@@ -46,10 +46,10 @@ final class Reads {
     private long member;
     private long newest;
 
-    /** @param mostKeys the maximum number of keys in one request */
-    Reads(Connection connection, int mostKeys) {
+    /** @param maxKeys the maximum number of keys in one request */
+    Reads(Connection connection, int maxKeys) {
         this.connection = connection;
-        this.pages = new Pages(this::rangeOfPage, mostKeys);
+        this.pages = new Pages(this::rangeOfPage, maxKeys);
     }
 
     /** The ID of the member that served the last read. */

@@ -8,14 +8,14 @@ final class Retries {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     private final Screen screen;
-    private final @Nullable Duration patience;
+    private final @Nullable Duration timeout;
     private boolean isFailing;
     private long failingSince;
 
-    /** @param patience how long to keep retrying without a success; null for no limit */
-    Retries(Screen screen, @Nullable Duration patience) {
+    /** @param timeout how long to keep retrying without a success; null for no limit */
+    Retries(Screen screen, @Nullable Duration timeout) {
         this.screen = screen;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     void succeeded() {
@@ -26,7 +26,7 @@ final class Retries {
     void after(CallException failure) throws CallException, InterruptedException {
         failingSince = isFailing ? failingSince : System.nanoTime();
         isFailing = true;
-        if (failure.isFinal() || (patience != null && System.nanoTime() - failingSince > patience.toNanos())) {
+        if (failure.isFinal() || (timeout != null && System.nanoTime() - failingSince > timeout.toNanos())) {
             throw failure;
         }
         screen.warn(failure.getMessage() + "; trying again");

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * abandoned. The lock guards all mutable fields.
  */
 final class Watch implements AutoCloseable {
-    private static final long MAX_HELD_BYTES = 64 << 20;
+    private static final long MAX_BUFFERED_BYTES = 64 << 20;
 
     /** The approximate heap overhead of an event, in addition to its record. */
     private static final int EVENT_BYTES = 128;
@@ -28,8 +28,8 @@ final class Watch implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Connection.Responses<WatchResponse> responses;
-    private final NavigableMap<Long, List<Event>> held = new TreeMap<>();
-    private long heldBytes;
+    private final NavigableMap<Long, List<Event>> buffered = new TreeMap<>();
+    private long bufferedBytes;
     private long first;
     private long received;
     private @Nullable CallException failure;
@@ -51,8 +51,8 @@ final class Watch implements AutoCloseable {
             return false;
         }
         first = revision;
-        Collection<List<Event>> dropped = held.headMap(first).values();
-        heldBytes -=
+        Collection<List<Event>> dropped = buffered.headMap(first).values();
+        bufferedBytes -=
                 dropped.stream().flatMap(List::stream).mapToLong(Watch::bytes).sum();
         dropped.clear();
         return true;
@@ -79,7 +79,7 @@ final class Watch implements AutoCloseable {
                 left = end - System.nanoTime()) {
             TimeUnit.NANOSECONDS.timedWait(this, left);
         }
-        List<Event> events = held.get(revision);
+        List<Event> events = buffered.get(revision);
         if (events != null) {
             return events;
         } else if (failure != null) {
@@ -113,12 +113,13 @@ final class Watch implements AutoCloseable {
         for (Event event : response.getEventsList()) {
             received = event.getKv().getModRevision();
             if (received >= first) {
-                held.computeIfAbsent(received, revision -> new ArrayList<>()).add(event);
-                heldBytes += bytes(event);
+                buffered.computeIfAbsent(received, revision -> new ArrayList<>())
+                        .add(event);
+                bufferedBytes += bytes(event);
             }
         }
-        if (heldBytes > MAX_HELD_BYTES) {
-            held.clear();
+        if (bufferedBytes > MAX_BUFFERED_BYTES) {
+            buffered.clear();
             failure = new CallException(Kind.TOO_LARGE, "etcd writes faster than the cluster follows");
             throw failure;
         }

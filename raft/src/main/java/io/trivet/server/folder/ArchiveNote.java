@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The file {@code raft/archive.json}, which exists while the cluster has an archive. Earlier releases ignore it.
  *
- * @param incarnation the id of the {@link Formation} that the archive belongs to
+ * @param incarnation the id of the {@link Incarnation} that the archive belongs to
  * @param time the time up to which the archive is complete, or since which it is incomplete
  * @param timeline null if no archiver has named it. Releases before 0.9.0 ignore the field
  */
@@ -48,12 +48,12 @@ public record ArchiveNote(
 
     private static ArchiveNote decode(byte[] bytes) throws IOException {
         JsonNode json = JSON.readTree(bytes);
-        Instant time = Damage.time(json, "time");
+        Instant time = Corruption.time(json, "time");
         if (json.path("format").asInt() != FORMAT || time.isBefore(Instant.EPOCH)) {
             throw new IOException("its format or time is invalid");
         }
         return new ArchiveNote(
-                FormationJson.text(json, "incarnation"),
+                IncarnationJson.text(json, "incarnation"),
                 json.path("complete").asBoolean(),
                 time,
                 json.path("timeline").textValue());

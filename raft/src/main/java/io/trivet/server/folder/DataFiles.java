@@ -1,6 +1,6 @@
 package io.trivet.server.folder;
 
-import io.trivet.statemachine.StoreFolder;
+import io.trivet.statemachine.StoreDirectory;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,14 +22,14 @@ import java.util.stream.Stream;
  *   meta/marks                the members' acknowledged positions
  *   snapshot/snapshot_INDEX/  with a checkpoint in store/
  *   snapshot/temp/            a snapshot that has no name yet
- *   snapshot/received/        {@link DownloadFolder}
+ *   snapshot/received/        {@link DownloadDirectory}
  *   snapshot/copied-INDEX     {@link CopyMarker}
- *   damaged, damaged-KIND     {@link DamageNote}
+ *   damaged, damaged-KIND     {@link CorruptionNote}
  *   repairs.json              {@link RepairHistory}
  *   archive.json              {@link ArchiveNote}
- * repair.part/, repair/       {@link RepairFolder}
- * aside.part/, aside-TIME/    {@link FolderContent}
- * aside-removed-INSTANCE/     {@link DataFolder#renew}
+ * repair.part/, repair/       {@link RepairDirectory}
+ * aside.part/, aside-TIME/    {@link DirectoryContent}
+ * aside-removed-INSTANCE/     {@link DataDirectory#renew}
  * aside.moving/               {@link DataRemoval}
  * .trivet-restoring           {@link RestoreMarker}
  * .trivet-restore-NAME*       the temporary files of a restore, here or beside the data directory
@@ -93,7 +93,7 @@ public final class DataFiles {
 
     /** Everything that a node writes in its directory, except the identity files and the lock. */
     static List<Path> data(Path root) {
-        Stream<Path> stores = StoreFolder.all(store(root)).stream();
+        Stream<Path> stores = StoreDirectory.all(store(root)).stream();
         return Stream.concat(Stream.of(raft(root), backup(root), completeRepair(root), partialRepair(root)), stores)
                 .toList();
     }
@@ -173,15 +173,15 @@ public final class DataFiles {
         return meta(raft).resolve("applied");
     }
 
-    public static Path marks(Path raft) {
+    public static Path positions(Path raft) {
         return meta(raft).resolve("marks");
     }
 
-    static Path damage(Path raft) {
+    static Path corruptionNote(Path raft) {
         return raft.resolve("damaged");
     }
 
-    static Path damage(Path raft, String kind) {
+    static Path corruptionNote(Path raft, String kind) {
         return raft.resolve("damaged-" + kind);
     }
 

@@ -56,7 +56,7 @@ public final class DataRemoval {
     }
 
     /** Deletes what an interrupted restore has written. Its identity stays, and keeps nodes from starting. */
-    public static void clear(DataFolder restoring) throws IOException {
+    public static void clear(DataDirectory restoring) throws IOException {
         if (restoring.identity().state() != State.RESTORING) {
             throw new IllegalStateException(restoring.root() + " is not being restored");
         }
@@ -79,7 +79,7 @@ public final class DataRemoval {
             if (!isClaimed() && !hasUnclaimedData()) {
                 return null;
             }
-            FileChannel lock = DataFolder.lock(root);
+            FileChannel lock = DataDirectory.lock(root);
             try (lock) {
                 Path aside = removeLocked(mode);
                 RestoreMarker.delete(root);
@@ -87,7 +87,7 @@ public final class DataRemoval {
                 return aside;
             }
         } catch (IOException e) {
-            throw DataFolder.failure("cannot remove the data in " + root, e);
+            throw DataDirectory.failure("cannot remove the data in " + root, e);
         }
     }
 
@@ -105,7 +105,7 @@ public final class DataRemoval {
      */
     private boolean hasUnclaimedData() throws IOException {
         List<Path> data = present(DataFiles.data(root));
-        if (!data.isEmpty() && !data.containsAll(FolderContent.of(root))) {
+        if (!data.isEmpty() && !data.containsAll(DirectoryContent.of(root))) {
             throw Reason.UNUSABLE_DIRECTORY.because(
                     root + " has no " + DataFiles.IDENTITY + ", and has files that no node writes; nothing of it was"
                             + " removed. Correct data_dir, or delete " + data.get(0) + " yourself");
@@ -114,8 +114,8 @@ public final class DataRemoval {
     }
 
     private @Nullable Path removeLocked(Mode mode) throws IOException {
-        if (FolderContent.isHalfMoved(root)) {
-            return FolderContent.moveInside(root);
+        if (DirectoryContent.isHalfMoved(root)) {
+            return DirectoryContent.moveInside(root);
         }
         boolean keeps = mode == Mode.MOVE_ASIDE || (mode == Mode.DELETE_IF_REPLICATED && !isPlainMember());
         if (Disk.exists(DataFiles.partialRemoval(root))
@@ -155,10 +155,10 @@ public final class DataRemoval {
 
     private Path moveAside() throws IOException {
         Path moving = DataFiles.partialRemoval(root);
-        FolderContent.moveAll(present(DataFiles.identities(root)), moving, afterStep);
-        FolderContent.moveAll(present(DataFiles.data(root)), moving, afterStep);
+        DirectoryContent.moveAll(present(DataFiles.identities(root)), moving, afterStep);
+        DirectoryContent.moveAll(present(DataFiles.data(root)), moving, afterStep);
         delete(DataFiles.voidIdentities(root));
-        return FolderContent.nameAside(root, moving);
+        return DirectoryContent.nameAside(root, moving);
     }
 
     private void delete(List<Path> names) throws IOException {

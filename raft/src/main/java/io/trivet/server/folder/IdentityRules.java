@@ -56,8 +56,8 @@ public final class IdentityRules {
     }
 
     private static boolean isLeftOut(NodeIdentity identity) {
-        Formation formation = identity.formation();
-        Takeover takeover = formation == null ? null : formation.takeover();
+        Incarnation incarnation = identity.incarnation();
+        Takeover takeover = incarnation == null ? null : incarnation.takeover();
         return takeover != null && takeover.removed().contains(identity.instance());
     }
 
@@ -92,7 +92,7 @@ public final class IdentityRules {
 
     /** @param self the node's identity, with the incarnation that has left it out */
     public static Refusal leftOut(NodeIdentity self, Path root) {
-        Formation successor = Objects.requireNonNull(self.formation());
+        Incarnation successor = Objects.requireNonNull(self.incarnation());
         Takeover takeover = Objects.requireNonNull(successor.takeover());
         return Reason.REMOVED.because(self.nodeId() + " is no member any more: since the takeover of " + takeover.time()
                 + ", the cluster "

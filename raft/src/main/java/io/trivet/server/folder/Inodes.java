@@ -24,8 +24,8 @@ public record Inodes(long total, long free) {
     private static final Pattern COUNTS = Pattern.compile("([1-9][0-9]{0,17}) ([0-9]{1,18})");
 
     private static final int PART_OF_TOTAL = 4;
-    private static final int SMALLEST_RESERVE = 100;
-    private static final int LARGEST_RESERVE = 1_000;
+    private static final int MIN_RESERVE = 100;
+    private static final int MAX_RESERVE = 1_000;
 
     /**
      * Runs {@code stat}, because Java has no API for this. Creating files as a probe would take the last inodes from
@@ -33,9 +33,9 @@ public record Inodes(long total, long free) {
      *
      * @throws IOException when the program does not run, or fails
      */
-    public static Inodes of(Path folder) throws IOException {
+    public static Inodes of(Path directory) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
-                        "stat", "-f", "-c", "%c %d", folder.toAbsolutePath().toString())
+                        "stat", "-f", "-c", "%c %d", directory.toAbsolutePath().toString())
                 .redirectErrorStream(true);
         builder.environment().clear(); // it needs neither the node's secrets nor its locale
         Process stat = builder.start();
@@ -64,7 +64,7 @@ public record Inodes(long total, long free) {
 
     /** How many inodes must stay free for the log, compactions and snapshots. */
     public long reserve() {
-        return Math.max(SMALLEST_RESERVE, Math.min(total / PART_OF_TOTAL, LARGEST_RESERVE));
+        return Math.max(MIN_RESERVE, Math.min(total / PART_OF_TOTAL, MAX_RESERVE));
     }
 
     /** Whether so few inodes are free that a start, a compaction or a snapshot may fail. */

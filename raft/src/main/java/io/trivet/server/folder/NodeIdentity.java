@@ -1,6 +1,6 @@
 package io.trivet.server.folder;
 
-import static io.trivet.server.folder.FormationJson.text;
+import static io.trivet.server.folder.IncarnationJson.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     with another instance
  * @param origin {@link #EMPTY}, or what the directory was restored from
  * @param state whether the node is part of its cluster
- * @param formation the cluster incarnation that it is part of; null until it is admitted to one
+ * @param incarnation the cluster incarnation that it is part of; null until it is admitted to one
  * @param fence the point in the log at which it joined that incarnation
  */
 public record NodeIdentity(
@@ -29,7 +29,7 @@ public record NodeIdentity(
         String instance,
         String origin,
         State state,
-        @Nullable Formation formation,
+        @Nullable Incarnation incarnation,
         Fence fence) {
 
     /** The origin of a directory that started without data. */
@@ -66,8 +66,8 @@ public record NodeIdentity(
             String instance,
             String origin,
             State state,
-            @Nullable Formation formation) {
-        this(nodeId, clusterId, instance, origin, state, formation, Fence.NONE);
+            @Nullable Incarnation incarnation) {
+        this(nodeId, clusterId, instance, origin, state, incarnation, Fence.NONE);
     }
 
     /** The identity of a new directory. */
@@ -77,22 +77,22 @@ public record NodeIdentity(
 
     /** Returns this identity with another state and origin. */
     public NodeIdentity with(State newState, String newOrigin) {
-        return new NodeIdentity(nodeId, clusterId, instance, newOrigin, newState, formation, fence);
+        return new NodeIdentity(nodeId, clusterId, instance, newOrigin, newState, incarnation, fence);
     }
 
     /** Returns this identity as a member of an incarnation, without a fence. */
-    public NodeIdentity admitted(Formation to) {
+    public NodeIdentity admitted(Incarnation to) {
         return admitted(to, Fence.NONE);
     }
 
     /** Returns this identity as a member that has joined an incarnation at a fence. */
-    public NodeIdentity admitted(Formation to, Fence at) {
+    public NodeIdentity admitted(Incarnation to, Fence at) {
         return new NodeIdentity(nodeId, clusterId, instance, origin, State.MEMBER, to, at);
     }
 
     /** Whether the node is part of the given incarnation. */
-    public boolean isOf(Formation other) {
-        return formation != null && formation.id().equals(other.id());
+    public boolean isOf(Incarnation other) {
+        return incarnation != null && incarnation.id().equals(other.id());
     }
 
     /** 128 random bits in hexadecimal. */
@@ -111,8 +111,8 @@ public record NodeIdentity(
                 .put("instance", instance)
                 .put("origin", origin)
                 .put("state", state.name().toLowerCase(Locale.ROOT));
-        if (formation != null) {
-            FormationJson.write(formation, node.putObject("formation"));
+        if (incarnation != null) {
+            IncarnationJson.write(incarnation, node.putObject("formation"));
         }
         if (!fence.equals(Fence.NONE)) { // releases before 0.8.0 ignore it
             node.putObject("fence").put("index", fence.index()).put("term", fence.term());
@@ -134,7 +134,7 @@ public record NodeIdentity(
                     text(node, "instance"),
                     text(node, "origin"),
                     State.valueOf(text(node, "state").toUpperCase(Locale.ROOT)),
-                    node.has("formation") ? FormationJson.read(node.get("formation")) : null,
+                    node.has("formation") ? IncarnationJson.read(node.get("formation")) : null,
                     new Fence(
                             node.at("/fence/index").asLong(),
                             node.at("/fence/term").asLong()));

@@ -11,10 +11,10 @@ import java.time.Instant;
  * @param aside the name of the directory, within the data directory, that holds the node's previous data; empty if
  *     there is none
  */
-public record Repair(Damage damage, Instant repaired, String action, String aside) {
+public record Repair(Corruption corruption, Instant repaired, String action, String aside) {
     /** The time from finding the corruption to repairing it. */
     public Duration duration() {
-        Duration took = Duration.between(damage.found(), repaired);
+        Duration took = Duration.between(corruption.found(), repaired);
         return took.isNegative() ? Duration.ZERO : took;
     }
 }

@@ -35,10 +35,10 @@ public final class RepairHistory {
         List<Repair> repairs = new ArrayList<>();
         for (JsonNode json : JSON.readTree(bytes)) {
             repairs.add(new Repair(
-                    Damage.read(json),
-                    Damage.time(json, "repaired"),
-                    FormationJson.text(json, "action"),
-                    FormationJson.text(json, "aside")));
+                    Corruption.read(json),
+                    Corruption.time(json, "repaired"),
+                    IncarnationJson.text(json, "action"),
+                    IncarnationJson.text(json, "aside")));
         }
         return repairs;
     }
@@ -55,7 +55,7 @@ public final class RepairHistory {
         ArrayNode json = JSON.createArrayNode();
         for (Repair each : repairs.subList(Math.max(0, repairs.size() - MAX_REPAIRS), repairs.size())) {
             ObjectNode written = json.addObject();
-            each.damage().write(written);
+            each.corruption().write(written);
             written.put("repaired", each.repaired().toString())
                     .put("action", each.action())
                     .put("aside", each.aside());

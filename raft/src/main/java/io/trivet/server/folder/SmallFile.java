@@ -38,7 +38,7 @@ public record SmallFile<T>(
     public static <T> SmallFile<T> read(Path path, Decoder<T> decoder) throws IOException {
         byte[] bytes;
         try {
-            bytes = Shortage.outlast(() -> UncachedStream.readAll(path));
+            bytes = Shortage.retry(() -> UncachedStream.readAll(path));
         } catch (NoSuchFileException e) {
             return new SmallFile<>(path, null, null);
         } catch (IOException e) {

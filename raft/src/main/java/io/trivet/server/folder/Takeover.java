@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How the surviving members of a cluster have created their own {@link Formation}. They keep their logs, and the source
+ * How the surviving members of a cluster have created their own {@link Incarnation}. They keep their logs, and the source
  * adds the entries with which the new cluster begins.
  *
  * @param time when it was decided
@@ -40,7 +40,7 @@ public record Takeover(
         long clusterMillis,
         Map<String, String> reasons) {
     /** Every takeover raises the revision by at least this much. */
-    public static final long LEAST_BUMP = 1_000_000_000;
+    public static final long MIN_BUMP = 1_000_000_000;
 
     /** An upper bound on the rate at which a cluster creates revisions. */
     private static final long REVISIONS_PER_SECOND = 1_000_000;
@@ -61,6 +61,6 @@ public record Takeover(
      * date.
      */
     public long bump() {
-        return LEAST_BUMP + REVISIONS_PER_SECOND * Math.min(age.toSeconds(), MAX_AGE.toSeconds());
+        return MIN_BUMP + REVISIONS_PER_SECOND * Math.min(age.toSeconds(), MAX_AGE.toSeconds());
     }
 }

@@ -64,7 +64,7 @@ record Header(long index, int length, int batch, int kind, int dataChecksum) {
         return header.index < 1 || header.length < 0 ? null : header; // zeros may have the right checksum by chance
     }
 
-    boolean fits(ByteBuffer data) {
+    boolean matches(ByteBuffer data) {
         return checksum(data) == dataChecksum;
     }
 

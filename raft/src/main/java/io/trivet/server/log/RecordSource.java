@@ -25,7 +25,7 @@ public interface RecordSource {
                 bytes += next.length;
             }
         } catch (IOException e) {
-            if (!(e instanceof DamagedLogException || Disk.isUnreadable(e))) {
+            if (!(e instanceof CorruptLogException || Disk.isUnreadable(e))) {
                 throw e;
             }
         }

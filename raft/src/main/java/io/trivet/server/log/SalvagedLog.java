@@ -27,14 +27,14 @@ public final class SalvagedLog implements RecordSource, Closeable {
     private final RecordPositions positions = new RecordPositions();
 
     /** Whether no complete record has followed the last corruption. */
-    private boolean isAfterDamage;
+    private boolean isAfterCorruption;
 
     private SalvagedLog() {}
 
-    /** @param folder need not exist */
-    public static SalvagedLog open(Path folder) throws IOException {
+    /** @param directory need not exist */
+    public static SalvagedLog open(Path directory) throws IOException {
         SalvagedLog log = new SalvagedLog();
-        List<Path> files = Disk.exists(folder) ? SegmentFiles.all(folder) : List.of();
+        List<Path> files = Disk.exists(directory) ? SegmentFiles.all(directory) : List.of();
         try {
             for (Path file : files) {
                 log.load(file, log.segments.size() == files.size() - 1);
@@ -43,27 +43,27 @@ public final class SalvagedLog implements RecordSource, Closeable {
             log.close();
             throw e;
         }
-        log.isAfterDamage |= files.isEmpty();
+        log.isAfterCorruption |= files.isEmpty();
         return log;
     }
 
     private void load(Path file, boolean isLast) throws IOException {
         int number = SegmentFiles.number(file);
-        isAfterDamage |= !segments.containsKey(number - 1) && number > 1;
+        isAfterCorruption |= !segments.containsKey(number - 1) && number > 1;
         Segment segment = Segment.open(file, number, false);
         segments.put(number, segment);
         try {
             SegmentRecovery records =
                     segment.recover(ByteBuffer.allocate(Math.toIntExact(Files.size(file))), this::add);
             while (records != null && !records.isClean() && !(isLast && records.isTorn())) {
-                isAfterDamage = true;
-                records = records.skipDamage(this::add);
+                isAfterCorruption = true;
+                records = records.skipCorruption(this::add);
             }
         } catch (IOException e) {
             if (!Disk.isUnreadable(e)) {
                 throw e;
             }
-            isAfterDamage = true;
+            isAfterCorruption = true;
         }
     }
 
@@ -71,9 +71,9 @@ public final class SalvagedLog implements RecordSource, Closeable {
         long index = header.index();
         if (header.kind() == SegmentedLog.RESTART) {
             positions.restart(index);
-            isAfterDamage = false;
+            isAfterCorruption = false;
         } else if (header.kind() > 0) {
-            long kept = isAfterDamage ? index - 2 : index - 1;
+            long kept = isAfterCorruption ? index - 2 : index - 1;
             if (positions.isEmpty() || kept < positions.first() || index - positions.last() > MAX_MISSING) {
                 positions.restart(index);
             } else if (kept < positions.last()) {
@@ -83,13 +83,13 @@ public final class SalvagedLog implements RecordSource, Closeable {
                 positions.add(MISSING);
             }
             positions.add(location);
-            isAfterDamage = false;
+            isAfterCorruption = false;
         }
     }
 
     /** Whether the log is known to end at its {@link #lastIndex}: there is no corruption after that record. */
     public boolean hasEnd() {
-        return !isAfterDamage;
+        return !isAfterCorruption;
     }
 
     /** The index of the last complete record; if there is none, one less than the next record's index. */

@@ -53,22 +53,22 @@ final class SegmentFiles {
     }
 
     /** All segment files in order, including those that a gap separates from the newest. */
-    static List<Path> all(Path folder) throws IOException {
-        return Disk.list(folder).stream()
+    static List<Path> all(Path directory) throws IOException {
+        return Disk.list(directory).stream()
                 .filter(SegmentFiles::isSegment)
                 .sorted(Comparator.comparingInt(SegmentFiles::number))
                 .toList();
     }
 
     /** The files of the log, from the oldest to the newest. */
-    static List<Path> of(Path folder) throws IOException {
-        List<Path> files = new ArrayList<>(all(folder));
+    static List<Path> of(Path directory) throws IOException {
+        List<Path> files = new ArrayList<>(all(directory));
         List<Path> others = files.stream().filter(SegmentFiles::hasOtherDigits).toList();
         if (others.isEmpty()) {
             return files;
         }
         files.removeAll(others);
-        try (SegmentedLog log = SegmentedLog.forReading(folder, files)) {
+        try (SegmentedLog log = SegmentedLog.forReading(directory, files)) {
             Path next = others.get(0);
             if (number(next) > log.newestWritten()) {
                 if (firstIndex(next) <= log.lastIndex()) {
@@ -101,20 +101,20 @@ final class SegmentFiles {
      * the remaining files must lead to the same decision as all of them did. So those that belong to the log are
      * renamed from the oldest on, and the others from the newest on.
      */
-    static void rename(Path folder) throws IOException {
+    static void rename(Path directory) throws IOException {
         List<Path> others =
-                all(folder).stream().filter(SegmentFiles::hasOtherDigits).toList();
+                all(directory).stream().filter(SegmentFiles::hasOtherDigits).toList();
         if (others.isEmpty()) {
             return;
         }
-        if (of(folder).containsAll(others)) {
+        if (of(directory).containsAll(others)) {
             for (Path file : others) {
                 LOG.info("renaming {}, which has its number in other digits", file);
-                Disk.rename(file, folder.resolve(name(number(file))));
+                Disk.rename(file, directory.resolve(name(number(file))));
             }
         } else {
             for (int i = others.size() - 1; i >= 0; i--) {
-                Path unused = folder.resolve(name(number(others.get(i))) + ".unused");
+                Path unused = directory.resolve(name(number(others.get(i))) + ".unused");
                 LOG.warn(
                         "an earlier build did not find {}, and the log has gone on without it: kept as {}",
                         others.get(i),

@@ -85,7 +85,7 @@ final class SegmentRecovery {
      *
      * @return null when there is none
      */
-    @Nullable SegmentRecovery skipDamage(Visitor visitor) throws IOException {
+    @Nullable SegmentRecovery skipCorruption(Visitor visitor) throws IOException {
         for (int at = end + Integer.BYTES; at <= bytes.limit() - Header.BYTES; at += Integer.BYTES) {
             if (bytes.getInt(at) != 0 && record(at) != null) {
                 return new SegmentRecovery(file, bytes, at, visitor);
@@ -97,8 +97,9 @@ final class SegmentRecovery {
     /** The header of the complete record at a position, or null when there is none. */
     private @Nullable Header record(int at) {
         Header header = Header.read(bytes, at, Header.location(file, at));
-        boolean isWhole =
-                header != null && header.length() <= bytes.limit() - at - Header.BYTES && header.fits(data(header, at));
+        boolean isWhole = header != null
+                && header.length() <= bytes.limit() - at - Header.BYTES
+                && header.matches(data(header, at));
         return isWhole ? header : null;
     }
 

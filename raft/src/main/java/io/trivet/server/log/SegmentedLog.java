@@ -38,7 +38,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
     /** Everything before this index is discarded, and its files may be gone. */
     static final int DISCARDED = -1;
 
-    private final Path folder;
+    private final Path directory;
     /** All appends pass through this buffer. It is direct, or the JDK would copy each write once more. */
     private final ByteBuffer appendBuffer = ByteBuffer.allocateDirect(512 << 10);
 
@@ -52,8 +52,8 @@ public final class SegmentedLog implements RecordSource, Closeable {
     /** Whether a write has failed. It may have left a part of itself, which only {@link #open} removes. */
     private boolean hasFailed;
 
-    private SegmentedLog(Path folder) {
-        this.folder = folder;
+    private SegmentedLog(Path directory) {
+        this.directory = directory;
     }
 
     /** Receives the records that are in a log when it is opened, also those that others have replaced since. */
@@ -67,20 +67,20 @@ public final class SegmentedLog implements RecordSource, Closeable {
     }
 
     /** Whether a directory contains a log. */
-    public static boolean exists(Path folder) throws IOException {
-        return Disk.exists(folder) && Disk.list(folder).stream().anyMatch(SegmentFiles::isSegment);
+    public static boolean exists(Path directory) throws IOException {
+        return Disk.exists(directory) && Disk.list(directory).stream().anyMatch(SegmentFiles::isSegment);
     }
 
     /**
      * Opens a log for reading and writing, and creates it if there is none.
      *
-     * @param folder must exist
+     * @param directory must exist
      * @throws IOException when it cannot be read or written, or is corrupt
      */
-    public static SegmentedLog open(Path folder, Visitor visitor) throws IOException {
-        SegmentFiles.rename(folder);
-        List<Path> files = SegmentFiles.of(folder);
-        SegmentedLog log = new SegmentedLog(folder);
+    public static SegmentedLog open(Path directory, Visitor visitor) throws IOException {
+        SegmentFiles.rename(directory);
+        List<Path> files = SegmentFiles.of(directory);
+        SegmentedLog log = new SegmentedLog(directory);
         try {
             log.load(files, visitor, true);
             log.requireBeginning();
@@ -92,7 +92,8 @@ public final class SegmentedLog implements RecordSource, Closeable {
                         Files.delete(file);
                     }
                 }
-                Disk.sync(folder); // the newest file may have been created just before a crash, and its name not synced
+                Disk.sync(directory); // the newest file may have been created just before a crash, and its name not
+                // synced
             }
             return log;
         } catch (IOException | RuntimeException e) {
@@ -106,8 +107,8 @@ public final class SegmentedLog implements RecordSource, Closeable {
      *
      * @throws IOException when it cannot be read, or is corrupt
      */
-    public static SegmentedLog forReading(Path folder) throws IOException {
-        SegmentedLog log = forReading(folder, SegmentFiles.of(folder));
+    public static SegmentedLog forReading(Path directory) throws IOException {
+        SegmentedLog log = forReading(directory, SegmentFiles.of(directory));
         try {
             log.requireBeginning();
             return log;
@@ -118,8 +119,8 @@ public final class SegmentedLog implements RecordSource, Closeable {
     }
 
     /** Opens some files of a log for reading. The log may begin in other files. */
-    static SegmentedLog forReading(Path folder, List<Path> files) throws IOException {
-        SegmentedLog log = new SegmentedLog(folder);
+    static SegmentedLog forReading(Path directory, List<Path> files) throws IOException {
+        SegmentedLog log = new SegmentedLog(directory);
         try {
             log.load(files, (index, kind, data) -> {}, false);
             return log;
@@ -145,7 +146,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
             boolean isLast = segments.size() == files.size();
             if (!recovery.isClean()) {
                 if (!isLast || !recovery.isTorn()) {
-                    throw segment.damaged(recovery.end());
+                    throw segment.corrupt(recovery.end());
                 }
                 if (writable) {
                     LOG.warn(
@@ -162,14 +163,14 @@ public final class SegmentedLog implements RecordSource, Closeable {
     private void requireBeginning() throws IOException {
         if (positions.first() != begin
                 || (!segments.isEmpty() && begin == 1 && segments.get(0).number() > 1)) {
-            throw new DamagedLogException(folder + " lacks a file: what is there begins at index " + positions.first()
-                    + ", the log at " + begin);
+            throw new CorruptLogException(directory + " lacks a file: what is there begins at index "
+                    + positions.first() + ", the log at " + begin);
         }
     }
 
     private void requireNoGap(Path file, long index) throws IOException {
         if (!positions.isEmpty() && index > positions.last() + 1) {
-            throw new DamagedLogException(
+            throw new CorruptLogException(
                     file + " goes on at index " + index + ", but the log before it ends at " + positions.last());
         }
     }
@@ -229,8 +230,8 @@ public final class SegmentedLog implements RecordSource, Closeable {
     }
 
     private void addSegment(int number) throws IOException {
-        Segment segment = Segment.create(folder.resolve(SegmentFiles.name(number)), number);
-        Disk.sync(folder);
+        Segment segment = Segment.create(directory.resolve(SegmentFiles.name(number)), number);
+        Disk.sync(directory);
         lock.writeLock().lock();
         try {
             segments.add(segment);
@@ -329,7 +330,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
     /**
      * Reads one of its {@link #files} from the disk, while records are appended. Does nothing if the log has deleted it.
      *
-     * @throws DamagedLogException when it is corrupt or missing
+     * @throws CorruptLogException when it is corrupt or missing
      */
     public void scrub(Path file) throws IOException {
         List<Segment> all = segments();
@@ -340,7 +341,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
                 }
             } catch (NoSuchFileException e) {
                 if (segments().contains(all.get(i))) {
-                    throw new DamagedLogException(file + " is missing");
+                    throw new CorruptLogException(file + " is missing");
                 }
             }
         }
@@ -370,7 +371,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
 
     private void write(List<LogRecord> records) throws IOException {
         if (hasFailed) {
-            throw new IOException("a write to " + folder + " has failed before");
+            throw new IOException("a write to " + directory + " has failed before");
         }
         hasFailed = true;
         int bytes = 0;
@@ -439,7 +440,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
             }
             Files.delete(oldest.path());
         }
-        Disk.sync(folder);
+        Disk.sync(directory);
     }
 
     @Override

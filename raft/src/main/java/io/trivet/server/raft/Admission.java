@@ -2,15 +2,15 @@ package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.raft.membership.ClusterJoin;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.rejoin.RemovedDirectory;
-import io.trivet.server.raft.repair.MarkExchange;
 import io.trivet.server.raft.repair.Position;
+import io.trivet.server.raft.repair.PositionExchange;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.storage.StorageSpace;
@@ -28,12 +28,12 @@ public record Admission(
         PeerService peers,
         MemberNetwork network,
         Members members,
-        MarkExchange marks) {
+        PositionExchange positions) {
     /**
      * This node's state while it starts. The vote is read live, as the only voter of a cluster elects itself while
      * JRaft starts.
      */
-    private record Starting(Position position, RaftStorage storage) implements MarkExchange.Self {
+    private record Starting(Position position, RaftStorage storage) implements PositionExchange.Self {
         @Override
         public boolean hasVoted() {
             return storage.hasVoted();
@@ -47,53 +47,53 @@ public record Admission(
      * @throws Refusal when the node knows that it was removed, and it was not added again
      */
     public static void renewIfRemoved(LocalNode local) throws IOException, InterruptedException {
-        DataFolder folder = local.folder();
+        DataDirectory directory = local.directory();
         if (local.config().cluster().rejoins()) {
-            try (MemberNetwork network = local.network(new PeerService(local.config(), folder))) {
+            try (MemberNetwork network = local.network(new PeerService(local.config(), directory))) {
                 RemovedDirectory.moveAsideIfAdded(
-                        local.scheduler(), local.config(), folder, network.transport(), local.waiting());
+                        local.scheduler(), local.config(), directory, network.transport(), local.waiting());
             }
         }
-        IdentityRules.requireNotRemoved(folder.identity(), folder.root());
+        IdentityRules.requireNotRemoved(directory.identity(), directory.root());
     }
 
     /**
      * Joins or forms a cluster unless the node has one, which may take forever. Then asks the members for its
      * acknowledged position.
      *
-     * @throws Refusal as {@link JoinRules} and {@link MarkExchange} decide
+     * @throws Refusal as {@link JoinRules} and {@link PositionExchange} decide
      */
     public static Admission await(LocalNode local, Store store, StorageSpace space, Position position)
             throws IOException, InterruptedException {
         Scheduler scheduler = local.scheduler();
         NodeConfig config = local.config();
-        DataFolder folder = local.folder();
-        PeerService peers = new PeerService(config, folder);
+        DataDirectory directory = local.directory();
+        PeerService peers = new PeerService(config, directory);
         MemberNetwork network = local.opened(local.network(peers));
         network.listen();
         ExecutorService names = scheduler.pool("trivet-names", 1);
         names.execute(new ReachableCheck(config));
         names.shutdown();
 
-        Members members = ClusterJoin.join(scheduler, config, folder, store, network.transport(), local.waiting());
-        String group = members.formation().groupId(config.clusterId());
+        Members members = ClusterJoin.join(scheduler, config, directory, store, network.transport(), local.waiting());
+        String group = members.incarnation().groupId(config.clusterId());
         network.admitted(group, members::counted);
         peers.admitted(group);
 
         DiskHealth health = new DiskHealth(scheduler);
-        health.whenDamaged(folder.damage()::add);
+        health.onCorruption(directory.corruptionNote()::add);
         RaftStorage storage =
-                local.opened(new RaftStorage(scheduler, space, folder.raft(), store, health, local.metrics()));
-        MarkExchange marks = local.opened(new MarkExchange(
+                local.opened(new RaftStorage(scheduler, space, directory.raft(), store, health, local.metrics()));
+        PositionExchange positions = local.opened(new PositionExchange(
                 scheduler,
                 config,
-                folder.raft(),
+                directory.raft(),
                 members,
                 store,
                 network.transport(),
                 new Starting(position, storage)));
-        peers.answer(PeerRequest.Kind.MARKS, marks::answer);
-        marks.requireNothingForgotten();
-        return new Admission(store, storage, peers, network, members, marks);
+        peers.handle(PeerRequest.Kind.MARKS, positions::respond);
+        positions.requireNoLostWrites();
+        return new Admission(store, storage, peers, network, members, positions);
     }
 }

@@ -27,8 +27,9 @@ record ClusterLog(Scheduler scheduler, WriteQueue writes, Reads reads, ClusterCl
     }
 
     @Override
-    public CompletableFuture<Outcome> renew(Write write, Deadline deadline, BooleanSupplier canLive, Executor thread) {
-        return timed(thread, () -> writes.renew(write, deadline, canLive, thread));
+    public CompletableFuture<Outcome> renew(
+            Write write, Deadline deadline, BooleanSupplier mayBeAlive, Executor thread) {
+        return timed(thread, () -> writes.renew(write, deadline, mayBeAlive, thread));
     }
 
     /**

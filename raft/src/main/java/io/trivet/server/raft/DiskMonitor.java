@@ -2,7 +2,7 @@ package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.Installation;
-import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Corruption;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.storage.DiskHealth;
@@ -67,22 +67,22 @@ final class DiskMonitor {
          * Hands over the leadership.
          *
          * @param to null for the best voter that responds
-         * @param patience how long the entries in flight may take
+         * @param timeout how long the entries in flight may take
          */
-        void handOver(@Nullable MemberView to, Duration patience);
+        void handOver(@Nullable MemberView to, Duration timeout);
     }
 
     /**
      * The state of the voters.
      *
      * @param own this node's status
-     * @param sound the other voters that can acknowledge entries, and are not corrupt
-     * @param answering how many other voters respond
+     * @param healthy the other voters that can acknowledge entries, and are not corrupt
+     * @param responding how many other voters respond
      * @param waiting the voters that can acknowledge entries but are corrupt too; they exit only after this node, as
      *     their ids are greater
      * @param quorum the size of a quorum
      */
-    record Voters(MemberStatus own, List<MemberView> sound, int answering, List<MemberView> waiting, int quorum) {}
+    record Voters(MemberStatus own, List<MemberView> healthy, int responding, List<MemberView> waiting, int quorum) {}
 
     /**
      * Since when the others have been a quorum without this node.
@@ -96,7 +96,7 @@ final class DiskMonitor {
     private final Cluster cluster;
     private final DiskHealth health;
     private final FatalErrorHandler fatal;
-    private final Duration patience;
+    private final Duration timeout;
     private final boolean repairs;
     private final Duration pause;
     private final Executor thread;
@@ -110,7 +110,7 @@ final class DiskMonitor {
     private boolean hasLoggedStay;
 
     /**
-     * @param patience the election timeout
+     * @param timeout the election timeout
      * @param repairs whether this node repairs itself at its next start
      * @param thread runs {@link #check}
      */
@@ -119,20 +119,20 @@ final class DiskMonitor {
             Cluster cluster,
             DiskHealth health,
             FatalErrorHandler fatal,
-            Duration patience,
+            Duration timeout,
             boolean repairs,
             Executor thread) {
         this.scheduler = scheduler;
         this.cluster = cluster;
         this.health = health;
         this.fatal = fatal;
-        this.patience = patience;
+        this.timeout = timeout;
         this.repairs = repairs;
-        this.pause = Collections.min(List.of(patience, LONGEST_PAUSE));
+        this.pause = Collections.min(List.of(timeout, LONGEST_PAUSE));
         this.thread = thread;
         this.quickAt = scheduler.nanoTime();
         this.syncedAt = quickAt;
-        this.triedAt = quickAt - patience.toNanos();
+        this.triedAt = quickAt - timeout.toNanos();
         this.slowHandoverAt = quickAt - BETWEEN_SLOW_HANDOVERS_NANOS;
     }
 
@@ -159,7 +159,7 @@ final class DiskMonitor {
 
     /** Returns whether anything was tried. */
     private boolean act(long now) {
-        Damage damage = health.damage();
+        Corruption corruption = health.corruption();
         long heldUp = cluster.heldUpNanos();
         if (isHang(heldUp) && cluster.isLeader()) {
             cluster.handOver(null, Duration.ZERO); // the entries in flight wait for this disk
@@ -168,8 +168,8 @@ final class DiskMonitor {
                     TimeUnit.NANOSECONDS.toMillis(heldUp));
         } else if (isStoreStuck() && cluster.isLeader()) {
             cluster.ask().thenAcceptAsync(this::leaveStuck, thread);
-        } else if (damage != null) {
-            cluster.ask().thenAcceptAsync(voters -> leaveDamaged(voters, now, damage), thread);
+        } else if (corruption != null) {
+            cluster.ask().thenAcceptAsync(voters -> leaveCorrupt(voters, now, corruption), thread);
         } else if (isSlow(now) && cluster.isLeader()) {
             cluster.ask().thenAcceptAsync(this::leaveSlow, thread);
         } else {
@@ -183,11 +183,11 @@ final class DiskMonitor {
      * An election would then only add an outage, as votes are synced too.
      */
     private boolean isHang(long heldUpNanos) {
-        return heldUpNanos > patience.toNanos() && DiskHealth.isSlow(Duration.ofNanos(heldUpNanos), health.syncTime());
+        return heldUpNanos > timeout.toNanos() && DiskHealth.isSlow(Duration.ofNanos(heldUpNanos), health.syncTime());
     }
 
     private boolean isStoreStuck() {
-        return health.apply().nanos() > 2 * patience.toNanos();
+        return health.apply().nanos() > 2 * timeout.toNanos();
     }
 
     /**
@@ -195,9 +195,9 @@ final class DiskMonitor {
      * members. No response may arrive at all if this node's I/O threads wait for the store too.
      */
     private void leaveStuck(Voters voters) {
-        MemberView best = best(voters.sound());
+        MemberView best = best(voters.healthy());
         boolean isBehind = best == null
-                ? voters.answering() == 0 && voters.quorum() > 1
+                ? voters.responding() == 0 && voters.quorum() > 1
                 : best.status().appliedIndex() > voters.own().appliedIndex();
         if (isBehind && isStoreStuck()) {
             cluster.handOver(best, Duration.ZERO);
@@ -207,24 +207,25 @@ final class DiskMonitor {
         }
     }
 
-    private void leaveDamaged(Voters voters, long askedAt, Damage damage) {
+    private void leaveCorrupt(Voters voters, long askedAt, Corruption corruption) {
         boolean getsHelp = repairs
-                && voters.sound().stream().anyMatch(voter -> voter.status().integrity() != null);
-        List<MemberView> staying = new ArrayList<>(voters.sound());
+                && voters.healthy().stream().anyMatch(voter -> voter.status().integrity() != null);
+        List<MemberView> staying = new ArrayList<>(voters.healthy());
         if (getsHelp) {
             staying.addAll(voters.waiting());
         }
         boolean mayExit = isDispensable(staying, voters, askedAt);
-        MemberView best = best(voters.sound());
+        MemberView best = best(voters.healthy());
         if (best != null && cluster.isLeader()) {
-            cluster.handOver(best, patience);
+            cluster.handOver(best, timeout);
         } else if (mayExit && getsHelp) {
-            fatal.halt("this node's data is damaged; start it again, and it repairs itself: " + damage.detail(), null);
+            fatal.halt(
+                    "this node's data is damaged; start it again, and it repairs itself: " + corruption.detail(), null);
         } else if (mayExit) {
             String cure = repairs
                     ? "no member with 0.6.0 can help, so replace it"
                     : "storage.repair is off, so turn it on or replace the node";
-            fatal.halt("this node's data is damaged, and " + cure + ": " + damage.detail(), null);
+            fatal.halt("this node's data is damaged, and " + cure + ": " + corruption.detail(), null);
         } else if (dispensable == null && !hasLoggedStay) {
             hasLoggedStay = true;
             LOG.warn(
@@ -267,13 +268,13 @@ final class DiskMonitor {
      */
     private void leaveSlow(Voters voters) {
         Duration own = voters.own().syncTime();
-        List<MemberView> quick = voters.sound().stream()
+        List<MemberView> quick = voters.healthy().stream()
                 .filter(voter -> !voter.status().syncTime().isZero())
                 .filter(voter -> DiskHealth.isSlow(own, voter.status().syncTime()))
                 .toList();
         if (quick.size() >= voters.quorum()) {
             slowHandoverAt = scheduler.nanoTime();
-            cluster.handOver(best(quick), patience.multipliedBy(2));
+            cluster.handOver(best(quick), timeout.multipliedBy(2));
             LOG.warn(
                     "this node's disk takes {} ms for a sync, {} times as long as the others' or more: another is to lead",
                     own.toMillis(),

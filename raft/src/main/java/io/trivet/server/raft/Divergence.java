@@ -1,7 +1,7 @@
 package io.trivet.server.raft;
 
 import io.trivet.server.failure.Refusal;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
@@ -29,7 +29,7 @@ final class Divergence implements DivergenceCheck.Log {
     private final RaftLog log;
     private final RaftStorage storage;
     private final Store store;
-    private final DataFolder folder;
+    private final DataDirectory directory;
     private final Runnable leaveRaft;
     private final FatalErrorHandler fatal;
     private final AppliedFile noted;
@@ -44,7 +44,7 @@ final class Divergence implements DivergenceCheck.Log {
             RaftStorage storage,
             AppliedFile noted,
             Store store,
-            DataFolder folder,
+            DataDirectory directory,
             Runnable leaveRaft,
             FatalErrorHandler fatal) {
         this.node = node;
@@ -52,7 +52,7 @@ final class Divergence implements DivergenceCheck.Log {
         this.storage = storage;
         this.noted = noted;
         this.store = store;
-        this.folder = folder;
+        this.directory = directory;
         this.leaveRaft = leaveRaft;
         this.fatal = fatal;
         this.applied = new AtomicLong(store.appliedIndex());
@@ -90,7 +90,7 @@ final class Divergence implements DivergenceCheck.Log {
 
     @Override
     public @Nullable RaftEntry entry(long index) {
-        return storage.log().soundEntry(index);
+        return storage.log().intactEntry(index);
     }
 
     /**
@@ -112,12 +112,12 @@ final class Divergence implements DivergenceCheck.Log {
     private void stopForGood() {
         leaveRaft.run();
         try {
-            NodeIdentity self = folder.identity();
-            folder.leave(self.with(State.DIVERGED, self.origin()));
+            NodeIdentity self = directory.identity();
+            directory.leave(self.with(State.DIVERGED, self.origin()));
         } catch (IOException e) { // the divergence is found again after the next start
-            LOG.error("cannot note in {} that the node has diverged: {}", folder.root(), Disk.reason(e));
+            LOG.error("cannot note in {} that the node has diverged: {}", directory.root(), Disk.reason(e));
         }
-        Refusal diverged = IdentityRules.diverged(folder.identity(), folder.root());
+        Refusal diverged = IdentityRules.diverged(directory.identity(), directory.root());
         fatal.halt(String.valueOf(diverged.getMessage()), diverged);
     }
 }

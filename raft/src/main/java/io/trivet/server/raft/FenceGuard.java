@@ -17,7 +17,7 @@ final class FenceGuard implements RaftMeta.Permit {
     private final Fence fence;
     private final String self;
     private final LongSupplier lastIndex;
-    private volatile Runnable stands = () -> {};
+    private volatile Runnable candidacyListener = () -> {};
     private volatile boolean hasRefused;
 
     /** @param lastIndex the last index of the log or the snapshot; must not block */
@@ -29,7 +29,7 @@ final class FenceGuard implements RaftMeta.Permit {
 
     /** @param listener runs each time that this node becomes a candidate, before it asks for a vote */
     void onCandidacy(Runnable listener) {
-        stands = listener;
+        candidacyListener = listener;
     }
 
     boolean isPassed() {
@@ -58,7 +58,7 @@ final class FenceGuard implements RaftMeta.Permit {
             hasRefused = true;
             return false;
         }
-        stands.run();
+        candidacyListener.run();
         return true;
     }
 

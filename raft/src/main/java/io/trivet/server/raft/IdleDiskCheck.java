@@ -40,7 +40,7 @@ final class IdleDiskCheck implements Runnable {
         health.idle().start();
         try {
             Files.setLastModifiedTime(directory, FileTime.from(Instant.now()));
-            Disk.syncFolder(directory);
+            Disk.syncDirectory(directory);
         } catch (IOException e) { // not a hang; the log's next write decides whether the node can continue
             LOG.debug("the idle disk could not be tried", e);
         } finally {

@@ -4,7 +4,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.storage.FatalErrorHandler;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of the first phase of a node's start, which all later phases need.
  *
- * @param folder locked by this process
+ * @param directory locked by this process
  * @param version the version of this software, which other members see
  * @param fatal exits the process
  * @param waiting receives what the node is waiting for, until it serves
@@ -28,7 +28,7 @@ public record LocalNode(
         Scheduler scheduler,
         NodeConfig config,
         MemoryBudget memory,
-        DataFolder folder,
+        DataDirectory directory,
         String version,
         FatalErrorHandler fatal,
         Consumer<String> waiting,
@@ -48,6 +48,6 @@ public record LocalNode(
 
     /** Creates the member network, which does not listen yet. */
     MemberNetwork network(PeerService peers) {
-        return new MemberNetwork(scheduler, config, folder::identity, clients, tls, peers);
+        return new MemberNetwork(scheduler, config, directory::identity, clients, tls, peers);
     }
 }

@@ -77,18 +77,18 @@ final class MemberMonitor implements Runnable {
             lag.reset();
             snapshots.reset();
             metrics.reset();
-            if ((context.placement().mayOutrankLeader() || context.status().isCutOff()) && isFollower()) {
+            if ((context.placement().mayOutrankLeader() || context.status().isPartitioned()) && isFollower()) {
                 context.ask(); // for this node's own status
             }
             return;
         }
-        CompletableFuture<ClusterStatus> answer = context.ask();
+        CompletableFuture<ClusterStatus> polled = context.ask();
         if (isEstablished) {
-            answer.thenAccept(this::updateSpaceAndLevel);
-            answer.thenAccept(tasks);
+            polled.thenAccept(this::updateSpaceAndLevel);
+            polled.thenAccept(tasks);
         }
         if (runs % RUNS_FOR_LAG == 0) {
-            answer.thenAcceptAsync(this::updateLag, thread);
+            polled.thenAcceptAsync(this::updateLag, thread);
         }
         if (!space.shortage().isEmpty()) {
             // A no-op entry. Without a new entry, no member could take a snapshot and delete the previous one.

@@ -15,5 +15,5 @@ public interface MemberReports {
     CompletableFuture<byte[]> ask(Member member, Deadline deadline);
 
     /** Sets the supplier of this node's report. It must not block. */
-    void answerWith(Supplier<CompletableFuture<byte[]>> report);
+    void respondWith(Supplier<CompletableFuture<byte[]>> report);
 }

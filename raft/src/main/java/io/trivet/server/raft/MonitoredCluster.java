@@ -43,26 +43,26 @@ record MonitoredCluster(RaftContext context, ClusterAdmin admin, RaftStorage sto
 
     /** @param all the voters, including this node if it is one */
     static DiskMonitor.Voters voters(String self, MemberStatus own, List<MemberView> all) {
-        List<MemberView> answering = all.stream()
+        List<MemberView> responding = all.stream()
                 .filter(view -> !view.member().id().equals(self))
                 .filter(view ->
                         view.status().role() == Role.FOLLOWER || view.status().role() == Role.LEADER)
                 .toList();
-        List<MemberView> working = answering.stream()
+        List<MemberView> working = responding.stream()
                 .filter(view -> view.status().canAcknowledge())
                 .toList();
-        List<MemberView> sound =
+        List<MemberView> healthy =
                 working.stream().filter(view -> view.status().fault().isEmpty()).toList();
         List<MemberView> waiting = working.stream()
-                .filter(view -> view.status().isDamaged() && view.member().id().compareTo(self) > 0)
+                .filter(view -> view.status().isCorrupt() && view.member().id().compareTo(self) > 0)
                 .toList();
-        return new DiskMonitor.Voters(own, sound, answering.size(), waiting, all.size() / 2 + 1);
+        return new DiskMonitor.Voters(own, healthy, responding.size(), waiting, all.size() / 2 + 1);
     }
 
     @Override
-    public void handOver(@Nullable MemberView to, Duration patience) {
-        Deadline deadline = Deadline.after(electionTimeout.multipliedBy(2).plus(patience), context.scheduler());
-        admin.abdicate(to == null ? null : to.member(), patience, deadline).whenComplete((done, failure) -> {
+    public void handOver(@Nullable MemberView to, Duration drainTimeout) {
+        Deadline deadline = Deadline.after(electionTimeout.multipliedBy(2).plus(drainTimeout), context.scheduler());
+        admin.abdicate(to == null ? null : to.member(), drainTimeout, deadline).whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn(
                         "no member took over the leadership: {}",

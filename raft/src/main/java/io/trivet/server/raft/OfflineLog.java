@@ -96,10 +96,10 @@ public final class OfflineLog {
         Path snapshots = DataFiles.snapshots(raft);
         long newest = DataFiles.newestSnapshot(snapshots);
         if (newest > store.appliedIndex()) {
-            Path folder = DataFiles.checkpoint(DataFiles.snapshot(snapshots, newest));
-            if (CheckpointManifest.read(folder).index() > store.appliedIndex()) {
-                CheckpointManifest.verify(folder);
-                store.replaceWith(folder);
+            Path directory = DataFiles.checkpoint(DataFiles.snapshot(snapshots, newest));
+            if (CheckpointManifest.read(directory).index() > store.appliedIndex()) {
+                CheckpointManifest.verify(directory);
+                store.replaceWith(directory);
             }
         }
         return newest;

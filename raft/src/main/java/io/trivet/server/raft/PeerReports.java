@@ -36,11 +36,11 @@ final class PeerReports implements MemberReports {
     }
 
     @Override
-    public void answerWith(Supplier<CompletableFuture<byte[]>> report) {
+    public void respondWith(Supplier<CompletableFuture<byte[]>> report) {
         own = report;
     }
 
-    CompletableFuture<PeerResponse> answer() {
+    CompletableFuture<PeerResponse> respond() {
         return own.get().thenApply(PeerResponse::ok);
     }
 }

@@ -4,7 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.ClusterJoin;
@@ -53,7 +53,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     private static final int MAX_FOREIGN_CLUSTERS = 100;
 
     private final NodeConfig config;
-    private final DataFolder folder;
+    private final DataDirectory directory;
     private final Set<String> foreignClusters = ConcurrentHashMap.newKeySet();
     private final Map<PeerRequest.Kind, Function<byte[], CompletableFuture<PeerResponse>>> handlers =
             new ConcurrentHashMap<>();
@@ -101,9 +101,9 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         }
     }
 
-    PeerService(NodeConfig config, DataFolder folder) {
+    PeerService(NodeConfig config, DataDirectory directory) {
         this.config = config;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /** Sets the Raft group to which this node belongs. */
@@ -120,7 +120,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
      * Registers the handler for one kind of request, which is used even before the node is {@link #ready}. The handler
      * must not block.
      */
-    void answer(PeerRequest.Kind kind, UnaryOperator<byte[]> handler) {
+    void handle(PeerRequest.Kind kind, UnaryOperator<byte[]> handler) {
         handlers.put(kind, body -> done(PeerResponse.ok(handler.apply(body))));
     }
 
@@ -129,7 +129,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         Stream.of(PeerRequest.Kind.values())
                 .filter(PeerRequest.Kind::isOfRepair)
                 .forEach(kind -> handlers.put(
-                        kind, body -> CompletableFuture.supplyAsync(() -> donor.answer(kind, body), thread)));
+                        kind, body -> CompletableFuture.supplyAsync(() -> donor.respond(kind, body), thread)));
     }
 
     @Override
@@ -155,7 +155,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             if (handler != null) {
                 return handler.apply(request.body());
             }
-            return started == null ? newcomer(request.kind()) : answer(started, request);
+            return started == null ? newcomer(request.kind()) : handle(started, request);
         } catch (IOException | StoreException e) {
             return done(PeerResponse.refused(String.valueOf(e.getMessage())));
         }
@@ -164,14 +164,14 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     /** Introduces this node until it is part of a cluster. */
     private CompletableFuture<PeerResponse> newcomer(PeerRequest.Kind kind) {
         if (kind == PeerRequest.Kind.PRESENCE) {
-            return done(PeerResponse.ok(Takeovers.presenceAtStart(folder.identity())));
+            return done(PeerResponse.ok(Takeovers.presenceAtStart(directory.identity())));
         }
         return kind == PeerRequest.Kind.INTRODUCE
-                ? done(PeerResponse.ok(PeerCodec.encode(ClusterJoin.newcomer(config, folder.identity()))))
+                ? done(PeerResponse.ok(PeerCodec.encode(ClusterJoin.newcomer(config, directory.identity()))))
                 : starting();
     }
 
-    private static CompletableFuture<PeerResponse> answer(Parts parts, PeerRequest request) throws IOException {
+    private static CompletableFuture<PeerResponse> handle(Parts parts, PeerRequest request) throws IOException {
         Duration timeout = Duration.ofMillis(Math.max(1, request.timeoutMillis()));
         Deadline deadline = Deadline.after(timeout, parts.context().scheduler());
         byte[] body = request.body();
@@ -182,7 +182,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             case CONFIRM -> done(PeerResponse.ok(PeerCodec.encode(parts.reads().confirmation())));
             case READ_INDEX -> {
                 Confirmation follower = PeerCodec.decodeConfirmation(body);
-                parts.rejoins().heard(follower.instance());
+                parts.rejoins().recordContact(follower.instance());
                 yield parts.reads()
                         .readIndex(follower, deadline)
                         .thenApply(found -> PeerResponse.ok(PeerCodec.encode(found)));
@@ -202,8 +202,8 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             case JOIN ->
                 parts.rejoins().accept(PeerCodec.decodeNewcomer(body), deadline).thenApply(PeerService::ok);
             case MARKS, REPORT_FOR_REPAIR, READ_LOG, OFFER_SNAPSHOT -> starting(); // these have handlers
-            case METRICS -> parts.reports().answer();
-            case PRESENCE, REPORT_LOG, TAKE_OVER -> parts.takeovers().answer(request.kind(), body);
+            case METRICS -> parts.reports().respond();
+            case PRESENCE, REPORT_LOG, TAKE_OVER -> parts.takeovers().respond(request.kind(), body);
         };
     }
 

@@ -61,7 +61,7 @@ final class RaftMetrics {
         metrics.gauge(
                 "trivet.log.bytes",
                 "The files of this node's log",
-                DataFiles.log(storage.folder()),
+                DataFiles.log(storage.directory()),
                 RaftMetrics::bytes);
         metrics.gauge(
                 "trivet.snapshot.index", "The log index of the newest Raft snapshot", snapshots, Snapshots::lastIndex);
@@ -100,8 +100,8 @@ final class RaftMetrics {
     }
 
     /** The size of the files in a directory; NaN when it cannot be determined. */
-    private static double bytes(Path folder) {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static double bytes(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.mapToLong(file -> file.toFile().length()).sum(); // 0 for a file that was just deleted
         } catch (IOException | UncheckedIOException e) {
             return Double.NaN;
@@ -111,8 +111,8 @@ final class RaftMetrics {
     /** Updates the members' lag, on the leader. */
     void update(ClusterStatus cluster) {
         cluster.members().forEach(view -> {
-            boolean answered = view.status().role() != Role.UNREACHABLE;
-            if (lags.put(view.member().id(), answered ? view.lag() : Double.NaN) == null) {
+            boolean responded = view.status().role() != Role.UNREACHABLE;
+            if (lags.put(view.member().id(), responded ? view.lag() : Double.NaN) == null) {
                 addLag(view.member().id());
             }
         });

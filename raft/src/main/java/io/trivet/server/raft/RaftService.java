@@ -35,7 +35,7 @@ import io.trivet.server.raft.read.AppliedProgress;
 import io.trivet.server.raft.read.LogPages;
 import io.trivet.server.raft.read.Reads;
 import io.trivet.server.raft.rejoin.Rejoins;
-import io.trivet.server.raft.repair.MarkExchange;
+import io.trivet.server.raft.repair.PositionExchange;
 import io.trivet.server.raft.repair.RecoverRules;
 import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.snapshot.SnapshotSchedule;
@@ -51,7 +51,7 @@ import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -136,7 +136,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         Metrics metrics = local.metrics();
         rpcThreads = scheduler.pool("trivet-rpc", RPC_THREADS);
         local.opened(rpcThreads::shutdown);
-        appliedFile = local.opened(new AppliedFile(scheduler, local.folder().raft()));
+        appliedFile = local.opened(new AppliedFile(scheduler, local.directory().raft()));
         snapshots = new RaftSnapshots(scheduler, storage, store, local.version(), metrics);
         progress = new AppliedProgress(scheduler, store);
 
@@ -149,10 +149,11 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 network.leaderConnection(),
                 nanos -> leaderless.record(nanos, TimeUnit.NANOSECONDS));
         ClusterClock clock = new ClusterClock(store::time, leadership, scheduler::nanoTime);
-        Takeover takeover = members.formation().takeover();
+        Takeover takeover = members.incarnation().takeover();
         clock.notBefore(takeover == null ? 0 : takeover.clusterMillis());
         LogApplier applier = applier(leadership, clock);
-        fence = new FenceGuard(local.folder().identity().fence(), config.self().raft(), this::lastStoredIndex);
+        fence = new FenceGuard(
+                local.directory().identity().fence(), config.self().raft(), this::lastStoredIndex);
         storage.meta().require(fence);
         node = startNode(applier);
         memberThread = local.timer("trivet-raft-members");
@@ -187,7 +188,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         rejoins = Rejoins.of(config, context, level, admin.changes(), audit);
         WriteQueue queue = writes;
         BooleanSupplier stopped = () -> queue.isStopping() || applier.isHalted();
-        divergence = new Divergence(node, storage, appliedFile, store, local.folder(), this::leaveRaft, local.fatal())
+        divergence = new Divergence(
+                        node, storage, appliedFile, store, local.directory(), this::leaveRaft, local.fatal())
                 .check();
         QueueTimeout longestRead = QueueTimeout.of(config.limits().maxTimeout());
         Supplier<Deadline> rounds = () -> Deadline.after(config.raft().readRoundTimeout(), longestRead, scheduler);
@@ -204,14 +206,22 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 timer,
                 metrics);
         log = new ClusterLog(scheduler, writes, reads, clock, storage);
-        long firstTerm = members.formation().firstTerm();
-        pages = new LogPages(this::record, store, node::appliedIndex, firstTerm, stopped, storage.health()::damaged);
+        long firstTerm = members.incarnation().firstTerm();
+        pages = new LogPages(
+                this::record, store, node::appliedIndex, firstTerm, stopped, storage.health()::reportCorruption);
         reports = new PeerReports(context);
 
         LeaderConnection leader = network.leaderConnection();
         ownLog = new OwnLog(config, context, store, storage, leader, reads::staleness, clock::millis);
         takeovers = local.opened(new Takeovers(
-                scheduler, config, local.folder(), members, network.transport(), ownLog, restartCheck, local.fatal()));
+                scheduler,
+                config,
+                local.directory(),
+                members,
+                network.transport(),
+                ownLog,
+                restartCheck,
+                local.fatal()));
         elections = local.opened(
                 new Elections(config.raft(), context, node.voter(storage, leader), leader, progress, rounds));
         listen();
@@ -256,12 +266,12 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         Members members = admitted.members();
         // Read first: a node that runs may apply entries at once.
         EntryId applied = new EntryId(store.appliedIndex(), store.appliedTerm());
-        JRaftParts parts = new JRaftParts(storage, snapshots, network, admitted.marks(), notices);
+        JRaftParts parts = new JRaftParts(storage, snapshots, network, admitted.positions(), notices);
         JRaftNode started = local.opened(JRaftNode.start(
                 scheduler,
                 config,
                 local.memory(),
-                members.formation().groupId(config.clusterId()),
+                members.incarnation().groupId(config.clusterId()),
                 members.firstVoters(),
                 applier,
                 parts,
@@ -271,8 +281,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
             RecoverRules.requireSameEntry(
                     applied,
                     started.log().term(applied.index()),
-                    local.folder().identity(),
-                    local.folder().root());
+                    local.directory().identity(),
+                    local.directory().root());
         }
         return started;
     }
@@ -316,19 +326,19 @@ public final class RaftService implements ClusterContact, SpaceLeft {
 
     /** Starts the checks that keep a node with wrong data out of Raft. */
     public Guards guards() throws IOException {
-        ReplicaCheck check = Soundness.start(local, admitted, context, snapshots, admin, () -> {
+        ReplicaCheck check = IntegrityGuard.start(local, admitted, context, snapshots, admin, () -> {
             leaveRaft();
             network.isolate();
         });
 
-        MarkExchange marks = admitted.marks();
+        PositionExchange positions = admitted.positions();
         return new Guards(
                 new RaftGuards(
                                 divergence::accepts,
                                 divergence::accepts,
                                 snapshots.own().offers()::maySend,
-                                marks::mayVoteFor,
-                                voter -> fence.isPassed() && marks.mayAskForVote(voter),
+                                positions::mayVoteFor,
+                                voter -> fence.isPassed() && positions.mayAskForVote(voter),
                                 storage::waitsForVote)
                         .onlyOfTerms(fence::admitsLeader),
                 check);
@@ -348,7 +358,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 rpcThreads,
                 elections,
                 guards.messages(),
-                admitted.members().formation().firstTerm());
+                admitted.members().incarnation().firstTerm());
         admitted.peers()
                 .ready(new PeerService.Parts(
                         writes,
@@ -358,13 +368,13 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                         rejoins,
                         takeovers,
                         reports,
-                        local.folder().identity()));
+                        local.directory().identity()));
         elections.started();
 
         memberThread.every(VOTER_CHECK_INTERVAL, admin.voters());
         reads.keepFresh(config.raft().freshnessProbeInterval(), timer);
         timer.every(KEEP_ALIVE, network::keepAlive);
-        timer.every(REMOVAL_CHECK_INTERVAL, new RemovalMonitor(context, local.folder(), timer, local.fatal()));
+        timer.every(REMOVAL_CHECK_INTERVAL, new RemovalMonitor(context, local.directory(), timer, local.fatal()));
         monitorMembers(scheduleSnapshots(), guards.replicas());
         monitorDisk();
         local.opened(this::stopWork);
@@ -401,7 +411,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         Consumer<ClusterStatus> tasks = status -> {
             checks.update(status);
             admin.placeLeader(status, timeout);
-            admin.leaveIfCutOff(access, status, timeout);
+            admin.leaveIfPartitioned(access, status, timeout);
         };
         timer.every(
                 MemberMonitor.INTERVAL,
@@ -422,8 +432,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 thread);
         thread.repeat(DiskMonitor.INTERVAL, monitor::check);
         local.timer("trivet-idle-disk")
-                .every(IdleDiskCheck.INTERVAL, new IdleDiskCheck(storage.health(), storage.folder()));
-        storage.space().startReclaiming(storage.health()::damaged);
+                .every(IdleDiskCheck.INTERVAL, new IdleDiskCheck(storage.health(), storage.directory()));
+        storage.space().startReclaiming(storage.health()::reportCorruption);
     }
 
     /** The log, for writes and for linearizable reads. */
@@ -472,8 +482,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     }
 
     /** Reports a corrupt file of the store. See {@link DiskMonitor} for when the node exits. */
-    public void damaged(DamagedException found) {
-        storage.health().damaged(found);
+    public void reportCorruption(CorruptException found) {
+        storage.health().reportCorruption(found);
     }
 
     /** The digests of the store's files, as the snapshots have computed them. */

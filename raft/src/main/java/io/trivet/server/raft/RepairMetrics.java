@@ -1,6 +1,6 @@
 package io.trivet.server.raft;
 
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.check.ReplicaCheck;
@@ -13,11 +13,11 @@ public final class RepairMetrics {
     private RepairMetrics() {}
 
     /** Registers the metrics that exist from the start, and so also while the node repairs itself. */
-    public static void register(Metrics metrics, DataFolder folder) {
+    public static void register(Metrics metrics, DataDirectory directory) {
         metrics.gauge(
                 "trivet.data.damaged",
                 "1 from when this node has found corruption until it is repaired",
-                folder.damage(),
+                directory.corruptionNote(),
                 note -> note.exists() ? 1 : 0);
     }
 
@@ -37,7 +37,7 @@ public final class RepairMetrics {
                 "1 while this replica differs from another, and no quorum has its digest",
                 check,
                 known -> known.state().verdict() == Integrity.Verdict.DIFFERENT ? 1 : 0);
-        String kind = last == null ? "none" : last.damage().kind().apiName();
+        String kind = last == null ? "none" : last.corruption().kind().apiName();
         metrics.gauge(
                 "trivet.repair.last.timestamp.seconds",
                 "Unix time of this node's last repair; 0 without one",

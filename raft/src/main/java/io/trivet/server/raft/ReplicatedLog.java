@@ -38,9 +38,9 @@ public interface ReplicatedLog {
      * Proposes the renewal of a lease or lock. A timeout would only cost its client that lease or lock, so the deadline is also postponed for as
      * long as this node has the leader that the renewal waits for.
      *
-     * @param canLive whether a response is still of use; called after the deadline, on any thread, and must not block
+     * @param mayBeAlive whether a response is still of use; called after the deadline, on any thread, and must not block
      */
-    CompletableFuture<Outcome> renew(Write write, Deadline deadline, BooleanSupplier canLive, Executor thread);
+    CompletableFuture<Outcome> renew(Write write, Deadline deadline, BooleanSupplier mayBeAlive, Executor thread);
 
     /**
      * Completes once the store on this node holds every write that was acknowledged anywhere before this call. Fails

@@ -5,8 +5,8 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
-import io.trivet.server.folder.Damage;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.folder.RepairHistory;
 import io.trivet.server.raft.peer.Loading;
@@ -47,28 +47,28 @@ public final class SelfRepair {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
 
     /** How long a repair may make no progress before the operator is advised of alternatives. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration ADVICE_DELAY = Duration.ofSeconds(10);
 
     private final Scheduler scheduler;
     private final NodeConfig config;
-    private final DataFolder folder;
+    private final DataDirectory directory;
     private final LocalNode local;
     private final RepairRules rules;
     private final Inspection files;
     private final KnownMembers known;
 
     /** The first corruption found, which messages name. */
-    private final Damage damage;
+    private final Corruption corruption;
 
     private volatile String doing = "";
 
     private SelfRepair(LocalNode local, RepairRules rules, Inspection files, KnownMembers known) {
         this.files = files;
         this.known = known;
-        this.damage = files.damages().get(0);
+        this.corruption = files.corruptions().get(0);
         this.scheduler = local.scheduler();
         this.config = local.config();
-        this.folder = local.folder();
+        this.directory = local.directory();
         this.local = local;
         this.rules = rules;
     }
@@ -81,28 +81,28 @@ public final class SelfRepair {
      * @throws Refusal when the node cannot repair itself, was removed, or a takeover has left it out
      */
     public static Position run(LocalNode local, Inspection inspection) throws IOException, InterruptedException {
-        List<Damage> damages = inspection.damages();
-        if (damages.isEmpty()) {
+        List<Corruption> corruptions = inspection.corruptions();
+        if (corruptions.isEmpty()) {
             return inspection.position();
         }
-        DataFolder folder = local.folder();
-        KnownMembers known = KnownMembers.of(local.config(), folder);
+        DataDirectory directory = local.directory();
+        KnownMembers known = KnownMembers.of(local.config(), directory);
         boolean isAlone = known.all().isEmpty();
-        RepairRules rules = new RepairRules(folder.identity(), local.config().storage(), folder.root(), isAlone);
-        RepairRules.Decision decision = rules.decide(damages, RepairHistory.read(folder.raft()), Instant.now());
+        RepairRules rules = new RepairRules(directory.identity(), local.config().storage(), directory.root(), isAlone);
+        RepairRules.Decision decision = rules.decide(corruptions, RepairHistory.read(directory.raft()), Instant.now());
         if (decision == RepairRules.Decision.REPAIR) {
-            inspection.found().forEach(folder.damage()::add);
+            inspection.found().forEach(directory.corruptionNote()::add);
             new SelfRepair(local, rules, inspection, known).repair();
-            return Inspection.of(folder).position();
-        } else if (decision == RepairRules.Decision.GO_ON_UNREPAIRED) {
-            LOG.warn("{}", rules.repairIsOff(damages.get(0)));
+            return Inspection.of(directory).position();
+        } else if (decision == RepairRules.Decision.CONTINUE_UNREPAIRED) {
+            LOG.warn("{}", rules.repairIsOff(corruptions.get(0)));
         }
         return inspection.position();
     }
 
     private void repair() throws IOException, InterruptedException {
-        LOG.warn("{} repairs itself: {}", config.nodeId(), damage.detail());
-        Repair repair = SecondCopies.repair(folder, files.damages());
+        LOG.warn("{} repairs itself: {}", config.nodeId(), corruption.detail());
+        Repair repair = SecondCopies.repair(directory, files.corruptions());
         repair = repair == null ? rebuild() : repair;
         if (repair != null) {
             LOG.warn(
@@ -112,15 +112,15 @@ public final class SelfRepair {
                     repair.action(),
                     repair.aside().isEmpty()
                             ? ""
-                            : "; what it had before is in " + folder.root().resolve(repair.aside()));
+                            : "; what it had before is in " + directory.root().resolve(repair.aside()));
         }
     }
 
     /** Rebuilds the node's data. Returns null if the node has no other member, and cannot repair itself alone. */
     private @Nullable Repair rebuild() throws IOException, InterruptedException {
-        PeerService peers = new PeerService(config, folder);
+        PeerService peers = new PeerService(config, directory);
         try (MemberNetwork members = local.network(peers)) {
-            Standing standing = new Standing(scheduler, folder, members.transport(), known.all(), known.ofLastRun());
+            Standing standing = new Standing(scheduler, directory, members.transport(), known.all(), known.ofLastRun());
             standing.ask();
             members.giveDataTo(instance -> !standing.wasRemoved(instance));
             return rebuild(peers, members, standing);
@@ -129,18 +129,19 @@ public final class SelfRepair {
 
     private @Nullable Repair rebuild(PeerService peers, MemberNetwork members, Standing standing)
             throws IOException, InterruptedException {
-        String group = Objects.requireNonNull(folder.identity().formation()).groupId(config.clusterId());
+        String group =
+                Objects.requireNonNull(directory.identity().incarnation()).groupId(config.clusterId());
         ExecutorService donations = scheduler.pool("trivet-donor", 1);
-        tell(REPAIRS + ", and reads what is left of its data");
+        report(REPAIRS + ", and reads what is left of its data");
         try (TimerThread progress = scheduler.timer("trivet-repair");
-                Rebuild rebuild = new Rebuild(scheduler, config, folder, members.transport(), files, known)) {
+                Rebuild rebuild = new Rebuild(scheduler, config, directory, members.transport(), files, known)) {
             members.transport().admitted(group);
             peers.admitted(group);
             peers.donate(rebuild.donor(), donations);
-            peers.answer(
+            peers.handle(
                     PeerRequest.Kind.STATUS,
                     body -> PeerCodec.encode(MemberStatus.inRepair(
-                            "it " + doing + ". The damage: " + damage.detail(), rebuild.loading())));
+                            "it " + doing + ". The damage: " + corruption.detail(), rebuild.loading())));
             members.listen();
             progress.every(PROGRESS_INTERVAL, () -> {
                 Loading loading = rebuild.loading();
@@ -155,8 +156,8 @@ public final class SelfRepair {
     private @Nullable Repair repeat(Rebuild rebuild, Standing standing) throws IOException, InterruptedException {
         Set<String> logged = new HashSet<>();
         Duration pause = FIRST_PAUSE;
-        Deadline patience = Deadline.after(PATIENCE, scheduler);
-        tell(REPAIRS);
+        Deadline adviceAt = Deadline.after(ADVICE_DELAY, scheduler);
+        report(REPAIRS);
         while (true) {
             Repair repair = rebuild.step();
             if (repair != null) {
@@ -170,14 +171,14 @@ public final class SelfRepair {
                 return null;
             } else if (rebuild.waitsFor().isEmpty()) {
                 pause = FIRST_PAUSE;
-                patience = Deadline.after(PATIENCE, scheduler);
-                tell(REPAIRS);
+                adviceAt = Deadline.after(ADVICE_DELAY, scheduler);
+                report(REPAIRS);
             } else {
                 standing.ask();
                 if (standing.hasMissedTakeover()) {
-                    throw rules.notDuringTakeover(damage);
+                    throw rules.notDuringTakeover(corruption);
                 }
-                tell(REPAIRS + ", and waits " + rebuild.waitsFor() + (patience.hasPassed() ? rules.advice() : ""));
+                report(REPAIRS + ", and waits " + rebuild.waitsFor() + (adviceAt.hasPassed() ? rules.advice() : ""));
             }
             if (!doing.equals(REPAIRS) && logged.add(doing.replaceAll("[0-9]+ MiB", ""))) {
                 LOG.warn("{} {}", config.nodeId(), doing);
@@ -187,7 +188,7 @@ public final class SelfRepair {
         }
     }
 
-    private void tell(String now) {
+    private void report(String now) {
         doing = now;
         local.waiting().accept(now);
     }

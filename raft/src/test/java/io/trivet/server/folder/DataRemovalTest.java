@@ -82,7 +82,7 @@ class DataRemovalTest {
                 assertTrue(steps > NODE.size(), "each file is a step");
                 return;
             }
-            try (DataFolder started = DataFolder.open(config)) {
+            try (DataDirectory started = DataDirectory.open(config)) {
                 boolean isOld = started.identity().equals(old);
                 assertEquals(
                         isOld ? DATA : List.of(),
@@ -128,7 +128,7 @@ class DataRemovalTest {
     @Test
     void when_nothingShowsThatTheDirectoryIsANodes_then_nothingIsRemoved() throws Exception {
         makeDirectories(List.of("docs", "raft"));
-        assertThrows(Refusal.class, () -> DataFolder.open(config)); // which leaves a LOCK
+        assertThrows(Refusal.class, () -> DataDirectory.open(config)); // which leaves a LOCK
 
         assertRefused("has files that no node writes");
 
@@ -138,7 +138,7 @@ class DataRemovalTest {
     @Test
     void when_theDirectoryIsInUse_then_nothingIsRemoved() throws Exception {
         makeNode();
-        try (DataFolder running = DataFolder.open(config)) {
+        try (DataDirectory running = DataDirectory.open(config)) {
             assertRefused("is in use by another process");
             assertEquals(NODE, content(running.root()));
         }
@@ -153,14 +153,14 @@ class DataRemovalTest {
 
         assertEquals(NODE, content(DataRemoval.of(config).remove(Mode.DELETE)));
 
-        try (DataFolder started = DataFolder.open(config)) {
+        try (DataDirectory started = DataDirectory.open(config)) {
             assertNotEquals(old.instance(), started.identity().instance());
         }
     }
 
     @Test
     void when_aRestoreBeginsAgain_then_onlyItsDataIsDeleted() throws Exception {
-        try (DataFolder restoring = DataFolder.restore(config)) {
+        try (DataDirectory restoring = DataDirectory.restore(config)) {
             makeDirectories(List.of("notes", "raft", "store"));
             DataRemoval.clear(restoring);
         }
@@ -203,7 +203,7 @@ class DataRemovalTest {
     }
 
     private static List<String> content(Path directory) throws IOException {
-        return names(FolderContent.of(directory));
+        return names(DirectoryContent.of(directory));
     }
 
     private static List<String> names(List<Path> paths) {

@@ -70,7 +70,7 @@ class SalvagedLogTest {
                     assertTrue(missing <= 1, "byte " + position);
                     assertEquals(position < lastStart, log.hasEnd(), "byte " + position);
                     if (missing > 0) { // otherwise it is padding
-                        assertThrows(DamagedLogException.class, () -> running.scrub(file()), "byte " + position);
+                        assertThrows(CorruptLogException.class, () -> running.scrub(file()), "byte " + position);
                     }
                 }
                 Files.write(file(), sound);
@@ -102,13 +102,13 @@ class SalvagedLogTest {
                 assertEquals(3, log.lastIndex());
                 assertFalse(log.hasEnd());
             }
-            assertThrows(DamagedLogException.class, () -> running.scrub(file()));
+            assertThrows(CorruptLogException.class, () -> running.scrub(file()));
 
             Files.delete(file());
             try (SalvagedLog log = SalvagedLog.open(folder)) {
                 assertFalse(log.hasEnd());
             }
-            assertThrows(DamagedLogException.class, () -> running.scrub(file()));
+            assertThrows(CorruptLogException.class, () -> running.scrub(file()));
         }
     }
 

@@ -10,7 +10,7 @@ import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Statuses;
 import io.trivet.server.raft.storage.DiskHealth;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -169,7 +169,7 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
     @Test
     void when_theDataIsDamagedAndNoMemberCanHelp_then_theNodeExitsOnlyWhenTheOthersAreAQuorum() {
         followers = List.of(follower("b", 10, QUICK));
-        health.damaged(new DamagedException("a checksum differs", null));
+        health.reportCorruption(new CorruptException("a checksum differs", null));
         run(10, () -> {});
         assertEquals(List.of("to b"), done);
 
@@ -180,7 +180,7 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
 
     private void followWithDamage() {
         leads = false;
-        health.damaged(new DamagedException("a checksum differs", null));
+        health.reportCorruption(new CorruptException("a checksum differs", null));
     }
 
     private void assertStaysBeside(MemberView... others) {
@@ -216,7 +216,7 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
 
     @Test
     void when_theOnlyOtherIntactVoterLoadsASnapshot_then_aDamagedLeaderDoesNotHandOverToIt() {
-        health.damaged(new DamagedException("a checksum differs", null));
+        health.reportCorruption(new CorruptException("a checksum differs", null));
         assertStaysBeside(donor("b", 1, new Loading(0, 1), ""), damaged("c"));
     }
 

@@ -8,7 +8,7 @@ import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.LagMonitor;
@@ -84,14 +84,14 @@ class MemberMonitorTest {
             return CompletableFuture.completedFuture(PeerResponse.ok(PeerCodec.encode(status)));
         });
         NodeConfig config = ConfigLoader.load(null, List.of());
-        Formation formation = new Formation(
+        Incarnation formation = new Incarnation(
                 "f",
                 List.of(
                         new Member(config.nodeId(), "one", SELF.toString(), "127.0.0.1:2"),
                         new Member("n2", "two", other.toString(), "127.0.0.1:3")));
         Members members = new Members(store, formation, "one", config);
 
-        StorageSpace space = new StorageSpace(clock, config.limits(), store, folder, new LogDisk.OfFolder(folder));
+        StorageSpace space = new StorageSpace(clock, config.limits(), store, folder, new LogDisk.OfDirectory(folder));
         RaftStorage storage = new RaftStorage(clock, space, folder, store, new DiskHealth(clock), metrics);
         RaftSnapshots snapshots = new RaftSnapshots(clock, storage, store, "test", metrics);
         node.leads = true;

@@ -160,14 +160,14 @@ public final class Authenticator implements AutoCloseable {
             return CompletableFuture.failedFuture(starting());
         }
         Token known = service.known().named(name);
-        if (known != null && !latest && TokenGrant.counts(service, service.known(), known)) {
+        if (known != null && !latest && TokenGrant.isValid(service, service.known(), known)) {
             return CompletableFuture.completedFuture(authorization(service, service.known(), known, address));
         }
         return service.latest(TIMEOUT, thread).thenApply(all -> {
             Token token = all.named(name);
             if (!isOn()) {
                 return withoutTokens(address);
-            } else if (token == null || !TokenGrant.counts(service, all, token)) {
+            } else if (token == null || !TokenGrant.isValid(service, all, token)) {
                 throw new FailureException(
                         new Failure.Forbidden("without a token the client's certificate counts, but no user"
                                 + " and no single token has its name " + KeyText.quoted(name)));
@@ -219,7 +219,7 @@ public final class Authenticator implements AutoCloseable {
     private CompletableFuture<Authorization> decided(
             TokenService service, Accounts all, String id, byte[] hash, InetAddress address) {
         Token token = all.tokens().get(id);
-        if (token == null || !MessageDigest.isEqual(token.hash(), hash) || !TokenGrant.counts(service, all, token)) {
+        if (token == null || !MessageDigest.isEqual(token.hash(), hash) || !TokenGrant.isValid(service, all, token)) {
             return refused(address);
         }
         return CompletableFuture.completedFuture(authorization(service, all, token, address));
@@ -257,7 +257,7 @@ public final class Authenticator implements AutoCloseable {
                                 ? loggedIn(Objects.requireNonNull(known), secret, thread)
                                 : service.latest(TIMEOUT, thread)
                                         .thenCompose(
-                                                all -> loginLate(known, user(all, name), password, address, thread)),
+                                                all -> retryLogin(known, user(all, name), password, address, thread)),
                         thread);
     }
 
@@ -266,7 +266,7 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /** Retries a login with the latest accounts, as this node may not have known the user, or its new password. */
-    private CompletableFuture<String> loginLate(
+    private CompletableFuture<String> retryLogin(
             @Nullable Token known, @Nullable Token now, String password, InetAddress address, Executor thread) {
         if (now == null || (known != null && MessageDigest.isEqual(known.hash(), now.hash()))) {
             return refused(address);

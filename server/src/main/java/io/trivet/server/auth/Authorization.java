@@ -93,13 +93,13 @@ public final class Authorization {
     public Authorization now() {
         Authorization now = grant.now(this);
         if (now == null) {
-            throw FailureException.tokenEnded();
+            throw FailureException.tokenInvalidated();
         }
         return now;
     }
 
     /** Whether the client has lost all access, so that {@link #now} throws. */
-    public boolean hasEnded() {
+    public boolean hasLostAccess() {
         return grant.now(this) == null;
     }
 
@@ -122,7 +122,7 @@ public final class Authorization {
      */
     public void requireCurrent() {
         if (!isCurrent()) {
-            throw FailureException.tokenEnded();
+            throw FailureException.tokenInvalidated();
         }
     }
 

@@ -37,7 +37,7 @@ public final class CommandAccess {
             authorization.require(Access.WRITE, KeyRange.ofKey(renew.key()));
         } else if (command instanceof Command.GrantLease
                 || command instanceof Command.RenewLease
-                || command instanceof Command.EndLease) {
+                || command instanceof Command.RevokeLease) {
             authorization.requireSome(Access.WRITE_ONLY);
         } else if (command instanceof Command.Compact) {
             authorization.require(Access.WRITE, KeyRange.ALL); // a client that may delete all keys may compact
@@ -70,7 +70,7 @@ public final class CommandAccess {
         Set<Long> leases = new LinkedHashSet<>();
         if (command instanceof Command.RenewLease renew) {
             leases.add(renew.lease());
-        } else if (command instanceof Command.EndLease end) {
+        } else if (command instanceof Command.RevokeLease end) {
             leases.add(end.lease());
         } else if (command instanceof Command.Put put) {
             add(put.lifetime(), leases);

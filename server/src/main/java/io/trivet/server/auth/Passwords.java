@@ -43,7 +43,7 @@ public final class Passwords implements AutoCloseable {
     private static final int MAX_REMEMBERED = 10_000;
 
     /** Stands in for unknown names, so that the response takes as long as for an existing user. */
-    private static final Login NOBODY = new Login(new byte[SALT_BYTES], ROUNDS, List.of());
+    private static final Login UNKNOWN_USER = new Login(new byte[SALT_BYTES], ROUNDS, List.of());
 
     /** Leaves half of the processors to the clients that have logged in. */
     private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
@@ -140,7 +140,7 @@ public final class Passwords implements AutoCloseable {
     private CompletableFuture<@Nullable String> check(@Nullable Token user, String password, InetAddress address) {
         Login login = user == null ? null : user.login();
         if (user == null || login == null || !login.hasPassword()) {
-            return inTurn(address, UNKNOWN_NAMES, () -> secret("", NOBODY, password))
+            return inTurn(address, UNKNOWN_NAMES, () -> secret("", UNKNOWN_USER, password))
                     .<@Nullable String>thenApply(secret -> null);
         } else if (login.awaitsFirstUse()) {
             return inTurn(address, user.id(), () -> {

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * so it is safe to store a plain hash. Stateless.
  */
 public final class Secrets {
-    private static final String BEGINNING = "trivet_";
+    private static final String PREFIX = "trivet_";
     private static final int ID_BYTES = 8;
     static final int RANDOM_BYTES = 32;
-    private static final Pattern FORM = Pattern.compile(BEGINNING + "([0-9a-f]{16})_[A-Za-z0-9_-]{43}");
+    private static final Pattern FORM = Pattern.compile(PREFIX + "([0-9a-f]{16})_[A-Za-z0-9_-]{43}");
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private Secrets() {}
@@ -33,7 +33,7 @@ public final class Secrets {
 
     /** @param key 32 bytes that cannot be guessed */
     static String of(String id, byte[] key) {
-        return BEGINNING + id + "_" + Base64.getUrlEncoder().withoutPadding().encodeToString(key);
+        return PREFIX + id + "_" + Base64.getUrlEncoder().withoutPadding().encodeToString(key);
     }
 
     static byte[] random(int count) {

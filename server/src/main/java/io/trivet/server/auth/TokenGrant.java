@@ -31,8 +31,8 @@ final class TokenGrant implements Grant {
      * Whether a token is valid. Any client can create users while authentication is off, so a user is valid only once
      * an administrator has turned it on.
      */
-    static boolean counts(TokenService tokens, Accounts all, Token token) {
-        return tokens.left(token) > 0 && (token.login() == null || all.isOn());
+    static boolean isValid(TokenService tokens, Accounts all, Token token) {
+        return tokens.remainingMillis(token) > 0 && (token.login() == null || all.isOn());
     }
 
     Authorization authorization(InetAddress address) {
@@ -49,7 +49,7 @@ final class TokenGrant implements Grant {
     @Override
     public boolean isCurrent() {
         Accounts all = tokens.known();
-        return all.successor(token, version, permissions) != null && counts(tokens, all, token);
+        return all.successor(token, version, permissions) != null && isValid(tokens, all, token);
     }
 
     @Override
@@ -60,7 +60,7 @@ final class TokenGrant implements Grant {
             return open.authorization(address);
         }
         Token now = all.tokens().get(token.id());
-        if (now == null || !Arrays.equals(now.hash(), token.hash()) || !counts(tokens, all, now)) {
+        if (now == null || !Arrays.equals(now.hash(), token.hash()) || !isValid(tokens, all, now)) {
             return null;
         }
         return all.version(now).equals(version)

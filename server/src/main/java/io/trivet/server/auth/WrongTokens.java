@@ -11,7 +11,7 @@ import java.util.Map;
  * same address. Thread-safe.
  */
 final class WrongTokens {
-    static final int AT_ONCE = 100;
+    static final int BURST = 100;
     static final long INTERVAL_NANOS = 100_000_000;
     static final long MAX_DELAY_NANOS = 2_000_000_000;
 
@@ -33,14 +33,14 @@ final class WrongTokens {
 
     /** Counts a wrong token, and returns how long to delay its response. */
     synchronized long delayNanos(InetAddress address) {
-        Object who = Networks.of(address);
+        Object network = Networks.of(address);
         long now = scheduler.nanoTime();
-        long earliest = now - AT_ONCE * INTERVAL_NANOS;
-        Long planned = next.get(who);
+        long earliest = now - BURST * INTERVAL_NANOS;
+        Long planned = next.get(network);
         long at = planned == null || planned - earliest < 0 ? earliest : planned;
         long delay = Math.max(0, at - now);
         if (delay < MAX_DELAY_NANOS) {
-            next.put(who, at + INTERVAL_NANOS);
+            next.put(network, at + INTERVAL_NANOS);
         }
         return delay;
     }

@@ -40,7 +40,7 @@ public final class NodeMemory {
     public NodeMemory(Scheduler scheduler, MemoryBudget budget) {
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
         this.budget = budget;
-        this.lasting = new Quota(budget.mostLastingBytes());
+        this.lasting = new Quota(budget.maxLastingBytes());
         this.requests = new Pool(yielding(budget::transferBytes), FlowLimits.requestBytes(FlowLimits.SMALL_BYTES));
         this.transactions = new Pool(yielding(budget::transferBytes), FlowLimits.SMALL_BYTES);
         this.responses =

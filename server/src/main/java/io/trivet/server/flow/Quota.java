@@ -34,8 +34,8 @@ public final class Quota {
         return tryTake(bytes, limit() - limit() / FlowLimits.RESERVE_DIVISOR);
     }
 
-    private boolean tryTake(long bytes, long most) {
-        return used.getAndUpdate(now -> now + bytes <= most ? now + bytes : now) + bytes <= most;
+    private boolean tryTake(long bytes, long max) {
+        return used.getAndUpdate(now -> now + bytes <= max ? now + bytes : now) + bytes <= max;
     }
 
     /** Takes bytes, even above the limit. */
@@ -43,7 +43,7 @@ public final class Quota {
         used.addAndGet(bytes);
     }
 
-    public void giveBack(long bytes) {
+    public void release(long bytes) {
         take(-bytes);
     }
 }

@@ -41,7 +41,7 @@ public final class RequestMemory {
     private boolean isGrowing;
     private boolean isLasting;
     private boolean isWorking;
-    private boolean hasEnded;
+    private boolean isExchangeComplete;
 
     /** @param headBytes see {@link FlowLimits#headBytes} */
     public RequestMemory(Transfers connection, long headBytes, Client client) {
@@ -59,7 +59,7 @@ public final class RequestMemory {
      */
     public synchronized boolean buffer(long arrived, long expected) {
         long more = FlowLimits.REQUEST_BYTES + headBytes + arrived - bufferedBytes;
-        if (more <= 0 || request != null || hasEnded) {
+        if (more <= 0 || request != null || isExchangeComplete) {
             return true;
         }
         boolean fits = isSmall(expected) ? memory.buffers.tryTake(more) : memory.buffers.tryTakeSpare(more);
@@ -174,7 +174,7 @@ public final class RequestMemory {
         } else if (!isSmall(bodyBytes) && !memory.lastingBodies.tryTake(lastingBodyBytes())) {
             return false;
         } else if (!memory.lasting().tryTake(bytesWith(bodyBytes))) {
-            memory.lastingBodies.giveBack(lastingBodyBytes());
+            memory.lastingBodies.release(lastingBodyBytes());
             return false;
         }
         becomeLasting();
@@ -275,9 +275,9 @@ public final class RequestMemory {
     }
 
     /** Reports that the exchange has completed. The memory is freed once the work has completed too. */
-    public void end() {
+    public void exchangeCompleted() {
         synchronized (this) {
-            hasEnded = true;
+            isExchangeComplete = true;
             releaseIfOver();
         }
         stopWaiting();
@@ -291,7 +291,7 @@ public final class RequestMemory {
     }
 
     private void releaseIfOver() {
-        if (hasEnded && !isWorking) {
+        if (isExchangeComplete && !isWorking) {
             releaseRequest();
             releaseResponse();
         }
@@ -308,13 +308,13 @@ public final class RequestMemory {
             transaction = null;
         }
         if (bufferedBytes > 0) {
-            memory.buffers.giveBack(bufferedBytes);
+            memory.buffers.release(bufferedBytes);
             bufferedBytes = 0;
         }
         if (isLasting) {
             isLasting = false;
-            memory.lastingBodies.giveBack(lastingBodyBytes());
-            memory.lasting().giveBack(bytesWith(bodyBytes));
+            memory.lastingBodies.release(lastingBodyBytes());
+            memory.lasting().release(bytesWith(bodyBytes));
         }
     }
 

@@ -105,7 +105,7 @@ public final class Transfers {
 
     /** Whether responses queue for a client that has stopped reading. */
     public boolean isClogged() {
-        return !open.isEmpty() && open.iterator().next().quietTicks() > STALL_TICKS && responses.isWaiting();
+        return !open.isEmpty() && open.iterator().next().idleTicks() > STALL_TICKS && responses.isWaiting();
     }
 
     /**
@@ -152,10 +152,10 @@ public final class Transfers {
         link.flush();
         List.copyOf(open).forEach(Transfer::tick);
         for (Transfer transfer : List.copyOf(open)) {
-            long quiet = transfer.quietTicks();
-            if (transfer.isUpload && quiet > ticks(timeouts.body())) {
+            long idle = transfer.idleTicks();
+            if (transfer.isUpload && idle > ticks(timeouts.body())) {
                 transfer.giveUp(Reason.LATE);
-            } else if (quiet > STALL_TICKS && transfer.isInTheWay()) {
+            } else if (idle > STALL_TICKS && transfer.isInTheWay()) {
                 memory.warnOfStall(transfer.isUpload);
                 transfer.giveUp(Reason.STALLED);
             }
@@ -204,7 +204,7 @@ public final class Transfers {
             }
         }
 
-        private long quietTicks() {
+        private long idleTicks() {
             return ticks - Math.max(openedTick, progressTick);
         }
 
@@ -245,7 +245,7 @@ public final class Transfers {
         /** Frees the memory, as the message is complete or its stream has closed. */
         public final void finished() {
             close();
-            memory.buffers.giveBack(bytes);
+            memory.buffers.release(bytes);
             bytes = 0;
         }
     }

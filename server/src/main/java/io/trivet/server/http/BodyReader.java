@@ -11,7 +11,7 @@ import io.trivet.server.http.connection.Http2Requests;
 import io.trivet.server.http.connection.Turn;
 import io.trivet.server.http.etcd.rpc.GrpcMessages;
 import io.trivet.server.http.load.RequestLoad;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.connector.PooledByteBuffer;
@@ -63,7 +63,7 @@ final class BodyReader {
             }
         } else if (hasBody && exchange.getRequestContentLength() > limit.bytes()) {
             unread.discard(exchange);
-            refused.accept(ErrorAnswers.tooLarge(limit.detail()));
+            refused.accept(ErrorResponses.tooLarge(limit.detail()));
         } else if (!hasBody && memory.tryReserve(0)) {
             received.accept(NOTHING);
         } else {
@@ -72,7 +72,7 @@ final class BodyReader {
     }
 
     static ProblemException noMemory() {
-        return ErrorAnswers.overloaded("too many bytes of request bodies are under way on this node");
+        return ErrorResponses.overloaded("too many bytes of request bodies are under way on this node");
     }
 
     private final class Reception implements IoCallback {
@@ -137,9 +137,9 @@ final class BodyReader {
                 protected void abort(Transfers.Reason reason) {
                     giveUp(
                             switch (reason) {
-                                case LATE -> ErrorAnswers.bodyTimeout();
+                                case LATE -> ErrorResponses.bodyTimeout();
                                 case STALLED ->
-                                    ErrorAnswers.overloaded("this node needs the memory of bodies that come slowly");
+                                    ErrorResponses.overloaded("this node needs the memory of bodies that come slowly");
                             });
                 }
             };
@@ -272,10 +272,10 @@ final class BodyReader {
         private void add(ByteBuffer piece) {
             int needed = size + piece.remaining();
             if (needed > (expected < 0 ? limit.bytes() : expected)) {
-                refuseRest(ErrorAnswers.tooLarge(limit.detail()));
+                refuseRest(ErrorResponses.tooLarge(limit.detail()));
                 return;
             } else if (needed > body.length) {
-                body = Arrays.copyOf(body, room(needed));
+                body = Arrays.copyOf(body, capacityFor(needed));
             }
             piece.get(body, size, needed - size);
             size = needed;
@@ -288,14 +288,14 @@ final class BodyReader {
         }
 
         /** The new capacity of the array. Most bodies of unknown length are far below their limit. */
-        private int room(int needed) {
+        private int capacityFor(int needed) {
             if (expected >= 0 && expected < limit.bytes() && !isWaiting) {
                 return (int) expected;
             } else if ((expected < 0 || isWaiting) && allowed > 0) {
                 return Math.max(needed, bufferBytes(allowed));
             }
-            long most = needed <= FlowLimits.STREAM_WINDOW_BYTES ? FlowLimits.STREAM_WINDOW_BYTES : limit.bytes();
-            return size == 0 ? needed : (int) Math.min(2L * needed, most);
+            long max = needed <= FlowLimits.STREAM_WINDOW_BYTES ? FlowLimits.STREAM_WINDOW_BYTES : limit.bytes();
+            return size == 0 ? needed : (int) Math.min(2L * needed, max);
         }
 
         /**
@@ -397,7 +397,7 @@ final class BodyReader {
 
         private void left() {
             if (drop()) {
-                ClientConnection.cutOff(exchange, null);
+                ClientConnection.abortResponse(exchange, null);
             }
         }
 
@@ -414,7 +414,7 @@ final class BodyReader {
         }
 
         private void malformed() {
-            giveUp(ErrorAnswers.badRequest("malformed_request", "the body's chunks are not valid HTTP"));
+            giveUp(ErrorResponses.badRequest("malformed_request", "the body's chunks are not valid HTTP"));
         }
 
         /** Responds with a problem, without waiting for the rest of the body. */

@@ -23,8 +23,8 @@ import io.trivet.server.http.connection.Turn;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.rpc.CallMetrics;
 import io.trivet.server.http.load.RequestLoad;
-import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ErrorFormat;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Parameters;
 import io.trivet.server.http.message.PercentEncoding;
 import io.trivet.server.http.message.ProblemException;
@@ -204,7 +204,7 @@ final class Dispatcher implements HttpHandler {
         }
         count(exchange, label(route, exchange.getQueryString()), method, begun);
         if (stopping) {
-            sendAtOnce(exchange, refusal(exchange, ErrorAnswers.stopping(), route.write()));
+            sendAtOnce(exchange, refusal(exchange, ErrorResponses.stopping(), route.write()));
             return;
         }
         CompletableFuture<Authorization> authorized = admit(exchange, route, path)
@@ -212,7 +212,7 @@ final class Dispatcher implements HttpHandler {
                     countForRate(exchange, path, true);
                     return allowed(route, path, caller);
                 })
-                .exceptionallyCompose(refusal -> ErrorAnswers.is(Failure.Forbidden.class, refusal)
+                .exceptionallyCompose(refusal -> ErrorResponses.is(Failure.Forbidden.class, refusal)
                         ? reconsider(exchange, route, path, refusal)
                         : CompletableFuture.failedFuture(refusal));
         if (authorized.isDone()) {
@@ -253,7 +253,7 @@ final class Dispatcher implements HttpHandler {
     private void countForRate(HttpServerExchange exchange, String path, boolean isKnown) {
         boolean hasToken = authenticator.isOn() && credentials(exchange).authorization() != null;
         if (hasToken == isKnown && !Routes.isForMonitoring(path) && !rate.admits(exchange.getAttachment(CALLER))) {
-            throw ErrorAnswers.rateExceeded(limits.rate());
+            throw ErrorResponses.rateExceeded(limits.rate());
         }
     }
 
@@ -271,7 +271,7 @@ final class Dispatcher implements HttpHandler {
     }
 
     private boolean needsStore(HttpServerExchange exchange, Route route, String path) {
-        return Routes.isOfData(path)
+        return Routes.isDataPath(path)
                 || switch (route.rule()) {
                     case OPEN -> false;
                     case ANY_TOKEN, OPERATE_ALONE -> !authenticator.isRoot(credentials(exchange));
@@ -334,13 +334,13 @@ final class Dispatcher implements HttpHandler {
      */
     private CompletableFuture<Authorization> reconsider(
             HttpServerExchange exchange, Route route, String path, Throwable refusal) {
-        if (!ErrorAnswers.isRefusal(refusal)) {
+        if (!ErrorResponses.isRefusal(refusal)) {
             return CompletableFuture.failedFuture(refusal);
         }
         return identify(exchange, route, true)
                 .thenApply(caller -> allowed(route, path, caller))
                 .exceptionallyCompose(
-                        now -> CompletableFuture.failedFuture(ErrorAnswers.isRefusal(now) ? now : refusal));
+                        now -> CompletableFuture.failedFuture(ErrorResponses.isRefusal(now) ? now : refusal));
     }
 
     private void receive(
@@ -382,19 +382,19 @@ final class Dispatcher implements HttpHandler {
         String path = rawPath(exchange);
         Response sent = path.equals(Routes.WATCH) ? WatchHandler.forBrowser(exchange, response) : response;
         ErrorFormat errors = errors(exchange, path);
-        load.answering(exchange, sent);
+        load.responding(exchange, sent);
         Response reserved = responder.reserve(exchange, sent, write, errors);
         if (audit == null) {
             responder.send(exchange, reserved);
         } else {
-            audit.answer(
+            audit.recordAndSend(
                     exchange,
                     exchange.getAttachment(CALLER),
                     path,
                     sent,
                     status(exchange, sent.status()),
                     errors,
-                    answer -> responder.send(exchange, answer.equals(sent) ? reserved : answer));
+                    audited -> responder.send(exchange, audited.equals(sent) ? reserved : audited));
         }
     }
 
@@ -410,7 +410,7 @@ final class Dispatcher implements HttpHandler {
     }
 
     private static ErrorFormat errors(HttpServerExchange exchange, String path) {
-        return EtcdApi.has(path) ? EtcdApi.errors(exchange, path) : ErrorAnswers::response;
+        return EtcdApi.has(path) ? EtcdApi.errors(exchange, path) : ErrorResponses::response;
     }
 
     /**
@@ -425,7 +425,7 @@ final class Dispatcher implements HttpHandler {
     private void count(HttpServerExchange exchange, String route, String method, long begun) {
         exchange.setStatusCode(CLIENT_LEFT); // until there is a response
         RequestEnd.then(exchange, () -> {
-            Flow.memory(exchange).end();
+            Flow.memory(exchange).exchangeCompleted();
             try {
                 ended(exchange, route, method, scheduler.nanoTime() - begun);
             } catch (RuntimeException | Error e) { // Undertow would close the connection, and lose the response
@@ -438,7 +438,7 @@ final class Dispatcher implements HttpHandler {
         ClientConnection.requestEnds(exchange);
         inFlight.decrementAndGet();
         int status = status(exchange, exchange.getStatusCode());
-        metrics.answered(route, method, status, nanos);
+        metrics.recordResponse(route, method, status, nanos);
         if (status >= 400 && !Routes.isForMonitoring(rawPath(exchange))) {
             load.countRefusal(exchange.getAttachment(CALLER), status);
         }
@@ -486,7 +486,7 @@ final class Dispatcher implements HttpHandler {
             HttpServerExchange exchange, Route route, String path, Authorization caller, byte[] body) {
         try {
             if (path.equals(Routes.RECORDS)) {
-                throw ErrorAnswers.emptyKey(
+                throw ErrorResponses.emptyKey(
                         "there is no key behind " + path + "; a list is at /v1/kv?prefix=…, without the last slash");
             }
             Request request = request(exchange, route, path, caller, body);
@@ -517,12 +517,12 @@ final class Dispatcher implements HttpHandler {
 
     private Route route(HttpServerExchange exchange, String method, String path) {
         boolean starting = !serves;
-        Route webSocket = WebSocketHandshake.isAsked(exchange) ? routes.webSocket(path) : null;
+        Route webSocket = WebSocketHandshake.isHandshake(exchange) ? routes.webSocket(path) : null;
         Route route = webSocket == null ? routes.find(method, path) : webSocket;
         if (route != null) {
             return route;
         }
-        throw starting ? ErrorAnswers.starting(waitsFor) : ErrorAnswers.noSuchRoute(path);
+        throw starting ? ErrorResponses.starting(waitsFor) : ErrorResponses.noSuchRoute(path);
     }
 
     /** The path as it was sent, without the scheme and host that a request to a proxy contains, and without an alias. */

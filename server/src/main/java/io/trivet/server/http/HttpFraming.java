@@ -1,6 +1,6 @@
 package io.trivet.server.http;
 
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
@@ -21,7 +21,7 @@ final class HttpFraming {
         String encodings = exchange.getRequestHeaders().getLast(Headers.TRANSFER_ENCODING);
         if (encodings != null && !encodings.equalsIgnoreCase("chunked")) {
             exchange.setPersistent(false);
-            throw ErrorAnswers.transferEncoding(encodings);
+            throw ErrorResponses.transferEncoding(encodings);
         }
     }
 

@@ -13,10 +13,10 @@ final class HttpMetrics {
     /** All other methods are counted together; otherwise a client could create any number of meters. */
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "POST", "DELETE", "OPTIONS");
 
-    private record Answer(String route, String method, int status) {}
+    private record Labels(String route, String method, int status) {}
 
     private final Metrics metrics;
-    private final Map<Answer, Timer> answers = new ConcurrentHashMap<>();
+    private final Map<Labels, Timer> timers = new ConcurrentHashMap<>();
 
     HttpMetrics(Metrics metrics, AtomicInteger inFlight) {
         this.metrics = metrics;
@@ -33,20 +33,20 @@ final class HttpMetrics {
      * @param route the path of the {@link Route}, or {@code none}
      * @param nanos from the head of the request to the end of the response
      */
-    void answered(String route, String method, int status, long nanos) {
-        answers.computeIfAbsent(new Answer(route, METHODS.contains(method) ? method : "other", status), this::timer)
+    void recordResponse(String route, String method, int status, long nanos) {
+        timers.computeIfAbsent(new Labels(route, METHODS.contains(method) ? method : "other", status), this::timer)
                 .record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    private Timer timer(Answer answer) {
+    private Timer timer(Labels labels) {
         return metrics.timer(
                 "trivet.http.request",
                 "From the head of a request to the end of its response",
                 "route",
-                answer.route(),
+                labels.route(),
                 "method",
-                answer.method(),
+                labels.method(),
                 "status",
-                String.valueOf(answer.status()));
+                String.valueOf(labels.status()));
     }
 }

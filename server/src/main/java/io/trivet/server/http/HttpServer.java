@@ -7,13 +7,13 @@ import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.flow.Pool;
 import io.trivet.server.http.access.Services;
-import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.answer.Responder;
+import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.audit.AuditLog;
 import io.trivet.server.http.audit.RequestAudit;
 import io.trivet.server.http.connection.ClientConnections;
 import io.trivet.server.http.connection.Http2Upgrade;
-import io.trivet.server.http.connection.LastingAnswers;
+import io.trivet.server.http.connection.LastingResponses;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.load.RequestLoad;
@@ -54,14 +54,14 @@ public final class HttpServer {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     /** How long a stopping node waits for its gRPC clients to receive the GOAWAY. */
-    private static final Duration FAREWELL = Duration.ofMillis(500);
+    private static final Duration GOAWAY_TIMEOUT = Duration.ofMillis(500);
 
     private final Scheduler scheduler;
     private final AcceptingChannel<StreamConnection> listener;
     private final Dispatcher dispatcher;
-    private final AnswerLimits answers;
+    private final ResponseLimits responseLimits;
     private final ClientConnections connections;
-    private final LastingAnswers lasting;
+    private final LastingResponses lasting;
     private final Authenticator authenticator;
     private final RequestLoad load;
 
@@ -104,17 +104,17 @@ public final class HttpServer {
                 "Requests in progress, with their bodies",
                 memory,
                 NodeMemory::requestBytes);
-        answers = new AnswerLimits(scheduler, http.idleTimeout());
+        responseLimits = new ResponseLimits(scheduler, http.idleTimeout());
         connections = new ClientConnections(scheduler, config, tls, opened, memory);
-        lasting = new LastingAnswers();
+        lasting = new LastingResponses();
         load = new RequestLoad(scheduler, config);
         dispatcher = new Dispatcher(
                 scheduler,
                 config,
                 authenticator,
                 connections,
-                new Responder(answers, lasting),
-                audit == null ? null : new RequestAudit(scheduler, audit, Routes::isOfData),
+                new Responder(responseLimits, lasting),
+                audit == null ? null : new RequestAudit(scheduler, audit, Routes::isDataPath),
                 metrics,
                 load,
                 scrape);
@@ -191,9 +191,9 @@ public final class HttpServer {
     public void serve(Services services, MonitorHandler monitor) {
         authenticator.use(services.tokens());
         List<Route> routes =
-                new ArrayList<>(Routes.of(services, authenticator, load, scrape, monitor, answers, config));
+                new ArrayList<>(Routes.of(services, authenticator, load, scrape, monitor, responseLimits, config));
         EtcdMethods etcd = new EtcdMethods(
-                answers,
+                responseLimits,
                 memory.budget(),
                 dispatcher.etcdCalls(),
                 () -> services.cluster().own().leader() != null);
@@ -226,12 +226,12 @@ public final class HttpServer {
      * they would retry here. Blocks for a moment.
      */
     public void sendAway() throws InterruptedException {
-        long end = scheduler.nanoTime() + FAREWELL.toNanos();
-        while (!connections.tellOfStop() && scheduler.nanoTime() < end) {
+        long end = scheduler.nanoTime() + GOAWAY_TIMEOUT.toNanos();
+        while (!connections.announceStop() && scheduler.nanoTime() < end) {
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
         connections.refuseGrpc();
-        lasting.end();
+        lasting.closeAll();
     }
 
     /** Refuses new requests with 503, and waits until those in flight have completed or the timeout expires. Blocks. */

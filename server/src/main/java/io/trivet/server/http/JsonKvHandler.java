@@ -2,7 +2,7 @@ package io.trivet.server.http;
 
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.EntityTags;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.JsonFields;
@@ -40,7 +40,7 @@ final class JsonKvHandler {
     CompletableFuture<Response> get(Request request) {
         byte[] key = request.parameters().bytes("key");
         if (key == null) {
-            throw ErrorAnswers.badRequest("missing_parameter", "give the key as ?key=…");
+            throw ErrorResponses.badRequest("missing_parameter", "give the key as ?key=…");
         }
         ReadConditions conditions = ReadConditions.lenient(request);
         request.authorization().require(Access.READ, KeyRange.ofKey(request.checkedKey(key)));
@@ -51,11 +51,11 @@ final class JsonKvHandler {
         Map<String, String> headers = KvHandler.readHeaders(read);
         KeyRecord record = read.record();
         if (record == null) {
-            throw ErrorAnswers.keyNotFound(headers);
+            throw ErrorResponses.keyNotFound(headers);
         }
         String value = Json.text(record.value());
         if (value == null) {
-            throw ErrorAnswers.notText(
+            throw ErrorResponses.notText(
                     "the value is not UTF-8 and cannot stand in JSON; read it at /v1/kv/{key}", headers);
         }
         if (conditions.isNotModified(record.modRevision(), headers)) {

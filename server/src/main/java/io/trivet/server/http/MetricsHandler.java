@@ -1,6 +1,6 @@
 package io.trivet.server.http;
 
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.metrics.Metrics;
@@ -24,13 +24,13 @@ final class MetricsHandler {
 
     CompletableFuture<Response> scrape(Request ignored) {
         try {
-            return CompletableFuture.supplyAsync(this::answer, executor);
+            return CompletableFuture.supplyAsync(this::buildResponse, executor);
         } catch (RejectedExecutionException e) {
-            throw ErrorAnswers.overloaded("too many scrapes are under way");
+            throw ErrorResponses.overloaded("too many scrapes are under way");
         }
     }
 
-    private Response answer() {
+    private Response buildResponse() {
         return new Response(200, Map.of(), MEDIA_TYPE, metrics.scrape().getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,6 +1,6 @@
 package io.trivet.server.http;
 
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.message.Response;
 import io.undertow.server.HttpServerExchange;
@@ -50,9 +50,9 @@ final class OriginPolicy {
      * @throws ProblemException 403 when it comes from a page that may not call this node
      */
     void check(HttpServerExchange exchange) {
-        HeaderMap answer = exchange.getResponseHeaders();
+        HeaderMap response = exchange.getResponseHeaders();
         if (!allowed.isEmpty()) {
-            answer.put(Headers.VARY, Headers.ORIGIN_STRING);
+            response.put(Headers.VARY, Headers.ORIGIN_STRING);
         }
         HeaderMap request = exchange.getRequestHeaders();
         if (!request.contains(Headers.ORIGIN)) {
@@ -61,10 +61,10 @@ final class OriginPolicy {
         String origin = String.join(", ", request.get(Headers.ORIGIN));
         String host = request.getFirst(Headers.HOST);
         if (allowed.contains(canonical(origin))) {
-            answer.put(ALLOW_ORIGIN, origin);
+            response.put(ALLOW_ORIGIN, origin);
             exchange.addResponseCommitListener(OriginPolicy::exposeHeaders);
         } else if (!isOwn(origin, host)) {
-            throw ErrorAnswers.foreignOrigin(origin, host);
+            throw ErrorResponses.foreignOrigin(origin, host);
         }
     }
 

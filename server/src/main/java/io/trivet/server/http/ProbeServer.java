@@ -5,7 +5,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.connection.ProbeConnections;
 import io.trivet.server.http.message.Body;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Parameters;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
@@ -80,7 +80,7 @@ final class ProbeServer implements HttpHandler {
         exchange.dispatch(
                 SameThreadExecutor.INSTANCE,
                 () -> call(exchange)
-                        .exceptionally(failure -> ErrorAnswers.response(failure, false))
+                        .exceptionally(failure -> ErrorResponses.response(failure, false))
                         .thenAcceptAsync(response -> send(exchange, response), exchange.getIoThread()));
     }
 

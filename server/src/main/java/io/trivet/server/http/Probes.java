@@ -57,7 +57,7 @@ final class Probes {
         return List.of(
                 new Check(LOCAL_READ, () -> health(ClusterService::localReadiness)),
                 new Check("linearizable_read", () -> health(ClusterService::readiness)),
-                new Check("data_corruption", () -> health(ClusterService::soundness)));
+                new Check("data_corruption", () -> health(ClusterService::integrity)));
     }
 
     /** The result of {@code /readyz}. */
@@ -129,7 +129,7 @@ final class Probes {
     private CompletableFuture<Response> health(Request request) {
         boolean isLocal = "true".equalsIgnoreCase(request.parameters().text(SERIALIZABLE));
         Health own = health(isLocal ? ClusterService::localReadiness : ClusterService::readiness);
-        if (cluster != null && !cluster.soundness().ok() && !isExcluded(request, "CORRUPT")) {
+        if (cluster != null && !cluster.integrity().ok() && !isExcluded(request, "CORRUPT")) {
             return CompletableFuture.completedFuture(json(new Health(false, "ALARM CORRUPT")));
         } else if (cluster == null || !own.ok() || isExcluded(request, "NOSPACE")) {
             return CompletableFuture.completedFuture(json(own));

@@ -2,7 +2,7 @@ package io.trivet.server.http;
 
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.message.Endpoint;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.message.Request;
 import java.util.Set;
@@ -89,7 +89,7 @@ record Route(
         for (WriteHeader header : WriteHeader.values()) {
             for (String name : header.names()) {
                 if (!headers.contains(header) && request.header(name) != null) {
-                    throw ErrorAnswers.badRequest(
+                    throw ErrorResponses.badRequest(
                             "unsupported_header",
                             request.method() + " " + path.replace(KEY, "…") + " does not accept " + name + ": "
                                     + header.hint());
@@ -98,7 +98,7 @@ record Route(
         }
         String encoding = request.header("Content-Encoding");
         if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
-            throw ErrorAnswers.unsupportedEncoding(encoding);
+            throw ErrorResponses.unsupportedEncoding(encoding);
         }
     }
 

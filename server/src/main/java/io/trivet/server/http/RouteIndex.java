@@ -1,6 +1,6 @@
 package io.trivet.server.http;
 
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.ProblemException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,6 +61,6 @@ final class RouteIndex {
         if (allowed.isEmpty()) {
             return null;
         }
-        throw ErrorAnswers.methodNotAllowed(method, String.join(", ", allowed));
+        throw ErrorResponses.methodNotAllowed(method, String.join(", ", allowed));
     }
 }

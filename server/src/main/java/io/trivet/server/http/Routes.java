@@ -15,7 +15,7 @@ import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.access.TokenHandler;
-import io.trivet.server.http.answer.AnswerLimits;
+import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.VersionCalls;
 import io.trivet.server.http.etcd.rpc.EtcdMethod;
@@ -120,7 +120,7 @@ final class Routes {
             RequestLoad load,
             MetricsHandler metrics,
             MonitorHandler monitor,
-            AnswerLimits answers,
+            ResponseLimits responseLimits,
             NodeConfig config) {
         Limits limits = config.limits();
         Rule forMetrics = forMetrics(config);
@@ -135,7 +135,7 @@ final class Routes {
         LockListHandler lockList = new LockListHandler(services.lists());
         UsageHandler usage = new UsageHandler(services.usage());
         TransactionHandler transaction = new TransactionHandler(keys, writes);
-        WatchHandler watch = new WatchHandler(services, answers);
+        WatchHandler watch = new WatchHandler(services, responseLimits);
         ClusterHandler node = new ClusterHandler(services.cluster(), monitor);
         TakeoverHandler takeover = new TakeoverHandler(services.cluster());
         SnapshotHandler snapshot = new SnapshotHandler(services, config.http().idleTimeout());
@@ -170,7 +170,7 @@ final class Routes {
                 write("POST", LEASES, Rule.IN_HANDLER, lease::grant).headers(LOCK, IDEMPOTENCY_KEY),
                 read(LEASE, Rule.IN_HANDLER, lease::get).query("timeout"),
                 write("POST", LEASE, Rule.IN_HANDLER, lease::keepAlive).headers(LOCK, IDEMPOTENCY_KEY),
-                write("DELETE", LEASE, Rule.IN_HANDLER, lease::end).headers(LOCK, IDEMPOTENCY_KEY),
+                write("DELETE", LEASE, Rule.IN_HANDLER, lease::revoke).headers(LOCK, IDEMPOTENCY_KEY),
                 read(LockListHandler.PATH, Rule.IN_HANDLER, lockList::get).query(WHICH_LOCKS),
                 write("POST", LOCKED_KEY, Rule.WRITE_KEY, lock::lock)
                         .headers(IDEMPOTENCY_KEY)
@@ -267,11 +267,11 @@ final class Routes {
      * describes this node at this moment.
      */
     static String cacheControl(String path) {
-        return isOfData(path) ? "no-cache, no-transform" : "no-store";
+        return isDataPath(path) ? "no-cache, no-transform" : "no-store";
     }
 
     /** Whether calls at a path are about data, and not about this node. */
-    static boolean isOfData(String path) {
+    static boolean isDataPath(String path) {
         return path.equals(GET)
                 || path.equals(SET)
                 || path.equals(LIST)

@@ -62,7 +62,7 @@ final class BoltReader {
     }
 
     /** Whether the start of a file has bbolt's magic number in one of its first two pages. */
-    static boolean isOne(byte[] head) {
+    static boolean looksLikeBolt(byte[] head) {
         ByteBuffer pages =
                 ByteBuffer.wrap(Arrays.copyOf(head, 2 * PAGE_SIZES[0])).order(ByteOrder.LITTLE_ENDIAN);
         return pages.getInt(Bolt.HEADER_BYTES) == Bolt.MAGIC
@@ -159,14 +159,14 @@ final class BoltReader {
         void page(long id, int depth) throws IOException {
             require(id >= 2 && id < pages && depth < MAX_DEPTH, "its tree leads to a page that cannot be there");
             ByteBuffer first = BoltReader.read(file, id * pageSize, pageSize);
-            long further = Integer.toUnsignedLong(first.getInt(12));
-            pagesLeft -= 1 + further;
-            if (first.getLong(0) != id || id + further >= pages || pagesLeft < 0) {
+            long overflow = Integer.toUnsignedLong(first.getInt(12));
+            pagesLeft -= 1 + overflow;
+            if (first.getLong(0) != id || id + overflow >= pages || pagesLeft < 0) {
                 throw EtcdFileException.corrupt("the header of page " + id + " is wrong");
             }
-            long bytes = (1 + further) * pageSize;
+            long bytes = (1 + overflow) * pageSize;
             ByteBuffer head =
-                    further == 0 ? first : BoltReader.read(file, id * pageSize, (int) Math.min(bytes, CHUNK_BYTES));
+                    overflow == 0 ? first : BoltReader.read(file, id * pageSize, (int) Math.min(bytes, CHUNK_BYTES));
             if (head.getShort(8) == Bolt.BRANCH) {
                 branch(head, depth);
             } else {

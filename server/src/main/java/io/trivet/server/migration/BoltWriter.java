@@ -71,14 +71,14 @@ final class BoltWriter {
 
     private Layout write(Content content) throws IOException {
         content.writeTo(this);
-        long root = buckets.end();
+        long root = buckets.finish();
         return new Layout(root, nextPage);
     }
 
     void bucket(String name, Rows rows) throws IOException {
         Tree tree = new Tree();
         rows.writeTo(tree);
-        byte[] header = Bolt.buffer(Bolt.HEADER_BYTES).putLong(tree.end()).array();
+        byte[] header = Bolt.buffer(Bolt.HEADER_BYTES).putLong(tree.finish()).array();
         buckets.add(0, new Row(name.getBytes(StandardCharsets.US_ASCII), Bolt.BUCKET, header.length, () -> header));
     }
 
@@ -138,7 +138,7 @@ final class BoltWriter {
         }
 
         /** Writes the remaining rows, and returns the root page. */
-        private long end() throws IOException {
+        private long finish() throws IOException {
             int level = 0;
             for (; level < levels.size() - 1; level++) {
                 passUp(level, levels.get(level));

@@ -43,8 +43,8 @@ public final class EtcdFile {
     static final String ROLES = "authRoles";
 
     static final String ENABLED = "authEnabled";
-    static final String COMPACTION_ENDED = "finishedCompactRev";
-    static final String COMPACTION_BEGUN = "scheduledCompactRev";
+    static final String COMPACTION_FINISHED = "finishedCompactRev";
+    static final String COMPACTION_SCHEDULED = "scheduledCompactRev";
 
     static final String TOO_MANY_ACCOUNTS = "it has more users, roles or permissions than a cluster may have";
 
@@ -93,8 +93,8 @@ public final class EtcdFile {
     }
 
     /** Whether these first 8 KiB look like those of an etcd file; it may still be corrupt. */
-    public static boolean isOne(byte[] head) {
-        return BoltReader.isOne(head);
+    public static boolean looksLikeEtcdFile(byte[] head) {
+        return BoltReader.looksLikeBolt(head);
     }
 
     static byte[] revisionKey(long revision, long place) {
@@ -152,7 +152,7 @@ public final class EtcdFile {
      * deletes a key.
      */
     public Summary summary() throws IOException {
-        long compacted = compaction(COMPACTION_ENDED);
+        long compacted = compaction(COMPACTION_FINISHED);
         long[] keysAndLeases = {0, 0};
         long revision = records(version -> {
             KeyValue record = version.record();
@@ -165,7 +165,7 @@ public final class EtcdFile {
         leases(lease -> keysAndLeases[1]++);
         StoredAccounts accounts = accounts();
         OptionalLong keys =
-                compaction(COMPACTION_BEGUN) > compacted ? OptionalLong.empty() : OptionalLong.of(keysAndLeases[0]);
+                compaction(COMPACTION_SCHEDULED) > compacted ? OptionalLong.empty() : OptionalLong.of(keysAndLeases[0]);
         return new Summary(
                 revision,
                 keys,
@@ -192,7 +192,7 @@ public final class EtcdFile {
      * @return the revision of the file
      */
     long records(Visitor<Version> visitor) throws IOException {
-        long[] newest = {Math.max(1, Math.max(compaction(COMPACTION_BEGUN), compaction(COMPACTION_ENDED)))};
+        long[] newest = {Math.max(1, Math.max(compaction(COMPACTION_SCHEDULED), compaction(COMPACTION_FINISHED)))};
         bolt.read(RECORDS, (key, value) -> {
             long revision = revision(ByteBuffer.wrap(key));
             newest[0] = Math.max(newest[0], revision);
@@ -281,7 +281,8 @@ public final class EtcdFile {
 
     /** Adds the row of a user or a role to a sum, and returns a copy, which does not keep its page in memory. */
     private static ByteBuffer counted(ByteBuffer row, long[] bytes) throws EtcdFileException {
-        bytes[0] += EtcdRows.isCut(row) ? Integer.MAX_VALUE : row.limit() + (long) FIELD_BYTES * EtcdRows.fields(row);
+        bytes[0] +=
+                EtcdRows.isTruncated(row) ? Integer.MAX_VALUE : row.limit() + (long) FIELD_BYTES * EtcdRows.fields(row);
         if (bytes[0] > MAX_ACCOUNT_BYTES) {
             throw EtcdFileException.unusable(TOO_MANY_ACCOUNTS);
         }

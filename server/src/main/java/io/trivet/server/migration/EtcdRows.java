@@ -45,7 +45,7 @@ final class EtcdRows {
         return count;
     }
 
-    static boolean isCut(ByteBuffer row) {
+    static boolean isTruncated(ByteBuffer row) {
         return row.limit() == BoltReader.MAX_VALUE_BYTES;
     }
 
@@ -54,7 +54,7 @@ final class EtcdRows {
      * {@link RecordLimits#HIGHEST}.
      */
     static EtcdFile.Version version(ByteBuffer row) throws EtcdFileException {
-        if (!isCut(row)) {
+        if (!isTruncated(row)) {
             KeyValue record = parse(KeyValue.parser(), row);
             return new EtcdFile.Version(record, record.getValue().size());
         }

@@ -91,8 +91,8 @@ public final class EtcdSnapshot {
             byte[] revision = EtcdFile.revisionKey(Math.max(1, store.state().revision()), 0);
             bucket.put(name("confState"), name("{\"auto_leave\":false}")); // etcd 3.6.0 to 3.6.4 detect versions by it
             bucket.put(name("consistent_index"), number(store.state().appliedIndex()));
-            bucket.put(name(EtcdFile.COMPACTION_ENDED), revision);
-            bucket.put(name(EtcdFile.COMPACTION_BEGUN), revision);
+            bucket.put(name(EtcdFile.COMPACTION_FINISHED), revision);
+            bucket.put(name(EtcdFile.COMPACTION_SCHEDULED), revision);
         });
     }
 

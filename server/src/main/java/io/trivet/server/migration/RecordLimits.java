@@ -34,7 +34,8 @@ public record RecordLimits(int maxKeyBytes, int maxValueBytes) {
                     + maxValueBytes;
         } else if (record.getLease() < 0) {
             return name(record) + " has a lease with a negative id, which Trivet does not have";
-        } else if (!CopiedRecord.isSound(record.getCreateRevision(), record.getModRevision(), record.getVersion())) {
+        } else if (!CopiedRecord.isConsistent(
+                record.getCreateRevision(), record.getModRevision(), record.getVersion())) {
             return "the version of " + name(record) + " contradicts its revisions";
         }
         return null;

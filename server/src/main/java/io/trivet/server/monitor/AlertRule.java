@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * A rule of {@code conf/alerts.yaml}.
  *
  * @param condition gives a sample for each alert
- * @param patience how long the condition must hold before the alert fires
+ * @param forDuration how long the condition must hold before the alert fires
  * @param title the heading of the section in {@code docs/troubleshooting.md} that says what to do
  * @param summary a Prometheus template, limited to the placeholders that {@link #describe} supports
  * @param runbook the page of the manual that has the same heading, and all the steps
@@ -20,15 +20,20 @@ record AlertRule(
         String name,
         Alert.Severity severity,
         Quantity condition,
-        Duration patience,
+        Duration forDuration,
         String title,
         String summary,
         String runbook) {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{ (.+?) }}");
 
     AlertRule(
-            String name, Alert.Severity severity, Quantity condition, Duration patience, String title, String summary) {
-        this(name, severity, condition, patience, title, summary, "troubleshooting.md");
+            String name,
+            Alert.Severity severity,
+            Quantity condition,
+            Duration forDuration,
+            String title,
+            String summary) {
+        this(name, severity, condition, forDuration, title, summary, "troubleshooting.md");
     }
 
     /** The anchor of the section, as GitHub makes it. */

@@ -72,21 +72,21 @@ final class AlertRules {
             new AlertRule(
                     "TrivetClientsRefused",
                     WARNING,
-                    answers(ROUTED, "503").above(0),
+                    responses(ROUTED, "503").above(0),
                     ofMinutes(2),
                     "Clients get 503",
                     "{{ $labels.instance }} has refused requests because it could not serve them"),
             new AlertRule(
                     "TrivetClientsThrottled",
                     WARNING,
-                    answers(Selectors.OF_CLIENTS, "429").above(0),
+                    responses(Selectors.OF_CLIENTS, "429").above(0),
                     ofMinutes(2),
                     "Clients get 429",
                     "{{ $labels.instance }} has refused requests because of a limit"),
             new AlertRule(
                     "TrivetClientsDenied",
                     WARNING,
-                    answers(Selectors.OF_CLIENTS, "401|403").above(0.1),
+                    responses(Selectors.OF_CLIENTS, "401|403").above(0.1),
                     ofMinutes(2),
                     "Clients get 401 or 403",
                     "{{ $labels.instance }} has refused requests whose token is missing, invalid or does not allow them"),
@@ -116,7 +116,7 @@ final class AlertRules {
             new AlertRule(
                     "TrivetDataDamaged",
                     CRITICAL,
-                    Quantities.DAMAGED.is(1),
+                    Quantities.CORRUPT.is(1),
                     ofMinutes(1),
                     "A node is damaged",
                     "{{ $labels.instance }} has found damage in its data, and has not repaired it yet"),
@@ -220,7 +220,7 @@ final class AlertRules {
     }
 
     /** Responses per second with these statuses. */
-    private static Quantity answers(Selector requests, String statuses) {
+    private static Quantity responses(Selector requests, String statuses) {
         return over(ofMinutes(1), Kind.FREQUENCY, requests.where("status", statuses));
     }
 }

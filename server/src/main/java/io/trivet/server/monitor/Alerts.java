@@ -37,7 +37,7 @@ final class Alerts {
         return new Alert(
                 rule.name(),
                 rule.severity(),
-                now.nanoTime() - start.nanoTime() >= rule.patience().toNanos(),
+                now.nanoTime() - start.nanoTime() >= rule.forDuration().toNanos(),
                 start.time(),
                 sample.labels().get(Quantity.MEMBER),
                 rule.title(),

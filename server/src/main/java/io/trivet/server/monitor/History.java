@@ -20,7 +20,7 @@ public final class History {
     public static final Duration INTERVAL = Duration.ofSeconds(10);
 
     static final Duration LENGTH = Duration.ofHours(1);
-    private static final long MOST = LENGTH.dividedBy(INTERVAL);
+    private static final long MAX_POINTS = LENGTH.dividedBy(INTERVAL);
     private static final List<Figure> FIGURES = List.of(Figure.values());
 
     private final Deque<Point> points = new ArrayDeque<>();
@@ -35,18 +35,18 @@ public final class History {
 
     /** The figures of one member at one point. */
     public static final class Figures {
-        private final boolean hasAnswered;
+        private final boolean hasResponded;
         private final float[] values = new float[FIGURES.size()];
 
         private Figures(Observation now, MemberView member) {
-            hasAnswered = Observation.answers(member);
+            hasResponded = Observation.isReachable(member);
             for (int i = 0; i < values.length; i++) {
                 values[i] = (float) FIGURES.get(i).of(now, member);
             }
         }
 
-        public boolean hasAnswered() {
-            return hasAnswered;
+        public boolean hasResponded() {
+            return hasResponded;
         }
 
         /** Returns NaN if the figure is missing. */
@@ -82,7 +82,7 @@ public final class History {
     private static <T> void append(Deque<T> all, T next, Function<T, Instant> time) {
         Instant now = time.apply(next);
         all.removeIf(old -> time.apply(old).isAfter(now) || time.apply(old).isBefore(now.minus(LENGTH)));
-        if (all.size() == MOST) {
+        if (all.size() == MAX_POINTS) {
             all.removeFirst();
         }
         all.add(next);

@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param window how far it looks back; zero for a gauge, and for the time between the last two reports
  */
 record Measure(Kind kind, Selector selector, Duration window) {
-    private static final double SLOWEST_HUNDREDTH = 0.99;
+    private static final double P99 = 0.99;
 
     enum Kind {
         GAUGE,
@@ -41,8 +41,7 @@ record Measure(Kind kind, Selector selector, Duration window) {
             case RATE -> "rate(" + selector.promql("_total") + range + ")";
             case FREQUENCY -> "sum by (instance) (rate(" + selector.promql("_seconds_count") + range + "))";
             case PERCENTILE ->
-                "histogram_quantile(" + SLOWEST_HUNDREDTH + ", rate(" + selector.promql("_seconds_bucket") + range
-                        + "))";
+                "histogram_quantile(" + P99 + ", rate(" + selector.promql("_seconds_bucket") + range + "))";
         };
     }
 
@@ -60,7 +59,7 @@ record Measure(Kind kind, Selector selector, Duration window) {
             case GAUGE -> member.gauge(selector, now);
             case INCREASE -> count;
             case RATE, FREQUENCY -> count / member.seconds(this);
-            case PERCENTILE -> Metrics.quantile(SLOWEST_HUNDREDTH, growth);
+            case PERCENTILE -> Metrics.quantile(P99, growth);
         };
     }
 }

@@ -90,7 +90,7 @@ public final class Monitor implements AutoCloseable {
     }
 
     public void start() {
-        cluster.answerWith(() -> CompletableFuture.supplyAsync(() -> report().encode(), thread.executor()));
+        cluster.respondWith(() -> CompletableFuture.supplyAsync(() -> report().encode(), thread.executor()));
         thread.every(
                 History.INTERVAL,
                 () -> cluster.status()

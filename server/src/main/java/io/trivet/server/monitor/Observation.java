@@ -21,7 +21,7 @@ record Observation(Instant time, long nanoTime, ClusterStatus status, Map<String
         return Objects.requireNonNull(metrics.get(member.member().id()));
     }
 
-    static boolean answers(MemberView member) {
+    static boolean isReachable(MemberView member) {
         return member.status().role() != Role.UNREACHABLE;
     }
 

@@ -23,14 +23,14 @@ final class Quantities {
 
     static final Quantity LEADER_KNOWN = Quantity.ofMembers(
             "trivet_raft_leader_known",
-            Observation::answers,
+            Observation::isReachable,
             (now, member) -> member.status().leader() == null ? 0 : 1);
 
     static final Quantity UP = Quantity.ofMembers(
-            "up{job=\"trivet\"}", member -> true, (now, member) -> Observation.answers(member) ? 1 : 0);
+            "up{job=\"trivet\"}", member -> true, (now, member) -> Observation.isReachable(member) ? 1 : 0);
 
     static final Quantity LAG = Quantity.ofMembers(
-            "max by (member) (trivet_raft_lag)", Observation::answers, (now, member) -> (double) member.lag());
+            "max by (member) (trivet_raft_lag)", Observation::isReachable, (now, member) -> (double) member.lag());
 
     /**
      * How far each member is behind. A member of an earlier release reports no figure, which must not raise an alert.
@@ -43,13 +43,13 @@ final class Quantities {
 
     static final Quantity SPACE_SHORT = Quantity.ofMembers(
             "trivet_space_short",
-            Observation::answers,
+            Observation::isReachable,
             (now, member) -> member.status().shortage().isEmpty() ? 0 : 1);
 
-    static final Quantity DAMAGED = Quantity.ofMembers(
+    static final Quantity CORRUPT = Quantity.ofMembers(
             "trivet_data_damaged",
             member -> true,
-            (now, member) -> member.status().isDamaged() ? 1 : 0);
+            (now, member) -> member.status().isCorrupt() ? 1 : 0);
 
     static final Quantity DIFFERS = Quantity.ofMembers(
             "trivet_check_differs",
@@ -102,14 +102,14 @@ final class Quantities {
 
     /** Counts the leaders, including one that only this node cannot reach, as the other members name it. */
     private static double leaders(Observation now) {
-        long answering = now.status().members().stream()
+        long reachable = now.status().members().stream()
                 .filter(member -> member.status().role() == Role.LEADER)
                 .count();
-        return (double) Math.max(answering, now.status().leader() == null ? 0 : 1);
+        return (double) Math.max(reachable, now.status().leader() == null ? 0 : 1);
     }
 
     private static boolean isOfEarlierRelease(MemberView member) {
-        return Observation.answers(member) && !Observation.reports(member);
+        return Observation.isReachable(member) && !Observation.reports(member);
     }
 
     /** Returns NaN while a member of an earlier release may be serving the backups. */
@@ -144,7 +144,7 @@ final class Quantities {
                                 Quantity.MEMBER,
                                 member.member().id(),
                                 "damage",
-                                repair.damage().kind().apiName()),
+                                repair.corruption().kind().apiName()),
                         (double) Duration.between(repair.repaired(), now.time()).toSeconds()));
     }
 

@@ -13,7 +13,7 @@ import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.checkpoint.RecordsByRevision;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.Migration;
@@ -44,16 +44,16 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupService.class);
-    private static final Duration END = Duration.ofSeconds(2);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final Scheduler scheduler;
     private final ReplicatedLog log;
     private final Store store;
-    private final Path folder;
+    private final Path directory;
     private final Path checkpoint;
     private final String version;
     private final KnownDigests digests;
-    private final Consumer<DamagedException> damaged;
+    private final Consumer<CorruptException> onCorruption;
     private final BackupMetrics metrics;
     private final ExecutorService thread;
     private final AtomicBoolean inProgress = new AtomicBoolean();
@@ -61,32 +61,32 @@ public final class BackupService implements AutoCloseable {
     /**
      * Removes what an earlier process left in the directory.
      *
-     * @param folder for checkpoints only; must be on the store's file system
+     * @param directory for checkpoints only; must be on the store's file system
      * @param version of this software, written into backups
      * @param digests the known digests of the snapshots' files, so that a backup starts without reading the whole store
-     * @param damaged receives any corruption that a backup finds in the store
+     * @param onCorruption receives any corruption that a backup finds in the store
      * @throws StoreException when the directory cannot be emptied
      */
     public BackupService(
             Scheduler scheduler,
             ReplicatedLog log,
             Store store,
-            Path folder,
+            Path directory,
             String version,
             KnownDigests digests,
-            Consumer<DamagedException> damaged,
+            Consumer<CorruptException> onCorruption,
             Metrics metrics) {
         this.digests = digests;
-        this.damaged = damaged;
+        this.onCorruption = onCorruption;
         this.scheduler = scheduler;
         this.log = log;
         this.store = store;
-        this.folder = folder;
-        this.checkpoint = folder.resolve("checkpoint");
+        this.directory = directory;
+        this.checkpoint = directory.resolve("checkpoint");
         this.version = version;
         this.metrics = new BackupMetrics(metrics);
         this.thread = scheduler.pool("trivet-backup", 1);
-        empty();
+        deleteDirectory();
     }
 
     /**
@@ -123,7 +123,7 @@ public final class BackupService implements AutoCloseable {
 
     private void requireWhole() {
         if (Migration.isPartial(store.migration())) {
-            empty();
+            deleteDirectory();
             throw FailureException.unavailable(
                     Failure.Cause.MIGRATING, "there is no backup until all keys of etcd are copied");
         }
@@ -131,7 +131,7 @@ public final class BackupService implements AutoCloseable {
 
     private Backup checkpoint(long begun, boolean isStale) {
         try {
-            makeFolder();
+            createDirectory();
             Duration staleness = log.staleness();
             long applied = store.appliedIndex();
             requireWhole();
@@ -141,29 +141,29 @@ public final class BackupService implements AutoCloseable {
             manifest.requireIndex(applied);
             return new Backup(manifest, staleness, begun, isStale);
         } catch (StoreException e) {
-            empty();
+            deleteDirectory();
             LOG.error("a backup could not be made: {}", e.getMessage());
-            if (e instanceof DamagedException damage) {
-                damaged.accept(damage);
+            if (e instanceof CorruptException corruption) {
+                onCorruption.accept(corruption);
             }
             throw new FailureException(
                     new Failure.Failed("backup_failed", "a backup could not be made: " + e.getMessage()));
         }
     }
 
-    private void makeFolder() {
+    private void createDirectory() {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException e) {
-            throw new StoreException("cannot make the directory " + folder + ": " + Disk.reason(e), e);
+            throw new StoreException("cannot make the directory " + directory + ": " + Disk.reason(e), e);
         }
     }
 
-    private void empty() {
+    private void deleteDirectory() {
         try {
-            Disk.deleteTree(folder);
+            Disk.deleteTree(directory);
         } catch (IOException | UncheckedIOException e) {
-            throw new StoreException("cannot delete " + folder + ": " + e.getMessage(), e);
+            throw new StoreException("cannot delete " + directory + ": " + e.getMessage(), e);
         }
     }
 
@@ -172,13 +172,13 @@ public final class BackupService implements AutoCloseable {
     public void close() {
         thread.shutdownNow();
         try {
-            if (!thread.awaitTermination(END.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("a backup did not end within {} s", END.toSeconds());
+            if (!thread.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("a backup did not end within {} s", STOP_TIMEOUT.toSeconds());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        empty();
+        deleteDirectory();
     }
 
     /** Writes a backup in another format. */
@@ -229,8 +229,8 @@ public final class BackupService implements AutoCloseable {
         public void writeTo(OutputStream out) throws IOException {
             try {
                 BackupFile.write(checkpoint, out);
-            } catch (DamagedException e) {
-                damaged.accept(e);
+            } catch (CorruptException e) {
+                onCorruption.accept(e);
                 throw e;
             }
             taken();
@@ -253,7 +253,7 @@ public final class BackupService implements AutoCloseable {
         @Override
         public void close() {
             try {
-                empty();
+                deleteDirectory();
             } finally {
                 inProgress.set(false);
             }

@@ -7,7 +7,7 @@ import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.config.Settings;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.peer.ClusterStatus;
@@ -53,7 +53,7 @@ public final class ClusterService {
     /** Guarded by this. */
     private @Nullable CompletableFuture<Boolean> space;
 
-    private long spaceAskedAt;
+    private long spaceCheckedAt;
     private volatile boolean stopping;
 
     /** @param hang describes the operation that hangs on this node's disk; empty when none does */
@@ -135,8 +135,8 @@ public final class ClusterService {
      * fails.
      */
     public synchronized CompletableFuture<Boolean> hasSpace() {
-        if (space == null || scheduler.nanoTime() - spaceAskedAt > TimeUnit.SECONDS.toNanos(1)) {
-            spaceAskedAt = scheduler.nanoTime();
+        if (space == null || scheduler.nanoTime() - spaceCheckedAt > TimeUnit.SECONDS.toNanos(1)) {
+            spaceCheckedAt = scheduler.nanoTime();
             space = status().thenApply(all -> all.members().stream()
                     .allMatch(member -> member.status().shortage().isEmpty()));
         }
@@ -240,17 +240,17 @@ public final class ClusterService {
     }
 
     /** The cluster incarnation, which a takeover may have started. */
-    public Formation formation() {
-        return takeovers.formation();
+    public Incarnation incarnation() {
+        return takeovers.incarnation();
     }
 
     /** See {@link Takeovers#plan}. */
-    public CompletableFuture<Formation> planTakeover(@Nullable TokenVersion token) {
+    public CompletableFuture<Incarnation> planTakeover(@Nullable TokenVersion token) {
         return onWorker(takeovers.plan(token));
     }
 
     /** See {@link Takeovers#takeOver}. */
-    public CompletableFuture<Formation> takeOver(Set<String> lost, @Nullable TokenVersion token) {
+    public CompletableFuture<Incarnation> takeOver(Set<String> lost, @Nullable TokenVersion token) {
         return onWorker(takeovers.takeOver(lost, token));
     }
 
@@ -275,7 +275,7 @@ public final class ClusterService {
     }
 
     /** Healthy unless this node's data is known to be corrupt, or to differ from the other replicas. */
-    public Health soundness() {
+    public Health integrity() {
         return own().isSuspect()
                 ? new Health(false, "not ready: its data is damaged or differs")
                 : new Health(true, "ready");

@@ -22,7 +22,7 @@ final class KeyValueMetrics {
     private final Timer barrier;
     private final Timer memory;
     private final Timer disk;
-    private final Timer answered;
+    private final Timer responded;
     private final Map<Cause, Counter> refused = new EnumMap<>(Cause.class);
     private final Counter behind;
     private final Counter unknown;
@@ -32,7 +32,7 @@ final class KeyValueMetrics {
         barrier = metrics.timer(STAGE, STAGE_IS, "stage", "barrier");
         memory = metrics.timer(STAGE, STAGE_IS, "stage", "memory");
         disk = metrics.timer(STAGE, STAGE_IS, "stage", "disk");
-        answered = metrics.timer("trivet.write.stage", "The parts of a write", "stage", "answered");
+        responded = metrics.timer("trivet.write.stage", "The parts of a write", "stage", "answered");
         for (Cause cause : Cause.values()) {
             refused.put(cause, refused(metrics, cause.name().toLowerCase(Locale.ROOT)));
         }
@@ -71,8 +71,8 @@ final class KeyValueMetrics {
      *
      * @param known when this node learned of the outcome, by {@link Scheduler#nanoTime}
      */
-    void answering(long known) {
-        answered.record(scheduler.nanoTime() - known, TimeUnit.NANOSECONDS);
+    void responding(long known) {
+        responded.record(scheduler.nanoTime() - known, TimeUnit.NANOSECONDS);
     }
 
     void failed(Throwable cause) {

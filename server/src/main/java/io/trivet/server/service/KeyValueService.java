@@ -155,7 +155,7 @@ public final class KeyValueService {
             @Nullable Outcome outcome, @Nullable Throwable failure, long at) {}
 
     private Outcome outcome(WriteResult result) {
-        metrics.answering(result.at());
+        metrics.responding(result.at());
         Outcome outcome = result.outcome();
         if (outcome == null) {
             throw new CompletionException(Threads.unwrap(Objects.requireNonNull(result.failure())));
@@ -195,10 +195,10 @@ public final class KeyValueService {
         CompletableFuture<?> fetched =
                 fresh.isDone() || options.revision() > 0 || store.isCached(key) ? DONE : fetch(key, fresh, thread);
         CompletableFuture<?> ready = fresh.thenCompose(reached -> fetched);
-        CompletableFuture<CompletableFuture<KvRead>> answer = ready.isDone()
+        CompletableFuture<CompletableFuture<KvRead>> lookedUp = ready.isDone()
                 ? ready.handle((done, failure) -> lookUp(key, options, begun, deadline, thread, failure))
                 : ready.handleAsync((done, failure) -> lookUp(key, options, begun, deadline, thread, failure), thread);
-        return counted(answer.thenCompose(Function.identity())
+        return counted(lookedUp.thenCompose(Function.identity())
                 .whenComplete((read, failure) -> fetched.whenComplete((done, failed) -> reads.release())));
     }
 
@@ -360,8 +360,8 @@ public final class KeyValueService {
                         now -> large.run(
                                 FlowLimits.READ_BYTES, deadline.latest(), () -> onDisk(key, options.revision())),
                         workers);
-        return read.thenApply(answer ->
-                new KvRead(answer.revision(), answer.record(), options.consistency(), staleness, clusterMillis()));
+        return read.thenApply(lookedUp ->
+                new KvRead(lookedUp.revision(), lookedUp.record(), options.consistency(), staleness, clusterMillis()));
     }
 
     /** Looks a key up on this thread; null when that might take long. */

@@ -63,7 +63,7 @@ final class KeyWaiters implements ChangeListener {
     }
 
     @Override
-    public boolean isAwaiting() {
+    public boolean wantsChanges() {
         return !waiting.isEmpty();
     }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Linearizable reads of leases. Writes of leases go through {@link KeyValueService}. Thread-safe; only {@link #next}
- * and {@link #keysBehind} may block.
+ * and {@link #keysAfter} may block.
  */
 public final class LeaseService {
     private static final int PAGE = 1_000;
@@ -40,14 +40,14 @@ public final class LeaseService {
     }
 
     /** Reads a lease with the keys of all its records; completes with null when there is none with this id. */
-    public CompletableFuture<@Nullable LeaseKeys> whole(long id, Duration timeout, Executor thread) {
+    public CompletableFuture<@Nullable LeaseKeys> leaseWithAllKeys(long id, Duration timeout, Executor thread) {
         return lease(id, Lease.MAX_KEYS, timeout, thread);
     }
 
-    private CompletableFuture<@Nullable LeaseKeys> lease(long id, int most, Duration timeout, Executor thread) {
-        return ask(timeout, thread, view -> {
+    private CompletableFuture<@Nullable LeaseKeys> lease(long id, int maxKeys, Duration timeout, Executor thread) {
+        return readLinearizably(timeout, thread, view -> {
             Lease lease = view.lease(id);
-            return lease == null ? null : new LeaseKeys(lease, view.keysOfLease(id, new byte[0], most));
+            return lease == null ? null : new LeaseKeys(lease, view.keysOfLease(id, new byte[0], maxKeys));
         });
     }
 
@@ -64,7 +64,7 @@ public final class LeaseService {
 
     /** Checks whether each key of a lease lies in one of the ranges. */
     public CompletableFuture<Boolean> areKeysWithin(long id, List<KeyRange> ranges, Duration timeout, Executor thread) {
-        return ask(timeout, thread, view -> view.areKeysOfLeaseWithin(id, ranges));
+        return readLinearizably(timeout, thread, view -> view.areKeysOfLeaseWithin(id, ranges));
     }
 
     /** See {@link StoreView#mayUseLease}. */
@@ -73,17 +73,17 @@ public final class LeaseService {
         return keys.whenFresh(options, thread, workers, () -> keys.view(view -> view.mayUseLease(id, token, writable)));
     }
 
-    private <T> CompletableFuture<T> ask(Duration timeout, Executor thread, Function<StoreView, T> question) {
-        return keys.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> keys.view(question));
+    private <T> CompletableFuture<T> readLinearizably(Duration timeout, Executor thread, Function<StoreView, T> read) {
+        return keys.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> keys.view(read));
     }
 
     /** Whether these keys are the last page, because it is not full. */
-    public static boolean areLast(List<byte[]> keys) {
+    public static boolean isLastPage(List<byte[]> keys) {
         return keys.size() < PAGE;
     }
 
     /** The page of a lease's keys after this key; empty after the last. Blocks. */
-    public List<byte[]> keysBehind(long id, byte[] key) {
+    public List<byte[]> keysAfter(long id, byte[] key) {
         return keys.view(view -> view.keysOfLease(id, Arrays.copyOf(key, key.length + 1), PAGE));
     }
 
@@ -98,7 +98,7 @@ public final class LeaseService {
     }
 
     /** The page of leases after an id; empty after the last. Blocks. */
-    public List<Lease> next(long behind) {
-        return keys.view(view -> view.leases(behind, PAGE));
+    public List<Lease> next(long afterId) {
+        return keys.view(view -> view.leases(afterId, PAGE));
     }
 }

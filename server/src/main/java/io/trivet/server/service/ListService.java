@@ -88,7 +88,7 @@ public final class ListService implements AutoCloseable {
         }
         Deadline deadline = options.deadline(scheduler).latest();
         return keys.whenFresh(options, thread, locks, () -> {
-                    requireTime(deadline);
+                    checkDeadline(deadline);
                     Duration staleness = staleness(options);
                     return new KvLocks(keys.view(view -> view.locks(query)), staleness, keys.clusterMillis());
                 })
@@ -195,7 +195,7 @@ public final class ListService implements AutoCloseable {
         long count = 0;
         long newest = 0;
         while (true) {
-            requireTime(deadline);
+            checkDeadline(deadline);
             ListRequest now = next;
             ListResult.Page page = found(keys.fromStore(() -> source.apply(now)));
             count += page.count();
@@ -209,11 +209,11 @@ public final class ListService implements AutoCloseable {
 
     /** See {@link HeldView#readValues}. */
     boolean readValues(HeldView view, List<HeldView.Gap> gaps, byte[] into) {
-        requireTime(null);
+        checkDeadline(null);
         return keys.fromStore(() -> view.readValues(gaps, into));
     }
 
-    private void requireTime(@Nullable Deadline deadline) {
+    private void checkDeadline(@Nullable Deadline deadline) {
         if (stopping) {
             throw FailureException.stopping();
         } else if (deadline != null && deadline.hasPassed()) {

@@ -50,7 +50,7 @@ public final class LockService implements AutoCloseable {
     private final KeyWaiters handovers;
     private final TimerThread timer;
     private final WaitingRequests<Outcome, WaitingLock> waiting;
-    private volatile long heardAt;
+    private volatile long keptAliveAt;
 
     /**
      * A request for a lock.
@@ -58,13 +58,13 @@ public final class LockService implements AutoCloseable {
      * @param ticket as in {@link io.trivet.statemachine.command.LockRequest}
      * @param isRepeatable whether the client may come back for the lock, if it misses the response
      */
-    public record Request(byte[] key, byte[] ticket, boolean isRepeatable, Asking asking) {}
+    public record Request(byte[] key, byte[] ticket, boolean isRepeatable, LockProposer proposer) {}
 
     /** Proposes a lock command. */
     @FunctionalInterface
-    public interface Asking {
+    public interface LockProposer {
         /** @param waits as in {@link Command.Lock} */
-        CompletableFuture<Outcome> ask(boolean waits);
+        CompletableFuture<Outcome> propose(boolean waits);
     }
 
     /**
@@ -82,7 +82,7 @@ public final class LockService implements AutoCloseable {
         this.scheduler = scheduler;
         this.keys = keys;
         this.timer = scheduler.timer("trivet-locks");
-        this.heardAt = scheduler.nanoTime();
+        this.keptAliveAt = scheduler.nanoTime();
         this.log = log;
         this.store = store;
         this.handovers = new KeyWaiters(executor, LockService::ticket);
@@ -102,20 +102,20 @@ public final class LockService implements AutoCloseable {
     /**
      * Acquires a lock.
      *
-     * @param patience how long to wait for it
+     * @param maxWait how long to wait for it
      * @param options for reading the lock; their timeout also bounds the release of a lock whose client has left
      * @return the outcome; {@link Outcome.LockHeld} when another client still has the lock
      */
     public CompletableFuture<Outcome> lock(
-            Request request, Duration patience, ReadOptions options, WaitingClient client, Executor thread) {
+            Request request, Duration maxWait, ReadOptions options, WaitingClient client, Executor thread) {
         Duration timeout = options.timeout();
-        if (patience.isZero()) {
-            return request.asking()
-                    .ask(false)
+        if (maxWait.isZero()) {
+            return request.proposer()
+                    .propose(false)
                     .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, client, thread));
         }
         return (client.tryStay()
-                        ? waiting.begin(new WaitingLock(request, Deadline.after(patience, scheduler), client, thread))
+                        ? waiting.begin(new WaitingLock(request, Deadline.after(maxWait, scheduler), client, thread))
                         : lockIfFree(request, options, thread))
                 .thenApply(outcome -> releaseUnwanted(request, outcome, timeout, client, thread));
     }
@@ -124,14 +124,14 @@ public final class LockService implements AutoCloseable {
     private CompletableFuture<Outcome> lockIfFree(Request request, ReadOptions options, Executor thread) {
         return keys.read(request.key(), options, thread)
                 .thenComposeAsync(
-                        lock -> lock.record() == null ? request.asking().ask(false) : waiting.noMemory(), thread)
+                        lock -> lock.record() == null ? request.proposer().propose(false) : waiting.noMemory(), thread)
                 .thenCompose(outcome -> outcome instanceof Outcome.LockHeld
                         ? waiting.noMemory()
                         : CompletableFuture.completedFuture(outcome));
     }
 
     private void keepWaiting() {
-        heardAt = waiting.all().isEmpty() ? scheduler.nanoTime() : heardAt;
+        keptAliveAt = waiting.all().isEmpty() ? scheduler.nanoTime() : keptAliveAt;
         List<LockTicket> tickets = new ArrayList<>();
         int bytes = 0;
         for (WaitingLock wait : waiting.all()) {
@@ -156,8 +156,8 @@ public final class LockService implements AutoCloseable {
         log.propose(new Write(new Command.KeepWaiting(tickets)), Deadline.after(INTERVAL, scheduler), Runnable::run)
                 .thenRun(() -> {
                     long now = scheduler.nanoTime();
-                    boolean wasSilent = now - heardAt > MAX_SILENCE.toNanos();
-                    heardAt = now;
+                    boolean wasSilent = now - keptAliveAt > MAX_SILENCE.toNanos();
+                    keptAliveAt = now;
                     if (wasSilent) {
                         handovers.replaced();
                     }
@@ -167,21 +167,21 @@ public final class LockService implements AutoCloseable {
     /** A lock request that may wait. */
     private final class WaitingLock extends WaitingRequest<Outcome> {
         private final Request request;
-        private boolean hasPlace;
+        private boolean wasQueued;
 
-        WaitingLock(Request request, Deadline end, WaitingClient client, Executor thread) {
-            super(handovers, ByteBuffer.wrap(request.ticket()), end, client, thread);
+        WaitingLock(Request request, Deadline deadline, WaitingClient client, Executor thread) {
+            super(handovers, ByteBuffer.wrap(request.ticket()), deadline, client, thread);
             this.request = request;
         }
 
         @Override
         void attempt() {
             if (client.hasLeft()) { // the queue skips it as soon as its keep-alives stop
-                end(null, FailureException.unavailable(Cause.STOPPING, "the client has left"));
+                complete(null, FailureException.unavailable(Cause.STOPPING, "the client has left"));
                 return;
             }
-            boolean isLast = end.hasPassed();
-            request.asking().ask(!isLast).whenComplete((outcome, failure) -> decide(isLast, outcome, failure));
+            boolean isLast = waitDeadline.hasPassed();
+            request.proposer().propose(!isLast).whenComplete((outcome, failure) -> decide(isLast, outcome, failure));
         }
 
         /**
@@ -189,12 +189,12 @@ public final class LockService implements AutoCloseable {
          */
         private void decide(boolean isLast, @Nullable Outcome outcome, @Nullable Throwable failure) {
             boolean isQueued = outcome instanceof Outcome.LockQueued;
-            if (!isQueued && (outcome != null || isLast || !hasPlace || isRefusal(failure))) {
-                end(outcome, failure);
+            if (!isQueued && (outcome != null || isLast || !wasQueued || isRefusal(failure))) {
+                complete(outcome, failure);
                 return;
             }
-            hasPlace = true;
-            awaitChange(isQueued ? end : Deadline.after(RETRY, scheduler));
+            wasQueued = true;
+            awaitChange(isQueued ? waitDeadline : Deadline.after(RETRY, scheduler));
         }
 
         /**

@@ -74,7 +74,7 @@ final class PageCounts implements ChangeListener {
     public void changed(List<KeyChange> changes) {}
 
     @Override
-    public boolean isAwaiting() {
+    public boolean wantsChanges() {
         return false;
     }
 

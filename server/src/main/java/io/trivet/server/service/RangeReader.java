@@ -59,11 +59,11 @@ public final class RangeReader implements AutoCloseable {
      * Records that were read together.
      *
      * @param bytes their approximate size in memory
-     * @param behind where the next part begins
+     * @param after where the next part begins
      */
-    public record Part(List<Found> records, long bytes, boolean isFirst, Position behind) {
+    public record Part(List<Found> records, long bytes, boolean isFirst, Position after) {
         public boolean isLast() {
-            return behind.isEnd();
+            return after.isEnd();
         }
     }
 
@@ -130,17 +130,17 @@ public final class RangeReader implements AutoCloseable {
             known = countByEarlierPage();
         }
         boolean isFirst = read == 0;
-        while (!hasEnded() && (filtered.isFull() || filtered.bytes() < bytes)) {
+        while (!isExhausted() && (filtered.isFull() || filtered.bytes() < bytes)) {
             readPage(Math.min(bytes, FlowLimits.PAGE_BYTES));
         }
         long size = filtered.bytes();
         List<Found> items = filtered.take();
         read += items.size();
-        if (hasEnded() && filter.isPage() && hasMore() && !items.isEmpty()) {
+        if (isExhausted() && filter.isPage() && hasMore() && !items.isEmpty()) {
             byte[] last = items.get(items.size() - 1).key();
             counts.put(range.from(Arrays.copyOf(last, last.length + 1)), revision, count() - read);
         }
-        return new Part(items, size, isFirst, new Position(filtered, rest, read, hasEnded()));
+        return new Part(items, size, isFirst, new Position(filtered, rest, read, isExhausted()));
     }
 
     private Part nextSorted(long bytes) {
@@ -165,7 +165,7 @@ public final class RangeReader implements AutoCloseable {
         }
         rest = read < sort.size() ? range : null;
         long size = part.bytes();
-        return new Part(part.take(), size, isFirst, new Position(filtered, rest, read, hasEnded()));
+        return new Part(part.take(), size, isFirst, new Position(filtered, rest, read, isExhausted()));
     }
 
     /** A record with its long value, unless those are skipped; null if it has to be looked up again. */
@@ -214,7 +214,7 @@ public final class RangeReader implements AutoCloseable {
     }
 
     /** Whether everything was read. */
-    private boolean hasEnded() {
+    private boolean isExhausted() {
         return rest == null || (known != null && filtered.hasMore());
     }
 
@@ -235,7 +235,7 @@ public final class RangeReader implements AutoCloseable {
             long before, Executor executor, long bytes, ToLongFunction<Part> size, CompletableFuture<Long> sum) {
         try {
             long now = before + size.applyAsLong(next(bytes));
-            if (hasEnded()) {
+            if (isExhausted()) {
                 sum.complete(now);
             } else {
                 executor.execute(() -> add(now, executor, bytes, size, sum));
@@ -270,7 +270,7 @@ public final class RangeReader implements AutoCloseable {
     public void goTo(Position position) {
         deadline = null;
         skipsLongValues = false;
-        known = hasEnded() ? (Long) count() : known; // so that the records after the limit are counted only once
+        known = isExhausted() ? (Long) count() : known; // so that the records after the limit are counted only once
         filtered = new FilteredRecords(position.filtered);
         rest = position.rest;
         read = position.read;

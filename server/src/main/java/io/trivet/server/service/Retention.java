@@ -91,12 +91,12 @@ public final class Retention implements AutoCloseable {
         }
         long byNumber = revision - policy.revisions();
         if (byAge < byNumber) {
-            lookAtDisk();
+            checkDiskSpace();
         }
         return diskIsShort ? byNumber : Math.min(byNumber, byAge);
     }
 
-    private void lookAtDisk() {
+    private void checkDiskSpace() {
         long free = space.freeBytes();
         long taken = store.figures().tableBytes();
         if (free < taken && !diskIsShort) {

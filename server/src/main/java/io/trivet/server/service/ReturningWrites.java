@@ -139,7 +139,7 @@ final class ReturningWrites {
                 .filter(operation -> operation.returnsRecords() && !(operation instanceof Operation.Nested))
                 .map(ReturningWrites::asRead)
                 .toList();
-        return new Command.Transaction(List.of(), reads, List.of(), write.answer());
+        return new Command.Transaction(List.of(), reads, List.of(), write.responseFormat());
     }
 
     private static Operation asRead(Operation operation) {

@@ -49,7 +49,7 @@ public final class TokenService {
     }
 
     /** The milliseconds until a token expires; 0 if it has expired, {@link Long#MAX_VALUE} if it never does. */
-    public long left(Token token) {
+    public long remainingMillis(Token token) {
         return token.expiry() == null ? Long.MAX_VALUE : token.expiry().left(keys.clusterMillis());
     }
 }

@@ -42,27 +42,27 @@ public final class WaitService implements AutoCloseable {
      * Reads a key as {@link KeyValueService#read} does, but waits until the result is one that the caller wants.
      *
      * @param unwanted whether to keep waiting after a result; called on any thread
-     * @param patience how long to wait; then the key is read once more, and that is the result
+     * @param maxWait how long to wait; then the key is read once more, and that is the result
      */
     public CompletableFuture<KvRead> read(
             byte[] key,
             ReadOptions options,
             Predicate<KvRead> unwanted,
-            Duration patience,
+            Duration maxWait,
             WaitingClient client,
             Executor thread) {
         if (!client.tryStay()) {
             return waiting.noMemory();
         }
-        Deadline deadline = Deadline.after(patience, scheduler);
+        Deadline deadline = Deadline.after(maxWait, scheduler);
         return waiting.begin(new WaitingRequest<KvRead>(changes, ByteBuffer.wrap(key), deadline, client, thread) {
             @Override
             void attempt() {
                 keys.read(key, options, thread).whenComplete((read, failure) -> {
-                    if (read != null && !end.hasPassed() && !client.hasLeft() && unwanted.test(read)) {
-                        awaitChange(end);
+                    if (read != null && !waitDeadline.hasPassed() && !client.hasLeft() && unwanted.test(read)) {
+                        awaitChange(waitDeadline);
                     } else {
-                        end(read, failure);
+                        complete(read, failure);
                     }
                 });
             }

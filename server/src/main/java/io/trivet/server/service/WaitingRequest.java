@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class WaitingRequest<T> {
     /** When the request stops waiting, and completes with the current state. */
-    final Deadline end;
+    final Deadline waitDeadline;
 
     final WaitingClient client;
     final Executor thread;
 
     private final KeyWaiters changes;
     private final ByteBuffer key;
-    private final CompletableFuture<T> answer = new CompletableFuture<>();
+    private final CompletableFuture<T> result = new CompletableFuture<>();
     private final Runnable wake = this::wake;
     private volatile CompletableFuture<Void> woken = new CompletableFuture<>();
     private volatile boolean isStopping;
@@ -31,30 +31,30 @@ abstract class WaitingRequest<T> {
      * @param changes wakes the request
      * @param key the key to wait on, as {@code changes} names it
      */
-    WaitingRequest(KeyWaiters changes, ByteBuffer key, Deadline end, WaitingClient client, Executor thread) {
+    WaitingRequest(KeyWaiters changes, ByteBuffer key, Deadline waitDeadline, WaitingClient client, Executor thread) {
         this.changes = changes;
         this.key = key;
-        this.end = end;
+        this.waitDeadline = waitDeadline;
         this.client = client;
         this.thread = thread;
     }
 
-    /** Makes one attempt, and then calls {@link #end} or {@link #awaitChange}. */
+    /** Makes one attempt, and then calls {@link #waitDeadline} or {@link #awaitChange}. */
     abstract void attempt();
 
     final CompletableFuture<T> begin() {
         run();
         client.departure().thenRun(wake);
-        return answer;
+        return result;
     }
 
     private void run() {
         woken = new CompletableFuture<>();
         changes.add(key, wake); // before the attempt, so that no change is missed
         if (isStopping) {
-            end(null, FailureException.unavailable(Cause.STOPPING, "this node is shutting down; ask another"));
+            complete(null, FailureException.unavailable(Cause.STOPPING, "this node is shutting down; ask another"));
         } else if (!client.isAllowed()) {
-            end(null, FailureException.tokenEnded());
+            complete(null, FailureException.tokenInvalidated());
         } else {
             attempt();
         }
@@ -86,12 +86,12 @@ abstract class WaitingRequest<T> {
                 });
     }
 
-    final void end(@Nullable T with, @Nullable Throwable failure) {
+    final void complete(@Nullable T value, @Nullable Throwable failure) {
         changes.remove(key, wake);
         if (failure == null) {
-            answer.complete(with);
+            result.complete(value);
         } else {
-            answer.completeExceptionally(failure);
+            result.completeExceptionally(failure);
         }
     }
 }

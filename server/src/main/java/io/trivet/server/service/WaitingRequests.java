@@ -49,7 +49,7 @@ final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoClose
         if (isStopping) {
             request.stop();
         }
-        return request.begin().whenComplete((answer, failure) -> {
+        return request.begin().whenComplete((result, failure) -> {
             all.remove(number);
             count.decrementAndGet();
         });

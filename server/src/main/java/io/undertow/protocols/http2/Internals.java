@@ -69,7 +69,7 @@ public final class Internals {
     }
 
     /** Whether a frame is part of a header block, and not its last. */
-    public static boolean isFollowed(FrameHeaderData parsed) {
+    public static boolean expectsContinuation(FrameHeaderData parsed) {
         return ((Http2FrameHeaderParser) parsed).getContinuationParser() != null;
     }
 
@@ -120,7 +120,7 @@ public final class Internals {
     }
 
     /** Clears Undertow's record of reset streams, which would keep each for a minute, with its request. */
-    public static void forgetResets(Http2Channel connection) {
+    public static void clearResets(Http2Channel connection) {
         Object resets = RESETS.get(connection);
         ((Queue<?>) RESET_TIMES.get(resets)).clear();
         ((Map<?, ?>) RESET_STREAMS.get(resets)).clear();

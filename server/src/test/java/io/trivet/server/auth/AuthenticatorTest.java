@@ -171,7 +171,7 @@ class AuthenticatorTest {
         assertFails(Failure.Unauthenticated.class, withToken(null, true));
         assertThrows(FailureException.class, stale::requireCurrent);
         assertThrows(FailureException.class, stale::now);
-        assertTrue(stale.hasEnded());
+        assertTrue(stale.hasLostAccess());
         assertFalse(stale.mayStillRead(KeyRange.ALL));
     }
 
@@ -225,9 +225,10 @@ class AuthenticatorTest {
 
         clusterMillis = 999;
         assertSame(app, app.now());
-        assertTrue(app.isCurrent() && app.lasting().isCurrent() && app.mayStillRead(KeyRange.ALL) && !app.hasEnded());
+        assertTrue(
+                app.isCurrent() && app.lasting().isCurrent() && app.mayStillRead(KeyRange.ALL) && !app.hasLostAccess());
         clusterMillis = 1_000;
-        assertTrue(app.hasEnded() && !app.isCurrent());
+        assertTrue(app.hasLostAccess() && !app.isCurrent());
         assertFails(Failure.Unauthenticated.class, withToken(SECRET, false));
     }
 
@@ -251,7 +252,7 @@ class AuthenticatorTest {
 
         commit(new Command.DeleteToken(ID));
         assertFails(Failure.Forbidden.class, withCertificate("app", true));
-        assertTrue(after.hasEnded());
+        assertTrue(after.hasLostAccess());
     }
 
     @Test
@@ -272,7 +273,7 @@ class AuthenticatorTest {
     @Test
     void when_manyWrongTokensCome_then_theirRefusalsAreLate() throws Exception {
         start("auth.root_token=" + ROOT_TOKEN);
-        for (int i = 0; i <= WrongTokens.AT_ONCE; i++) {
+        for (int i = 0; i <= WrongTokens.BURST; i++) {
             assertFails(Failure.Unauthenticated.class, withToken("wrong", false));
         }
         CompletableFuture<Authorization> late = withToken("wrong", false);
@@ -324,7 +325,7 @@ class AuthenticatorTest {
 
         String second = commitUser("second");
         assertEquals(second, login("user", "second").join());
-        assertTrue(loggedIn.hasEnded() && !loggedIn.isCurrent());
+        assertTrue(loggedIn.hasLostAccess() && !loggedIn.isCurrent());
         commitUser("third");
         assertFails(Failure.Unauthenticated.class, login("user", "first"));
     }

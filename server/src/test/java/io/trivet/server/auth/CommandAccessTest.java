@@ -122,14 +122,14 @@ class CommandAccessTest {
                         Set.of(7L),
                 new Command.RenewLock(bytes("w/1"), 1, 1_000, "1s"), Set.of(),
                 new Command.RenewLease(7), Set.of(7L),
-                new Command.EndLease(7), Set.of(7L));
+                new Command.RevokeLease(7), Set.of(7L));
 
         leases.forEach((command, named) -> {
             require(command, write);
             assertThrows(FailureException.class, () -> require(command, read));
             assertEquals(named, CommandAccess.leases(command));
         });
-        require(new Command.EndLease(7), new Permission(Access.ADMIN, null));
+        require(new Command.RevokeLease(7), new Permission(Access.ADMIN, null));
     }
 
     @Test

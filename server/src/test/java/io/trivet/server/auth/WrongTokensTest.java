@@ -15,7 +15,7 @@ class WrongTokensTest {
     @Test
     void when_anAddressGoesOnGuessing_then_itAloneIsSlowedDown() throws Exception {
         InetAddress guessing = InetAddress.getByName("10.0.0.1");
-        for (int i = 0; i <= WrongTokens.AT_ONCE; i++) {
+        for (int i = 0; i <= WrongTokens.BURST; i++) {
             assertEquals(0, wrong.delayNanos(guessing));
         }
         assertEquals(WrongTokens.INTERVAL_NANOS, wrong.delayNanos(guessing));
@@ -30,7 +30,7 @@ class WrongTokensTest {
 
     @Test
     void when_addressesAreOfOneNetwork_then_theyCountAsOne() throws Exception {
-        for (int i = 0; i <= WrongTokens.AT_ONCE; i++) {
+        for (int i = 0; i <= WrongTokens.BURST; i++) {
             wrong.delayNanos(InetAddress.getByName("2001:db8:1:2::" + i));
         }
         assertTrue(wrong.delayNanos(InetAddress.getByName("2001:db8:1:2:ffff::1")) > 0);

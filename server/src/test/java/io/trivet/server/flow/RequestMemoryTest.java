@@ -28,7 +28,7 @@ class RequestMemoryTest implements RequestMemory.Client {
 
     @AfterEach
     void allIsGivenBack() {
-        requests.forEach(RequestMemory::end);
+        requests.forEach(RequestMemory::exchangeCompleted);
         link.runTasks();
         assertEquals(
                 List.of(0L, 0L, 0L, 0L, 0L, 0L),
@@ -46,7 +46,7 @@ class RequestMemoryTest implements RequestMemory.Client {
         RequestMemory put = request();
         assertTrue(put.tryReserve(MIB));
         put.workBegins();
-        put.end();
+        put.exchangeCompleted();
         assertTrue(memory.requests.used() > 2 * MIB);
 
         put.workEnds();
@@ -61,7 +61,7 @@ class RequestMemoryTest implements RequestMemory.Client {
         CompletableFuture<Boolean> reserved = second.reserveTransaction(200_000);
         assertTrue(request().tryReserveTransaction(3) && request().tryReserveTransaction(50));
 
-        first.end();
+        first.exchangeCompleted();
         link.runTasks();
         assertTrue(reserved.getNow(false) && second.tryReserveTransaction(200_000));
     }
@@ -121,8 +121,8 @@ class RequestMemoryTest implements RequestMemory.Client {
         }
         assertTrue(memory.responses().limit() < usual / 2);
 
-        memory.lasting().giveBack(50_000 * watch);
-        requests.forEach(RequestMemory::end);
+        memory.lasting().release(50_000 * watch);
+        requests.forEach(RequestMemory::exchangeCompleted);
         assertEquals(usual, memory.responses().limit());
     }
 

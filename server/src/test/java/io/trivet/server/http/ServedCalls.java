@@ -6,7 +6,7 @@ import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.http.access.Services;
-import io.trivet.server.http.answer.AnswerLimits;
+import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.metrics.Metrics;
@@ -56,7 +56,7 @@ public final class ServedCalls {
                 new RequestLoad(SystemScheduler.INSTANCE, config),
                 new MetricsHandler(new Metrics(), Runnable::run),
                 new MonitorHandler(null, null, config.nodeId(), Runnable::run),
-                new AnswerLimits(SystemScheduler.INSTANCE, config.http().idleTimeout()),
+                new ResponseLimits(SystemScheduler.INSTANCE, config.http().idleTimeout()),
                 config);
     }
 }

@@ -33,7 +33,7 @@ class AlertsFileTest {
     }
 
     private static String yaml(AlertRule rule) {
-        String patience = rule.patience().isZero() ? "" : "  for: " + Measure.promql(rule.patience()) + "\n";
+        String patience = rule.forDuration().isZero() ? "" : "  for: " + Measure.promql(rule.forDuration()) + "\n";
         return ("- alert: " + rule.name() + "\n"
                         + "  expr: " + rule.condition().promql() + "\n"
                         + patience

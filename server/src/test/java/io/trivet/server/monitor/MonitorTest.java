@@ -16,7 +16,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.config.Settings;
-import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Corruption;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.monitor.History.Figures;
@@ -152,7 +152,7 @@ class MonitorTest {
         }
 
         @Override
-        public void answerWith(Supplier<CompletableFuture<byte[]>> own) {
+        public void respondWith(Supplier<CompletableFuture<byte[]>> own) {
             report = own;
         }
     }
@@ -219,7 +219,7 @@ class MonitorTest {
         nextFigures(b);
         b.stop();
         Figures down = nextFigures(b);
-        assertFalse(down.hasAnswered());
+        assertFalse(down.hasResponded());
         assertEquals(Float.NaN, down.get(Figure.REQUESTS_PER_SECOND));
         assertEquals(now().minusSeconds(10), a.monitor.loads().get(1).time());
         b.start();
@@ -385,7 +385,7 @@ class MonitorTest {
         c.level = Level.MEMBER_METRICS - 1;
         scheduler.advance(ofMinutes(5));
         assertEquals(0, c.asked);
-        assertTrue(nextFigures(c).hasAnswered());
+        assertTrue(nextFigures(c).hasResponded());
         assertEquals(List.of(), alerts());
     }
 
@@ -413,7 +413,7 @@ class MonitorTest {
         b.integrity = new Integrity(
                 new Integrity.Check(1, false, false, Loading.NONE, "d", false, Integrity.Verdict.DIFFERENT),
                 true,
-                new Repair(new Damage(Damage.Kind.LOG, "a bit", now()), now(), "did it", ""));
+                new Repair(new Corruption(Corruption.Kind.LOG, "a bit", now()), now(), "did it", ""));
         b.gauge("trivet.audit.failing", 1);
         b.gauge("trivet.disk.free.bytes", 1 << 30);
         b.gauge("trivet.store.writes.stopped", 1);

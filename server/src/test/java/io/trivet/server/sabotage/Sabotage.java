@@ -34,7 +34,7 @@ enum Sabotage {
     TRANSACTION_IN_HALVES(TransactionInHalves.class, "io.trivet.statemachine.ApplyBatch", named("change")),
     LIST_MIXES_REVISIONS(ListMixesRevisions.class, "io.trivet.statemachine.list.RangeWalk", isConstructor()),
     FORGOTTEN_OUTCOMES(ForgottenOutcomes.class, "io.trivet.statemachine.ApplyBatch", named("kept")),
-    LOST_EVENTS(LostEvents.class, "io.trivet.server.service.watch.LiveChanges", named("tell")),
+    LOST_EVENTS(LostEvents.class, "io.trivet.server.service.watch.LiveChanges", named("deliver")),
     EXTENDED_LEASES(ExtendedLeases.class, "io.trivet.statemachine.storage.ClusterTime", named("at")),
     FAST_CLOCK(FastClock.class, "io.trivet.server.raft.write.ClusterClock", isConstructor()),
     ANY_TOKEN(AnyToken.class, "io.trivet.statemachine.Locking", named("isHeld")),

@@ -111,11 +111,11 @@ public record Accounts(
             return null;
         }
         TokenVersion newest = version(now);
-        boolean goesOn = newest.equals(version)
+        boolean continues = newest.equals(version)
                 || (now.login() != null
                         && Arrays.equals(now.hash(), decided.hash())
                         && permissions(now).include(allowed));
-        return goesOn ? newest : null;
+        return continues ? newest : null;
     }
 
     /**
@@ -147,7 +147,7 @@ public record Accounts(
             @Nullable Token token, SortedMap<String, Role> roles, TokenVersion decided, ClusterTime time) {
         return token != null
                 && version(token, roles) == decided.number()
-                && (token.expiry() == null || !time.isOver(token.expiry()));
+                && (token.expiry() == null || !time.hasExpired(token.expiry()));
     }
 
     static long version(Token token, SortedMap<String, Role> roles) {

@@ -107,7 +107,7 @@ public record Token(
         long version = in.counter();
         String ttl = in.text();
         ExpiryTime expiry = in.unsignedByte() == 0 ? null : ExpiryTime.read(in);
-        List<Permission> allow = in.list(Permission.LEAST_BYTES, Permission::read);
+        List<Permission> allow = in.list(Permission.MIN_BYTES, Permission::read);
         Login login = format == USER ? Login.read(in) : null;
         in.end();
         return new Token(id, name, hash, List.copyOf(allow), version, ttl, expiry, login);

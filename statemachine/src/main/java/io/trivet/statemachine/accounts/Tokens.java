@@ -147,12 +147,12 @@ public final class Tokens {
     }
 
     /** Removes the expired tokens. */
-    public void removeOver(Batch batch, ClusterTime time) {
-        List<String> over = tokens.values().stream()
-                .filter(token -> token.expiry() != null && time.isOver(token.expiry()))
+    public void removeExpired(Batch batch, ClusterTime time) {
+        List<String> expired = tokens.values().stream()
+                .filter(token -> token.expiry() != null && time.hasExpired(token.expiry()))
                 .map(Token::id)
                 .toList();
-        over.forEach(id -> remove(batch, id));
+        expired.forEach(id -> remove(batch, id));
     }
 
     /** Removes all tokens from a database that no store has open. If authentication is on, it stays on. */

@@ -39,7 +39,7 @@ public final class ValueCache {
     private static final int WAYS = 4;
 
     /** The ring's bytes per index slot: half the size of the shortest value. */
-    private static final int BYTES_A_SLOT = 512;
+    private static final int BYTES_PER_SLOT = 512;
 
     private final int chunkBytes;
     private final long capacity;
@@ -68,7 +68,7 @@ public final class ValueCache {
         chunkBytes = (int) Math.max(HEADER_BYTES, Math.min(MAX_CHUNK_BYTES, bytes - bytes % HEADER_BYTES));
         chunks = new ByteBuffer[Math.toIntExact(bytes / chunkBytes)];
         capacity = (long) chunks.length * chunkBytes;
-        slotCount = WAYS * Math.toIntExact(1 + capacity / BYTES_A_SLOT / WAYS);
+        slotCount = WAYS * Math.toIntExact(1 + capacity / BYTES_PER_SLOT / WAYS);
         usable = capacity;
         end = capacity;
         current = new Generation(capacity);

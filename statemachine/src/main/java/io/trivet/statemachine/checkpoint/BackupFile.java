@@ -3,7 +3,7 @@ package io.trivet.statemachine.checkpoint;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.ByteWriter;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
@@ -94,7 +94,7 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
             }
         }
         if (left != 0 || !digests.endPart().equals(part.sha256())) {
-            throw new DamagedException("the checkpoint's file " + file + " is not what its manifest says", null);
+            throw new CorruptException("the checkpoint's file " + file + " is not what its manifest says", null);
         }
     }
 
@@ -152,15 +152,15 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
      * Writes the parts of a backup file into a new directory, which {@link Store#open} can then open, and compares every digest on the way.
      * Syncs nothing. A failure removes the directory; a crash leaves part of it.
      *
-     * @param folder must not exist; its parent must
+     * @param directory must not exist; its parent must
      * @param progress receives the number of bytes read so far, on the calling thread
      * @throws StoreException as {@link #verify}, or when the directory exists or cannot be written
      */
-    public static BackupFile extract(Path file, Path folder, LongConsumer progress) {
+    public static BackupFile extract(Path file, Path directory, LongConsumer progress) {
         try {
-            return extract(file, folder, progress, part -> {});
+            return extract(file, directory, progress, part -> {});
         } catch (IOException e) {
-            throw new StoreException("cannot extract " + file + " to " + folder + ": " + Disk.reason(e), e);
+            throw new StoreException("cannot extract " + file + " to " + directory + ": " + Disk.reason(e), e);
         }
     }
 
@@ -171,14 +171,14 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
      * @throws IOException when the directory exists or cannot be written
      * @throws StoreException as {@link #verify}
      */
-    public static BackupFile extract(Path file, Path folder, LongConsumer progress, Consumer<Path> extracted)
+    public static BackupFile extract(Path file, Path directory, LongConsumer progress, Consumer<Path> extracted)
             throws IOException {
         try (BackupReader reader = new BackupReader(file, progress)) {
             CheckpointManifest manifest = reader.head();
-            Files.createDirectory(folder);
+            Files.createDirectory(directory);
             try {
                 for (Part part : manifest.parts()) {
-                    Path target = folder.resolve(part.name());
+                    Path target = directory.resolve(part.name());
                     try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
                         reader.part(part, out);
                     }
@@ -186,15 +186,15 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
                 }
                 return new BackupFile(manifest, reader.bytes(), reader.end());
             } catch (IOException | RuntimeException | Error e) {
-                discard(folder, e);
+                discard(directory, e);
                 throw e;
             }
         }
     }
 
-    private static void discard(Path folder, Throwable failure) {
+    private static void discard(Path directory, Throwable failure) {
         try {
-            Disk.deleteTree(folder);
+            Disk.deleteTree(directory);
         } catch (IOException | UncheckedIOException e) {
             failure.addSuppressed(e);
         }

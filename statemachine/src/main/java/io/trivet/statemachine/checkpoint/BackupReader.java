@@ -62,7 +62,7 @@ final class BackupReader implements AutoCloseable {
             throw new StoreException(
                     "the backup " + file + " is cut short: it has " + bytes + " bytes instead of " + expected);
         } else if (bytes > expected) {
-            throw damaged((bytes - expected) + " bytes follow its end");
+            throw corrupt((bytes - expected) + " bytes follow its end");
         }
         return manifest;
     }
@@ -81,7 +81,7 @@ final class BackupReader implements AutoCloseable {
         }
         String version = new String(line(), StandardCharsets.ISO_8859_1);
         if (!version.matches("[1-9][0-9]{0,8}\n")) {
-            throw damaged("its first line makes no sense");
+            throw corrupt("its first line makes no sense");
         } else if (Integer.parseInt(version.strip()) > BackupFile.VERSION) {
             throw new NewerFormatException(
                     "the backup " + file + " has format",
@@ -99,7 +99,7 @@ final class BackupReader implements AutoCloseable {
             line = line();
             text.writeBytes(line);
             if (text.size() > MAX_MANIFEST_BYTES) {
-                throw damaged("its manifest has no end");
+                throw corrupt("its manifest has no end");
             }
         } while (!startsWith(line, last));
         return utf8(text.toByteArray());
@@ -118,7 +118,7 @@ final class BackupReader implements AutoCloseable {
             b = next();
             line.write(b);
             if (line.size() > MAX_LINE_BYTES) {
-                throw damaged("its manifest has a line without an end");
+                throw corrupt("its manifest has a line without an end");
             }
         } while (b != '\n');
         return line.toByteArray();
@@ -131,7 +131,7 @@ final class BackupReader implements AutoCloseable {
                     .decode(ByteBuffer.wrap(text))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw damaged("its manifest is not UTF-8");
+            throw corrupt("its manifest is not UTF-8");
         }
     }
 
@@ -148,7 +148,7 @@ final class BackupReader implements AutoCloseable {
             progress.accept(position);
         }
         if (!digests.endPart().equals(part.sha256())) {
-            throw damaged("the SHA-256 of its part " + part.name() + " differs");
+            throw corrupt("the SHA-256 of its part " + part.name() + " differs");
         }
     }
 
@@ -166,7 +166,7 @@ final class BackupReader implements AutoCloseable {
     String end() {
         String digest = HexFormat.of().formatHex(whole.digest());
         if (!trailer().equals(digest)) {
-            throw damaged("the SHA-256 of the whole differs from its last line");
+            throw corrupt("the SHA-256 of the whole differs from its last line");
         }
         progress.accept(position);
         return digest;
@@ -180,7 +180,7 @@ final class BackupReader implements AutoCloseable {
         }
         String text = new String(trailer, StandardCharsets.ISO_8859_1);
         if (!text.matches("[0-9a-f]{64}\n") || position != bytes) {
-            throw damaged("its last line is not a SHA-256");
+            throw corrupt("its last line is not a SHA-256");
         }
         return text.strip();
     }
@@ -192,9 +192,9 @@ final class BackupReader implements AutoCloseable {
     }
 
     /** Reads between one and {@code maxBytes} bytes into the buffer. */
-    private int read(int most) {
+    private int read(int maxBytes) {
         try {
-            int count = in.read(buffer, 0, most);
+            int count = in.read(buffer, 0, maxBytes);
             if (count < 0) {
                 throw cutShort();
             }
@@ -209,7 +209,7 @@ final class BackupReader implements AutoCloseable {
         return new StoreException("the backup " + file + " is cut short after " + position + " bytes");
     }
 
-    private StoreException damaged(String how) {
+    private StoreException corrupt(String how) {
         return new StoreException("the backup " + file + " is corrupt: " + how);
     }
 

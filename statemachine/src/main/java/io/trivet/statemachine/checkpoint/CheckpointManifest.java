@@ -1,7 +1,7 @@
 package io.trivet.statemachine.checkpoint;
 
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.UncachedStream;
@@ -93,7 +93,7 @@ public record CheckpointManifest(
          * Reads a file, and compares its size, its digest and RocksDB's checksums. Releases up to 0.5.0 computed
          * digests of corrupt files too, so the digest alone is not enough.
          *
-         * @throws DamagedException when anything differs
+         * @throws CorruptException when anything differs
          */
         public void verify(Path file) throws IOException {
             verify(file, false);
@@ -107,16 +107,16 @@ public record CheckpointManifest(
         private void verify(Path file, boolean isUncached) throws IOException {
             long size = Files.size(file);
             if (size != bytes) {
-                throw new DamagedException(
+                throw new CorruptException(
                         "the checkpoint's file " + file + " has " + size + " bytes instead of " + bytes, null);
             } else if (!(isUncached
                             ? CheckpointManifest.sha256(UncachedStream.open(file))
                             : CheckpointManifest.sha256(file))
                     .equals(sha256)) {
-                throw new DamagedException("the checkpoint's file " + file + " is damaged: its SHA-256 differs", null);
-            } else if (isUncached && ImmutableFiles.isOne(file)) {
+                throw new CorruptException("the checkpoint's file " + file + " is damaged: its SHA-256 differs", null);
+            } else if (isUncached && ImmutableFiles.isImmutable(file)) {
                 ImmutableFiles.scrub(file);
-            } else if (ImmutableFiles.isOne(Path.of(name))) {
+            } else if (ImmutableFiles.isImmutable(Path.of(name))) {
                 ImmutableFiles.verify(file, name);
             }
         }
@@ -126,11 +126,11 @@ public record CheckpointManifest(
      * Requires the copy to contain every entry that its store had applied before. RocksDB mistakes some corruption in
      * its list of files for the end of that list, and opens an earlier state.
      *
-     * @throws DamagedException when the copy's index is lower
+     * @throws CorruptException when the copy's index is lower
      */
     public void requireIndex(long applied) {
         if (index < applied) {
-            throw new DamagedException(
+            throw new CorruptException(
                     "the store's files end at index " + index + ", but it has applied index " + applied, null);
         }
     }
@@ -144,42 +144,43 @@ public record CheckpointManifest(
      * Reads every file of a checkpoint and writes the manifest beside them; all of it is on disk when this returns. The
      * store's description is read from the checkpoint itself. Nothing else in the directory changes. Any thread.
      *
-     * @param folder a directory that {@link Store#checkpoint} made
+     * @param directory a directory that {@link Store#checkpoint} made
      * @param software the version of this software
      * @param created the time, which is truncated to milliseconds
      * @throws IllegalArgumentException when the version is not one line
-     * @throws DamagedException when a file fails RocksDB's checksums
+     * @throws CorruptException when a file fails RocksDB's checksums
      * @throws StoreException when the directory cannot be read or written, or holds anything but the files of a store
      */
-    public static CheckpointManifest write(Path folder, String software, Instant created) {
-        return write(folder, software, created, new KnownDigests());
+    public static CheckpointManifest write(Path directory, String software, Instant created) {
+        return write(directory, software, created, new KnownDigests());
     }
 
     /**
      * Writes the manifest, but reads only those table files that are new since the checkpoint that was last described
      * with these digests.
      */
-    public static CheckpointManifest write(Path folder, String software, Instant created, KnownDigests digests) {
+    public static CheckpointManifest write(Path directory, String software, Instant created, KnownDigests digests) {
         try {
-            Files.deleteIfExists(folder.resolve(FILE_NAME));
-            Files.deleteIfExists(folder.resolve(TEMPORARY_NAME));
-            CheckpointManifest manifest = describe(folder, software, created.truncatedTo(ChronoUnit.MILLIS), digests);
-            Path temporary = folder.resolve(TEMPORARY_NAME);
+            Files.deleteIfExists(directory.resolve(FILE_NAME));
+            Files.deleteIfExists(directory.resolve(TEMPORARY_NAME));
+            CheckpointManifest manifest =
+                    describe(directory, software, created.truncatedTo(ChronoUnit.MILLIS), digests);
+            Path temporary = directory.resolve(TEMPORARY_NAME);
             Files.write(temporary, manifest.encode());
-            Disk.syncFolder(folder);
-            Disk.rename(temporary, folder.resolve(FILE_NAME));
+            Disk.syncDirectory(directory);
+            Disk.rename(temporary, directory.resolve(FILE_NAME));
             return manifest;
         } catch (IOException e) {
-            throw new StoreException("cannot write the manifest of " + folder + ": " + Disk.reason(e), e);
+            throw new StoreException("cannot write the manifest of " + directory + ": " + Disk.reason(e), e);
         }
     }
 
-    private static CheckpointManifest describe(Path folder, String software, Instant created, KnownDigests digests)
+    private static CheckpointManifest describe(Path directory, String software, Instant created, KnownDigests digests)
             throws IOException {
         int format;
         StoreState state;
         String clusterId;
-        try (Database database = Database.openToRead(folder, SMALL)) {
+        try (Database database = Database.openToRead(directory, SMALL)) {
             state = Meta.open(database);
             format = Meta.format(database);
             clusterId = Meta.clusterId(database);
@@ -194,7 +195,7 @@ public record CheckpointManifest(
                 state.keys(),
                 created,
                 software,
-                partsIn(folder, digests));
+                partsIn(directory, digests));
     }
 
     /**
@@ -202,26 +203,26 @@ public record CheckpointManifest(
      *
      * @throws StoreException when it is missing, corrupt, or of a newer format
      */
-    public static CheckpointManifest read(Path folder) {
+    public static CheckpointManifest read(Path directory) {
         try {
-            return ManifestText.parse(Files.readString(folder.resolve(FILE_NAME)), folder);
+            return ManifestText.parse(Files.readString(directory.resolve(FILE_NAME)), directory);
         } catch (NoSuchFileException e) {
-            throw new StoreException("the checkpoint " + folder + " has no " + FILE_NAME, e);
+            throw new StoreException("the checkpoint " + directory + " has no " + FILE_NAME, e);
         } catch (CharacterCodingException e) {
-            throw new DamagedException("the manifest of " + folder + " is damaged: it is not UTF-8", e);
+            throw new CorruptException("the manifest of " + directory + " is damaged: it is not UTF-8", e);
         } catch (IOException e) {
-            throw unread("the manifest of " + folder, e);
+            throw unread("the manifest of " + directory, e);
         }
     }
 
     /**
      * Parses the bytes of a file {@value #FILE_NAME}. Any thread.
      *
-     * @param folder the directory that they belong in, for error messages
+     * @param directory the directory that they belong in, for error messages
      * @throws StoreException when they are corrupt, or of a newer format
      */
-    public static CheckpointManifest decode(byte[] bytes, Path folder) {
-        return ManifestText.parse(new String(bytes, StandardCharsets.UTF_8), folder);
+    public static CheckpointManifest decode(byte[] bytes, Path directory) {
+        return ManifestText.parse(new String(bytes, StandardCharsets.UTF_8), directory);
     }
 
     /** The bytes of the file {@value #FILE_NAME}. */
@@ -234,39 +235,39 @@ public record CheckpointManifest(
      *
      * @throws StoreException when anything is missing, extra, truncated or changed; its message names the first problem
      */
-    public static CheckpointManifest verify(Path folder) {
-        CheckpointManifest manifest = read(folder);
+    public static CheckpointManifest verify(Path directory) {
+        CheckpointManifest manifest = read(directory);
         try {
-            manifest.requireNames(folder);
+            manifest.requireNames(directory);
             for (Part expected : manifest.parts) {
-                expected.verify(folder.resolve(expected.name()));
+                expected.verify(directory.resolve(expected.name()));
             }
             return manifest;
         } catch (IOException e) {
-            throw unread("the checkpoint " + folder, e);
+            throw unread("the checkpoint " + directory, e);
         }
     }
 
     private static StoreException unread(String what, IOException e) {
         String message = "cannot read " + what + ": " + Disk.reason(e);
-        return Disk.isUnreadable(e) ? new DamagedException(message, e) : new StoreException(message, e);
+        return Disk.isUnreadable(e) ? new CorruptException(message, e) : new StoreException(message, e);
     }
 
-    private void requireNames(Path folder) throws IOException {
+    private void requireNames(Path directory) throws IOException {
         Set<String> expected = parts.stream().map(Part::name).collect(Collectors.toCollection(LinkedHashSet::new));
-        for (Path file : contents(folder)) {
+        for (Path file : contents(directory)) {
             if (!expected.remove(file.getFileName().toString())) {
                 throw new StoreException("the checkpoint has a file that its manifest does not name: " + file);
             }
         }
         if (!expected.isEmpty()) {
             throw new StoreException("the checkpoint lacks a file: "
-                    + folder.resolve(expected.iterator().next()));
+                    + directory.resolve(expected.iterator().next()));
         }
     }
 
-    private static List<Part> partsIn(Path folder, KnownDigests digests) throws IOException {
-        List<Path> files = contents(folder);
+    private static List<Part> partsIn(Path directory, KnownDigests digests) throws IOException {
+        List<Path> files = contents(directory);
         List<String> sha256 = digests.sha256(files);
         List<Part> parts = new ArrayList<>();
         for (int i = 0; i < files.size(); i++) {
@@ -278,9 +279,9 @@ public record CheckpointManifest(
     }
 
     /** Lists all files except the manifest, and fails unless each is a regular file. */
-    private static List<Path> contents(Path folder) throws IOException {
-        List<Path> contents = new ArrayList<>(Disk.list(folder));
-        contents.remove(folder.resolve(FILE_NAME));
+    private static List<Path> contents(Path directory) throws IOException {
+        List<Path> contents = new ArrayList<>(Disk.list(directory));
+        contents.remove(directory.resolve(FILE_NAME));
         for (Path file : contents) {
             if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
                 throw new StoreException("the checkpoint holds something that is not a plain file: " + file);

@@ -52,7 +52,7 @@ public final class KnownDigests {
     /**
      * The SHA-256 of each file, in lower-case hexadecimal, in the same order. Evicts the digests of all other files.
      *
-     * @throws DamagedException when a new file is corrupt
+     * @throws CorruptException when a new file is corrupt
      */
     List<String> sha256(List<Path> files) throws IOException {
         Set<Identity> found = new HashSet<>();
@@ -62,7 +62,7 @@ public final class KnownDigests {
             String digest = identity == null ? null : known.get(identity);
             if (digest == null) {
                 digest = CheckpointManifest.sha256(file);
-                if (ImmutableFiles.isOne(file)) {
+                if (ImmutableFiles.isImmutable(file)) {
                     ImmutableFiles.verify(file); // after hashing, so that no digest of corrupt data is kept
                 }
             }
@@ -78,7 +78,7 @@ public final class KnownDigests {
 
     /** Returns null for a file that may change in place, and where the file system has no inodes. */
     private static @Nullable Identity identity(Path file) throws IOException {
-        if (!ImmutableFiles.isOne(file)) {
+        if (!ImmutableFiles.isImmutable(file)) {
             return null;
         }
         BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);

@@ -1,7 +1,7 @@
 package io.trivet.statemachine.checkpoint;
 
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Meta;
@@ -76,7 +76,7 @@ final class ManifestText {
             require(format(manifest).equals(text), "it is not written as a manifest is");
             return manifest;
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
-            throw new DamagedException("the manifest of " + source + " is damaged: " + e.getMessage(), e);
+            throw new CorruptException("the manifest of " + source + " is damaged: " + e.getMessage(), e);
         }
     }
 

@@ -25,7 +25,7 @@ public final class Rebase {
     public static StoreState into(
             Database database, Batch batch, StoreState state, Leases leases, int level, long bump) {
         StoreState rebased = state.rebased(bump);
-        Meta.forgetHistory(database, batch, state);
+        Meta.deleteHistory(database, batch, state);
         if (level >= Level.WATCH_AFTER_RESTORE && bump > 0) {
             Meta.putRecalled(batch, rebased.revision()); // that revision has no changes, so a watch may begin there
         }

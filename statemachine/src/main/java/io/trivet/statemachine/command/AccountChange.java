@@ -122,7 +122,7 @@ public sealed interface AccountChange {
         /** @throws StoreException when the bytes are of a newer format or malformed */
         public static Role read(ByteReader in) {
             in.version(VERSION);
-            return new Role(in.text(), in.list(Permission.LEAST_BYTES, Permission::read), in.counter());
+            return new Role(in.text(), in.list(Permission.MIN_BYTES, Permission::read), in.counter());
         }
     }
 

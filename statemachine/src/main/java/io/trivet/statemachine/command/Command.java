@@ -122,29 +122,30 @@ public sealed interface Command {
      *
      * @param compare the conditions that must all hold for {@code then} to run
      * @param otherwise runs if any does not
-     * @param answer the format in which the client receives the results, whose size is limited; ignored in a nested
+     * @param responseFormat the format in which the client receives the results, whose size is limited; ignored in a nested
      *     transaction
      */
-    record Transaction(List<Comparison> compare, List<Operation> then, List<Operation> otherwise, Answer answer)
+    record Transaction(
+            List<Comparison> compare, List<Operation> then, List<Operation> otherwise, ResponseFormat responseFormat)
             implements Command {
         static final int KIND = 6;
 
         /** A transaction with the same fields, whose response is in protobuf. */
         static final int KIND_FOR_PROTOBUF = 30;
 
-        public enum Answer {
+        public enum ResponseFormat {
             JSON,
             PROTOBUF
         }
 
         /** Creates a transaction whose response is in JSON. */
         public Transaction(List<Comparison> compare, List<Operation> then, List<Operation> otherwise) {
-            this(compare, then, otherwise, Answer.JSON);
+            this(compare, then, otherwise, ResponseFormat.JSON);
         }
 
         @Override
         public void write(ByteWriter out) {
-            writeFields(out.unsignedByte(answer == Answer.JSON ? KIND : KIND_FOR_PROTOBUF));
+            writeFields(out.unsignedByte(responseFormat == ResponseFormat.JSON ? KIND : KIND_FOR_PROTOBUF));
         }
 
         void writeFields(ByteWriter out) {
@@ -153,19 +154,19 @@ public sealed interface Command {
 
         static Transaction read(ByteReader in) {
             return new Transaction(
-                    in.list(Comparison.LEAST_BYTES, Comparison::read),
-                    in.list(Operation.LEAST_BYTES, Operation::read),
-                    in.list(Operation.LEAST_BYTES, Operation::read));
+                    in.list(Comparison.MIN_BYTES, Comparison::read),
+                    in.list(Operation.MIN_BYTES, Operation::read),
+                    in.list(Operation.MIN_BYTES, Operation::read));
         }
 
         /** Returns a copy whose response is in protobuf. */
         public Transaction inProtobuf() {
-            return new Transaction(compare, then, otherwise, Answer.PROTOBUF);
+            return new Transaction(compare, then, otherwise, ResponseFormat.PROTOBUF);
         }
 
         /** Returns a copy that does nothing if the comparisons do not hold. */
         public Transaction withoutElse() {
-            return new Transaction(compare, then, List.of(), answer);
+            return new Transaction(compare, then, List.of(), responseFormat);
         }
 
         @Override
@@ -177,7 +178,7 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            int least = answer == Answer.JSON ? Level.TRANSACTIONS : Level.PROTOBUF_RESPONSES;
+            int least = responseFormat == ResponseFormat.JSON ? Level.TRANSACTIONS : Level.PROTOBUF_RESPONSES;
             int level = own().mapToInt(Operation::level).reduce(least, Math::max);
             return compare.stream().mapToInt(Comparison::level).reduce(level, Math::max);
         }
@@ -393,8 +394,8 @@ public sealed interface Command {
     }
 
     /** Revokes a lease, and deletes its records at one revision. */
-    record EndLease(long lease) implements Command {
-        public EndLease {
+    record RevokeLease(long lease) implements Command {
+        public RevokeLease {
             Valid.counters(lease);
         }
 
@@ -479,7 +480,7 @@ public sealed interface Command {
                     in.text(),
                     in.text(),
                     in.bytes(),
-                    in.list(Permission.LEAST_BYTES, Permission::read),
+                    in.list(Permission.MIN_BYTES, Permission::read),
                     in.counter(),
                     in.text());
         }

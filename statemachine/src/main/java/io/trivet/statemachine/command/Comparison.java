@@ -5,7 +5,7 @@ import java.util.Arrays;
 /** A condition on the records of a range, usually of one key, at the start of a transaction. */
 @SuppressWarnings("EnumOrdinal") // fields and relations are encoded by ordinal
 public sealed interface Comparison {
-    int LEAST_BYTES = 2;
+    int MIN_BYTES = 2;
 
     /** A prefix: the range's end follows, if it has one, then the comparison as encoded for its first key. */
     int WITH_RANGE = 4;

@@ -8,7 +8,7 @@ package io.trivet.statemachine.command;
  * @param lease 0 for none
  */
 public record CopiedRecord(byte[] key, long createRevision, long modRevision, long version, long lease, byte[] value) {
-    static final int LEAST_BYTES = 2 * Integer.BYTES + 4 * Long.BYTES;
+    static final int MIN_BYTES = 2 * Integer.BYTES + 4 * Long.BYTES;
 
     private static final byte[] NONE = {};
 
@@ -16,13 +16,13 @@ public record CopiedRecord(byte[] key, long createRevision, long modRevision, lo
     public CopiedRecord {
         Valid.key(key);
         Valid.counters(createRevision, modRevision, version, lease);
-        if (version > 0 && !isSound(createRevision, modRevision, version)) {
+        if (version > 0 && !isConsistent(createRevision, modRevision, version)) {
             throw new IllegalArgumentException("its version contradicts its revisions");
         }
     }
 
     /** Whether these numbers are consistent, given that a revision writes a key at most once. */
-    public static boolean isSound(long createRevision, long modRevision, long version) {
+    public static boolean isConsistent(long createRevision, long modRevision, long version) {
         long writesSinceCreation = version - 1;
         long revisionsSinceCreation = modRevision - createRevision;
         return createRevision >= 1
@@ -41,7 +41,7 @@ public record CopiedRecord(byte[] key, long createRevision, long modRevision, lo
 
     /** Its size in a log entry. */
     public int bytes() {
-        return LEAST_BYTES + key.length + value.length;
+        return MIN_BYTES + key.length + value.length;
     }
 
     void write(ByteWriter out) {
@@ -58,7 +58,7 @@ public record CopiedRecord(byte[] key, long createRevision, long modRevision, lo
         long createRevision = in.counter();
         long modRevision = in.counter();
         long version = in.counter();
-        in.check(version == 0 || isSound(createRevision, modRevision, version), "a record of version ", version);
+        in.check(version == 0 || isConsistent(createRevision, modRevision, version), "a record of version ", version);
         return new CopiedRecord(key, createRevision, modRevision, version, in.counter(), in.bytes());
     }
 }

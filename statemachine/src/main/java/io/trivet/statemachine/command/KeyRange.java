@@ -17,7 +17,7 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
 
     /** The keys with this prefix; all keys if it is empty. */
     public static KeyRange ofPrefix(byte[] prefix) {
-        return new KeyRange(prefix, behindPrefix(prefix));
+        return new KeyRange(prefix, prefixEnd(prefix));
     }
 
     /** The range of a single key. */
@@ -26,7 +26,7 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
     }
 
     /** The first key after all keys with this prefix; null when there is none. */
-    public static byte @Nullable [] behindPrefix(byte[] prefix) {
+    public static byte @Nullable [] prefixEnd(byte[] prefix) {
         int length = prefix.length;
         while (length > 0 && prefix[length - 1] == (byte) 0xFF) {
             length--;
@@ -34,9 +34,9 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
         if (length == 0) {
             return null;
         }
-        byte[] behind = Arrays.copyOf(prefix, length);
-        behind[length - 1]++;
-        return behind;
+        byte[] after = Arrays.copyOf(prefix, length);
+        after[length - 1]++;
+        return after;
     }
 
     /** Merges ranges into the fewest that cover the same keys, in order. */
@@ -67,7 +67,7 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
 
     /** Whether it is exactly the keys that have its start as their prefix. */
     public boolean isPrefix() {
-        return Arrays.equals(end, behindPrefix(start));
+        return Arrays.equals(end, prefixEnd(start));
     }
 
     /** Writes what {@link #read} reads. */

@@ -19,7 +19,7 @@ public record Membership(long index, List<Member> members, List<String> removed)
     /** The version without observers. */
     private static final int VOTERS = 1;
 
-    private static final int LEAST_MEMBER_BYTES = 4 * Integer.BYTES;
+    private static final int MIN_MEMBER_BYTES = 4 * Integer.BYTES;
 
     public Membership {
         members = List.copyOf(members);
@@ -83,7 +83,7 @@ public record Membership(long index, List<Member> members, List<String> removed)
     static Membership read(ByteReader in, boolean hasObservers) {
         long index = in.counter();
         List<Member> members = in.list(
-                LEAST_MEMBER_BYTES,
+                MIN_MEMBER_BYTES,
                 one -> new Member(one.text(), one.text(), one.text(), one.text(), hasObservers && one.bool()));
         return new Membership(index, members, in.list(Integer.BYTES, ByteReader::text));
     }

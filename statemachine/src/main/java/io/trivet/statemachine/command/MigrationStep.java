@@ -210,8 +210,8 @@ public sealed interface MigrationStep {
         return switch (kind) {
             case Begin.KIND -> new Begin(in.counter());
             case Copy.KIND ->
-                new Copy(Position.read(in), Position.read(in), in.list(CopiedRecord.LEAST_BYTES, CopiedRecord::read));
-            case Follow.KIND -> new Follow(in.list(CopiedRecord.LEAST_BYTES, CopiedRecord::read));
+                new Copy(Position.read(in), Position.read(in), in.list(CopiedRecord.MIN_BYTES, CopiedRecord::read));
+            case Follow.KIND -> new Follow(in.list(CopiedRecord.MIN_BYTES, CopiedRecord::read));
             case Recall.KIND -> new Recall(in.counter(), in.list(Integer.BYTES, ByteReader::key));
             case SetLeases.KIND -> new SetLeases(in.list(CopiedLease.BYTES, MigrationStep::lease));
             case Finish.KIND -> new Finish(in.counter(), in.list(2, AccountChange::read));

@@ -12,8 +12,8 @@ public final class NewerFormatException extends StoreException {
         this(what, version, newest, "upgrade this node");
     }
 
-    /** @param cure the remedy, as the second half of the sentence */
-    public NewerFormatException(String what, long version, int newest, String cure) {
-        super(what + " version " + version + ", this build reads up to " + newest + ": " + cure);
+    /** @param remedy the remedy, as the second half of the sentence */
+    public NewerFormatException(String what, long version, int newest, String remedy) {
+        super(what + " version " + version + ", this build reads up to " + newest + ": " + remedy);
     }
 }

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /** One operation of a transaction. It sees the effects of the operations before it. Arrays are not copied. */
 @SuppressWarnings("EnumOrdinal") // options are encoded by ordinal
 public sealed interface Operation {
-    int LEAST_BYTES = 2;
+    int MIN_BYTES = 2;
 
     /** A prefix: the written record's lifetime follows, then the operation. */
     int WITH_LIFETIME = 8;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *     access does not concern keys
  */
 public record Permission(Access access, @Nullable KeyRange keys) {
-    public static final int LEAST_BYTES = 2 + Integer.BYTES;
+    public static final int MIN_BYTES = 2 + Integer.BYTES;
 
     private static final int KEY = 0;
     private static final int PREFIX = 1;

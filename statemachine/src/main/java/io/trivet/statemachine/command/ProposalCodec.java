@@ -32,7 +32,7 @@ public final class ProposalCodec {
     private static final int SEVERAL = 2;
 
     private static final String WHAT = "log entry";
-    private static final int LEAST_BYTES = 2;
+    private static final int MIN_BYTES = 2;
 
     // A write's preconditions have kinds in the same number space as the commands.
     private static final int IDEMPOTENCY_KEY = 7;
@@ -124,7 +124,7 @@ public final class ProposalCodec {
         int version = in.version(VERSION);
         long wallMillis = in.counter();
         long clusterMillis = version >= TIMED ? in.counter() : 0;
-        List<Write> writes = version == SINGLE ? List.of(write(in)) : in.list(LEAST_BYTES, ProposalCodec::write);
+        List<Write> writes = version == SINGLE ? List.of(write(in)) : in.list(MIN_BYTES, ProposalCodec::write);
         in.check(
                 isAllowed(writes) && (version == VERSION || version == version(writes)),
                 "commands that do not belong into such an entry");
@@ -173,11 +173,11 @@ public final class ProposalCodec {
             case Command.GrantLease.KIND -> new Command.GrantLease(in.counter(), in.text());
             case Command.GrantLease.KIND_WITH_ID -> Command.GrantLease.readWithId(in);
             case Command.RenewLease.KIND -> new Command.RenewLease(in.counter());
-            case Command.EndLease.KIND -> new Command.EndLease(in.counter());
+            case Command.RevokeLease.KIND -> new Command.RevokeLease(in.counter());
             case Command.Expire.KIND -> Command.Expire.read(in);
             case Command.CreateToken.KIND -> Command.CreateToken.read(in);
             case Command.ChangeToken.KIND ->
-                new Command.ChangeToken(in.text(), in.list(Permission.LEAST_BYTES, Permission::read));
+                new Command.ChangeToken(in.text(), in.list(Permission.MIN_BYTES, Permission::read));
             case Command.DeleteToken.KIND -> new Command.DeleteToken(in.text());
             case Command.ChangeAccounts.KIND -> new Command.ChangeAccounts(in.counter(), AccountChange.read(in));
             case Command.Compact.KIND -> new Command.Compact(in.counter());

@@ -30,7 +30,7 @@ public final class Disk {
     private static final boolean POSIX =
             FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
     private static final Set<PosixFilePermission> OWNERS_FILE = PosixFilePermissions.fromString("rw-------");
-    private static final Set<PosixFilePermission> OWNERS_FOLDER = PosixFilePermissions.fromString("rwx------");
+    private static final Set<PosixFilePermission> OWNERS_DIRECTORY = PosixFilePermissions.fromString("rwx------");
 
     private Disk() {}
 
@@ -50,7 +50,7 @@ public final class Disk {
      * system without POSIX permissions, stays unchanged.
      */
     public static void makePrivate(Path path) throws IOException {
-        close(path);
+        restrictToOwner(path);
         if (Files.isDirectory(path)) {
             for (Path child : list(path)) {
                 makePrivate(child);
@@ -59,9 +59,9 @@ public final class Disk {
     }
 
     /** Restricts one file or directory to its owner, not recursively. */
-    public static void close(Path path) {
+    public static void restrictToOwner(Path path) {
         try {
-            Files.setPosixFilePermissions(path, Files.isDirectory(path) ? OWNERS_FOLDER : OWNERS_FILE);
+            Files.setPosixFilePermissions(path, Files.isDirectory(path) ? OWNERS_DIRECTORY : OWNERS_FILE);
         } catch (IOException | UnsupportedOperationException e) {
             return; // another owner, or a file system without permissions
         }
@@ -81,12 +81,12 @@ public final class Disk {
     }
 
     /** Syncs the files of a directory, the directory itself, and its entry in its parent. */
-    public static void syncFolder(Path folder) throws IOException {
-        for (Path file : list(folder)) {
+    public static void syncDirectory(Path directory) throws IOException {
+        for (Path file : list(directory)) {
             sync(file);
         }
-        sync(folder);
-        sync(parent(folder));
+        sync(directory);
+        sync(parent(directory));
     }
 
     /** Renames atomically; when this returns, the new name is on disk. */
@@ -115,13 +115,13 @@ public final class Disk {
      * Creates a directory that only its owner may enter, 0700, and its missing parents. Their entries are on disk when
      * this returns.
      */
-    public static void makeFolders(Path folder) throws IOException {
-        if (Files.isDirectory(folder)) {
+    public static void makeDirectories(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
             return;
         }
-        makeFolders(parent(folder));
-        Files.createDirectories(folder, only(OWNERS_FOLDER)); // another node may be making the same parent
-        sync(parent(folder));
+        makeDirectories(parent(directory));
+        Files.createDirectories(directory, only(OWNERS_DIRECTORY)); // another node may be making the same parent
+        sync(parent(directory));
     }
 
     /** Like {@link Files#exists}, but throws when the disk fails, where that method returns false. */
@@ -149,8 +149,8 @@ public final class Disk {
     }
 
     /** The entries of a directory, sorted by name. */
-    public static List<Path> list(Path folder) throws IOException {
-        try (Stream<Path> entries = Files.list(folder)) {
+    public static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
             return entries.sorted().toList();
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -172,11 +172,11 @@ public final class Disk {
     }
 
     /** Deletes a directory recursively, if it exists. */
-    public static void deleteTree(Path folder) throws IOException {
-        if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
+    public static void deleteTree(Path directory) throws IOException {
+        if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
-        try (Stream<Path> tree = Files.walk(folder)) {
+        try (Stream<Path> tree = Files.walk(directory)) {
             for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(path);
             }

@@ -12,7 +12,7 @@ public final class ReadBudget {
     private static final long NONE = -1;
     private static final ThreadLocal<ReadBudget> OF_THREAD = ThreadLocal.withInitial(ReadBudget::new);
 
-    private long most = NONE;
+    private long limit = NONE;
     private long spent;
 
     /** A read has exceeded its budget. It has changed nothing. */
@@ -32,21 +32,21 @@ public final class ReadBudget {
      */
     public static <T extends @Nullable Object> T within(long bytes, Supplier<T> read) {
         ReadBudget budget = OF_THREAD.get();
-        budget.most = bytes;
+        budget.limit = bytes;
         budget.spent = 0;
         try {
             return read.get();
         } finally {
-            budget.most = NONE;
+            budget.limit = NONE;
         }
     }
 
     /** Charges the thread's budget for the bytes of a record that it is about to load. */
     public static void spend(long bytes) {
         ReadBudget budget = OF_THREAD.get();
-        if (budget.most != NONE) {
+        if (budget.limit != NONE) {
             budget.spent += bytes;
-            if (budget.spent > budget.most) {
+            if (budget.spent > budget.limit) {
                 throw new ExceededException();
             }
         }

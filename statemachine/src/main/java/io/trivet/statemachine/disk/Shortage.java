@@ -9,7 +9,7 @@ import java.time.Duration;
  */
 public final class Shortage {
     /** After this long, a shortage is considered permanent. */
-    private static final Duration LONGEST = Duration.ofSeconds(30);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -22,12 +22,12 @@ public final class Shortage {
     private Shortage() {}
 
     /** Runs a read with retries. Rethrows a shortage after 30 s or an interrupt, and any other error immediately. */
-    public static <T> T outlast(Reading<T> reading) throws IOException {
-        return outlast(reading, PAUSE);
+    public static <T> T retry(Reading<T> reading) throws IOException {
+        return retry(reading, PAUSE);
     }
 
-    static <T> T outlast(Reading<T> reading, Duration pause) throws IOException {
-        for (long left = LONGEST.dividedBy(PAUSE); ; left--) {
+    static <T> T retry(Reading<T> reading, Duration pause) throws IOException {
+        for (long left = RETRY_TIMEOUT.dividedBy(PAUSE); ; left--) {
             try {
                 return reading.run();
             } catch (IOException | RuntimeException e) {

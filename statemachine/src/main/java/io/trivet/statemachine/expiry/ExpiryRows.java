@@ -123,10 +123,10 @@ public final class ExpiryRows {
     }
 
     /** Lists up to {@code max} leases with ids above {@code after}. */
-    public static List<Lease> leases(View view, long behind, int most) {
+    public static List<Lease> leases(View view, long after, int max) {
         List<Lease> leases = new ArrayList<>();
-        try (Cursor rows = view.rows(Family.META, lease(behind + 1), new byte[] {LEASE + 1})) {
-            for (; rows.hasRow() && leases.size() < most; rows.next()) {
+        try (Cursor rows = view.rows(Family.META, lease(after + 1), new byte[] {LEASE + 1})) {
+            for (; rows.hasRow() && leases.size() < max; rows.next()) {
                 leases.add(Lease.decode(ByteBuffer.wrap(rows.key()).getLong(1), rows.value()));
             }
         }
@@ -143,10 +143,10 @@ public final class ExpiryRows {
     }
 
     /** Lists up to {@code max} keys of a lease from {@code start} on, in order. */
-    public static List<byte[]> keys(RowSource source, long lease, byte[] start, int most) {
+    public static List<byte[]> keys(RowSource source, long lease, byte[] start, int max) {
         List<byte[]> keys = new ArrayList<>();
         try (Cursor rows = keyRows(source, lease, start)) {
-            for (; rows.hasRow() && keys.size() < most; rows.next()) {
+            for (; rows.hasRow() && keys.size() < max; rows.next()) {
                 keys.add(leasedKey(rows.key()));
             }
         }
@@ -154,8 +154,7 @@ public final class ExpiryRows {
     }
 
     private static Cursor keyRows(RowSource rows, long lease, byte[] start) {
-        return rows.rows(
-                Family.META, keyOfLease(lease, start), KeyRange.behindPrefix(Meta.rowKey(KEY_OF_LEASE, lease)));
+        return rows.rows(Family.META, keyOfLease(lease, start), KeyRange.prefixEnd(Meta.rowKey(KEY_OF_LEASE, lease)));
     }
 
     /** Receives the keys of leases. */
@@ -189,10 +188,10 @@ public final class ExpiryRows {
         try (Cursor rows = Meta.rows(view, DUE)) {
             for (; rows.hasRow(); rows.next()) {
                 byte[] row = rows.key();
-                boolean goesOn = row[SUBJECT_AT - 1] == WHOLE_LEASE
+                boolean continues = row[SUBJECT_AT - 1] == WHOLE_LEASE
                         ? ++leases < maxLeases
                         : visitor.test(Arrays.copyOfRange(row, SUBJECT_AT, row.length));
-                if (!goesOn) {
+                if (!continues) {
                     return false;
                 }
             }
@@ -258,9 +257,9 @@ public final class ExpiryRows {
      * Finds what is due by the stored deadlines. That includes leases and locks that a new leader has renewed since.
      * Expiry then stores their new deadlines, so each is found only once per change of leader.
      *
-     * @param most the maximum number of records and leases
+     * @param max the maximum number of records and leases
      */
-    public static Due findDue(View view, int most) {
+    public static Due findDue(View view, int max) {
         ClusterTime time = ClusterTime.decode(view.get(Family.META, TIME));
         List<byte[]> keys = new ArrayList<>();
         List<Long> leases = new ArrayList<>();
@@ -272,9 +271,9 @@ public final class ExpiryRows {
                 long deadline = ByteBuffer.wrap(row).getLong(1);
                 boolean isLease = row[SUBJECT_AT - 1] == WHOLE_LEASE;
                 ExpiryTime expiry = new ExpiryTime(ByteBuffer.wrap(rows.value()).getLong(), deadline);
-                long end = isLease && !time.renewed(expiry).equals(expiry) ? deadline : time.end(expiry);
+                long end = isLease && !time.renewed(expiry).equals(expiry) ? deadline : time.effectiveDeadline(expiry);
                 next = Math.min(next, end);
-                if (deadline >= time.millis() || keys.size() + leases.size() == most || keyBytes > MAX_KEY_BYTES) {
+                if (deadline >= time.millis() || keys.size() + leases.size() == max || keyBytes > MAX_KEY_BYTES) {
                     break;
                 } else if (end < time.millis() && isLease) {
                     leases.add(ByteBuffer.wrap(row).getLong(SUBJECT_AT));

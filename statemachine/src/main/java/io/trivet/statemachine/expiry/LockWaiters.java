@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class LockWaiters {
     private static final String WHAT = "one who waits for a lock";
     private static final byte WAITER = 6;
-    private static final byte HEARD = 7;
+    private static final byte REFRESHED = 7;
     private static final byte[] LAST = {'w', 'a', 'i', 't', 'e', 'r'};
 
     /** The format version of waiters that have a token. */
@@ -65,24 +65,24 @@ public final class LockWaiters {
         /** The token that authorizes the request; null if it needs no token of the store. */
         @Nullable TokenVersion token;
 
-        long heardAt;
+        long refreshedAt;
 
         /** @param number its sequence number among all waiters ever */
-        Waiter(long number, byte[] key, LockRequest request, @Nullable TokenVersion token, long heardAt) {
+        Waiter(long number, byte[] key, LockRequest request, @Nullable TokenVersion token, long refreshedAt) {
             this.number = number;
             this.request = request;
             this.token = token;
             this.bytes = key.length + request.ticket().length + request.value().length;
-            this.heardAt = heardAt;
+            this.refreshedAt = refreshedAt;
         }
 
         ExpiryTime expiry(long millis) {
-            return ExpiryTime.from(heardAt, millis);
+            return ExpiryTime.from(refreshedAt, millis);
         }
 
         /** Whether it would get the lock in its turn, rather than be skipped. */
         boolean isEligible(ClusterTime time, Predicate<TokenVersion> isCurrent) {
-            return !time.isOver(expiry(MAX_SILENCE_MILLIS)) && (token == null || isCurrent.test(token));
+            return !time.hasExpired(expiry(MAX_SILENCE_MILLIS)) && (token == null || isCurrent.test(token));
         }
     }
 
@@ -105,8 +105,8 @@ public final class LockWaiters {
     /** Reads the waiter at a cursor's current row. */
     private static Stored read(RowSource source, Cursor rows) {
         long number = ByteBuffer.wrap(rows.key()).getLong(1);
-        byte[] heard = source.get(Family.META, Meta.rowKey(HEARD, number));
-        if (heard == null) {
+        byte[] refreshed = source.get(Family.META, Meta.rowKey(REFRESHED, number));
+        if (refreshed == null) {
             throw new StoreException(
                     "the store contradicts itself: a waiter for a lock has no record of its last request");
         }
@@ -118,7 +118,7 @@ public final class LockWaiters {
                 key,
                 LockRequest.read(in),
                 version == WITHOUT_TOKEN ? null : TokenVersion.read(in),
-                ByteBuffer.wrap(heard).getLong());
+                ByteBuffer.wrap(refreshed).getLong());
         in.end();
         return new Stored(key, waiter);
     }
@@ -141,7 +141,7 @@ public final class LockWaiters {
      * @return false if the limits on waiters are reached
      */
     public boolean add(Batch batch, byte[] key, LockRequest request, @Nullable TokenVersion token, ClusterTime time) {
-        if (hear(batch, key, request.ticket(), time)) {
+        if (refresh(batch, key, request.ticket(), time)) {
             Waiter waiter = Objects.requireNonNull(queue(key).get(ByteBuffer.wrap(request.ticket())));
             if (!Objects.equals(waiter.token, token)) {
                 waiter.token = token;
@@ -150,7 +150,7 @@ public final class LockWaiters {
             return true;
         }
         if (Integer.bitCount(queue(key).size()) == 1) { // only at powers of two, as it scans the queue
-            queue(key).values().removeIf(waiter -> isGone(waiter, time) && forget(batch, waiter));
+            queue(key).values().removeIf(waiter -> isGone(waiter, time) && drop(batch, waiter));
         }
         Waiter waiter = new Waiter(last + 1, key, request, token, time.millis());
         if (waiters == MAX_WAITERS || bytes + waiter.bytes > MAX_BYTES) {
@@ -159,7 +159,7 @@ public final class LockWaiters {
         last++;
         enqueue(key, waiter);
         write(batch, key, waiter);
-        Meta.putNumber(batch, Meta.rowKey(HEARD, last), waiter.heardAt);
+        Meta.putNumber(batch, Meta.rowKey(REFRESHED, last), waiter.refreshedAt);
         Meta.putNumber(batch, LAST, last);
         return true;
     }
@@ -176,7 +176,7 @@ public final class LockWaiters {
     }
 
     /** Records that a request is still waiting. Returns whether it has a place in the queue. */
-    public boolean hear(Batch batch, byte[] key, byte[] ticket, ClusterTime time) {
+    public boolean refresh(Batch batch, byte[] key, byte[] ticket, ClusterTime time) {
         Waiter waiter = queue(key).get(ByteBuffer.wrap(ticket));
         if (waiter == null) {
             return false;
@@ -184,18 +184,18 @@ public final class LockWaiters {
             remove(batch, key, ticket);
             return false;
         }
-        waiter.heardAt = time.millis();
-        Meta.putNumber(batch, Meta.rowKey(HEARD, waiter.number), waiter.heardAt);
+        waiter.refreshedAt = time.millis();
+        Meta.putNumber(batch, Meta.rowKey(REFRESHED, waiter.number), waiter.refreshedAt);
         return true;
     }
 
     private static boolean hasLostPlace(Waiter waiter, ClusterTime time) {
-        return time.isOver(waiter.expiry(PLACE_MILLIS)) && time.isOver(waiter.expiry(MAX_SILENCE_MILLIS));
+        return time.hasExpired(waiter.expiry(PLACE_MILLIS)) && time.hasExpired(waiter.expiry(MAX_SILENCE_MILLIS));
     }
 
     /** Whether a waiter has lost its place for good. A change of leader may excuse some seconds of silence. */
     private static boolean isGone(Waiter waiter, ClusterTime time) {
-        return time.millis() - waiter.heardAt > 2 * PLACE_MILLIS && hasLostPlace(waiter, time);
+        return time.millis() - waiter.refreshedAt > 2 * PLACE_MILLIS && hasLostPlace(waiter, time);
     }
 
     /** Takes a request out of its queue, if it is there. */
@@ -203,16 +203,16 @@ public final class LockWaiters {
         Map<ByteBuffer, Waiter> queue = queue(key);
         Waiter waiter = queue.isEmpty() ? null : queue.remove(ByteBuffer.wrap(ticket));
         if (waiter != null) {
-            forget(batch, waiter);
+            drop(batch, waiter);
             if (queue.isEmpty()) {
                 queues.remove(ByteBuffer.wrap(key));
             }
         }
     }
 
-    private boolean forget(Batch batch, Waiter waiter) {
+    private boolean drop(Batch batch, Waiter waiter) {
         batch.delete(Family.META, Meta.rowKey(WAITER, waiter.number));
-        batch.delete(Family.META, Meta.rowKey(HEARD, waiter.number));
+        batch.delete(Family.META, Meta.rowKey(REFRESHED, waiter.number));
         waiters--;
         bytes -= waiter.bytes;
         return true;
@@ -231,11 +231,11 @@ public final class LockWaiters {
             if (waiter.isEligible(time, isCurrent)) {
                 ExpiryTime expiry = waiter.expiry(MAX_SILENCE_MILLIS);
                 // The deadline includes the grace for a leaderless period, so it is never in the past.
-                return new Next(waiter.request, new ExpiryTime(MAX_SILENCE_MILLIS, time.end(expiry)));
+                return new Next(waiter.request, new ExpiryTime(MAX_SILENCE_MILLIS, time.effectiveDeadline(expiry)));
             }
         }
         for (Iterator<Waiter> gone = queue.values().iterator(); gone.hasNext(); gone.remove()) {
-            forget(batch, gone.next());
+            drop(batch, gone.next());
         }
         queues.remove(ByteBuffer.wrap(key));
         return null;

@@ -27,7 +27,7 @@ final class CountChanges {
      * How many changes a count may read per key in its range. That takes a few times as long as walking the keys, but
      * serves later counts too.
      */
-    private static final int CHANGES_A_KEY = 4;
+    private static final int CHANGES_PER_KEY = 4;
 
     private static final int FEW_CHANGES = 64;
     private static final long MAX_BYTES = 4 << 20;
@@ -56,7 +56,7 @@ final class CountChanges {
      * @return null if that would take too long; what was read meanwhile helps the next call
      */
     synchronized @Nullable Long addedSince(long revision, View view, StoreState state, KeyRange range, long keys) {
-        long affordable = FEW_CHANGES + CHANGES_A_KEY * keys;
+        long affordable = FEW_CHANGES + CHANGES_PER_KEY * keys;
         boolean isOfUse = revision < to; // then the view has all changes after the run
         long unread = isOfUse
                 ? Math.max(0, from - revision) + Math.max(0, state.revision() - to)
@@ -69,9 +69,9 @@ final class CountChanges {
             from = state.revision();
             to = from;
         }
-        long most = Math.min(affordable, MAX_CHANGES);
-        readLater(view, state.revision(), most);
-        readEarlier(view, revision, most);
+        long max = Math.min(affordable, MAX_CHANGES);
+        readLater(view, state.revision(), max);
+        readEarlier(view, revision, max);
         if (from > revision || to < state.revision()) {
             return null;
         }
@@ -85,11 +85,11 @@ final class CountChanges {
     }
 
     /** Extends the run towards a later revision. The oldest steps are evicted to make room. */
-    private void readLater(View view, long revision, long most) {
+    private void readLater(View view, long revision, long max) {
         if (to < revision) {
             Deque<Step> found = new ArrayDeque<>();
             try (Cursor changes = changes(view, to, revision)) {
-                Long next = read(changes, false, most, found);
+                Long next = read(changes, false, max, found);
                 to = next == null ? revision : next - 1;
             }
             for (Step step : found) {
@@ -105,12 +105,12 @@ final class CountChanges {
     }
 
     /** Extends the run towards an earlier revision, while there is room. */
-    private void readEarlier(View view, long revision, long most) {
+    private void readEarlier(View view, long revision, long max) {
         if (from > revision && bytes < MAX_BYTES) {
             Deque<Step> found = new ArrayDeque<>();
             try (Cursor changes = changes(view, revision, from)) {
                 changes.toLast();
-                Long next = read(changes, true, most, found);
+                Long next = read(changes, true, max, found);
                 from = next == null ? revision : next;
             }
             for (Step step : found) {
@@ -128,8 +128,8 @@ final class CountChanges {
      * Reads complete revisions until it has read {@code max} changes. Returns the first revision that it has not read;
      * null for none.
      */
-    private static @Nullable Long read(Cursor changes, boolean reverse, long most, Deque<Step> found) {
-        long left = most;
+    private static @Nullable Long read(Cursor changes, boolean reverse, long max, Deque<Step> found) {
+        long left = max;
         long foundBytes = 0;
         for (long last = 0; changes.hasRow(); changes.step(reverse)) {
             long revision = ByteBuffer.wrap(changes.key()).getLong();
@@ -138,8 +138,8 @@ final class CountChanges {
             }
             byte[] row = changes.value();
             Change change = Change.decode(row);
-            if (change.keysMore() != 0) {
-                found.addLast(new Step(revision, change.key(), change.keysMore()));
+            if (change.keyDelta() != 0) {
+                found.addLast(new Step(revision, change.key(), change.keyDelta()));
                 foundBytes += found.getLast().bytes();
             }
             left -= 1 + row.length / LongValues.MIN_BYTES; // below level 8, long values are in the rows

@@ -64,7 +64,7 @@ public final class LastChangeScan {
             while (walk.next()) {
                 hasRetainedChange |= walk.hasChangedSince();
                 add(walk.key(), walk.row());
-                if (walk.isLong()) {
+                if (walk.hasExceededSteps()) {
                     rest = rest.from(Arrays.copyOf(walk.key(), walk.key().length + 1));
                     return;
                 }

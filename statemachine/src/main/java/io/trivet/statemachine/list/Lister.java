@@ -128,7 +128,7 @@ public final class Lister {
         boolean hasPassedKeys = false;
         while (walk.next()) {
             byte[] row = walk.row();
-            if ((isFull() && row != null) || (walk.isLong() && hasPassedKeys)) {
+            if ((isFull() && row != null) || (walk.hasExceededSteps() && hasPassedKeys)) {
                 return request.reverse()
                         ? request.range().upTo(walk.key())
                         : request.range().from(walk.key());

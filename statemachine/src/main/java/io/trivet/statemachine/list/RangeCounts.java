@@ -30,7 +30,7 @@ public final class RangeCounts {
     private static final int MAX_SPAN_KEYS = 4 * SPAN_KEYS;
 
     /** Reading this many changes takes about as long as counting a span again. */
-    private static final int CHANGES_A_SPAN = SPAN_KEYS / 8;
+    private static final int CHANGES_PER_SPAN = SPAN_KEYS / 8;
 
     /** The maximum number of changes read at once. Other counts block meanwhile. */
     private static final int MAX_CHANGES = 50_000;
@@ -85,7 +85,7 @@ public final class RangeCounts {
     /**
      * Drops all spans. Must be called before a log entry becomes visible that changes records without writing history.
      */
-    public synchronized void forgetBefore(long index) {
+    public synchronized void invalidateBefore(long index) {
         firstIndex = index;
         clear();
     }
@@ -195,7 +195,7 @@ public final class RangeCounts {
 
     /** Corrects the spans by the changes since their revision. Returns false if there are too many. */
     private boolean readChanges(View view, StoreState state) {
-        int left = Math.min(MAX_CHANGES, spans.size() * CHANGES_A_SPAN);
+        int left = Math.min(MAX_CHANGES, spans.size() * CHANGES_PER_SPAN);
         if (state.revision() - revision > left) {
             return false;
         }
@@ -210,7 +210,7 @@ public final class RangeCounts {
     }
 
     private void correct(Change change) {
-        int more = change.keysMore();
+        int more = change.keyDelta();
         Map.Entry<byte[], Span> before = more == 0 ? null : spans.floorEntry(change.key());
         if (before == null || !before.getValue().range().contains(change.key())) {
             return;

@@ -121,8 +121,8 @@ final class RangeWalk implements AutoCloseable {
             if (reverse) {
                 noted.seek(Keys.newestHistory(found)); // the cursor is at the key's oldest note
             }
-            boolean isBehindLatest = nextLatest != null && !isBefore(found, nextLatest); // its turn comes later
-            if (Keys.historyRevision(noted.key()) > revision || isBehindLatest || steps > maxSteps) {
+            boolean isAfterLatest = nextLatest != null && !isBefore(found, nextLatest); // its turn comes later
+            if (Keys.historyRevision(noted.key()) > revision || isAfterLatest || steps > maxSteps) {
                 nextNoted = found;
             } else {
                 skipNoted(found);
@@ -141,15 +141,15 @@ final class RangeWalk implements AutoCloseable {
 
     /** Skips all keys with this prefix. */
     void skip(byte[] prefix) {
-        byte[] behind = KeyRange.behindPrefix(prefix);
+        byte[] after = KeyRange.prefixEnd(prefix);
         for (Cursor cursor : noted == null ? new Cursor[] {latest} : new Cursor[] {latest, noted}) {
             boolean isLatest = cursor == latest;
             if (reverse) {
                 cursor.seekBefore(isLatest ? prefix : Keys.firstHistory(prefix));
-            } else if (behind == null) {
+            } else if (after == null) {
                 cursor.toEnd();
             } else {
-                cursor.seek(isLatest ? behind : Keys.firstHistory(behind));
+                cursor.seek(isLatest ? after : Keys.firstHistory(after));
             }
         }
         findLatest();
@@ -175,7 +175,7 @@ final class RangeWalk implements AutoCloseable {
     }
 
     /** Whether the walk has exceeded its limit of steps. */
-    boolean isLong() {
+    boolean hasExceededSteps() {
         return steps > maxSteps;
     }
 

@@ -34,11 +34,11 @@ import java.util.function.BooleanSupplier;
  */
 public final class LockLister {
     /**
-     * A record's lookup costs about as much as this many cursor steps, plus one step per {@link #BYTES_OF_ROW} bytes.
+     * A record's lookup costs about as much as this many cursor steps, plus one step per {@link #BYTES_PER_ROW} bytes.
      */
-    private static final int ROWS_OF_LOOKUP = 8;
+    private static final int ROWS_PER_LOOKUP = 8;
 
-    private static final int BYTES_OF_ROW = 256;
+    private static final int BYTES_PER_ROW = 256;
 
     private static final int MAX_CANDIDATE_BYTES = 8 << 20;
     private static final int BYTES_OF_ARRAY = 24;
@@ -167,10 +167,10 @@ public final class LockLister {
                     return false;
                 } else if (!Arrays.equals(rows.key(), key)) {
                     rows.seek(key);
-                    rowsLeft -= ROWS_OF_LOOKUP;
+                    rowsLeft -= ROWS_PER_LOOKUP;
                 }
                 byte[] row = rows.value();
-                rowsLeft -= 1 + row.length / BYTES_OF_ROW;
+                rowsLeft -= 1 + row.length / BYTES_PER_ROW;
                 if (RecordCodec.isLock(row)) {
                     addHolder(new Name(key, false), row);
                 }
@@ -213,7 +213,7 @@ public final class LockLister {
 
     private byte[] row(byte[] key) {
         byte[] row = Objects.requireNonNull(view.get(Family.LATEST, key), "the record of a key that meta names");
-        rowsLeft -= ROWS_OF_LOOKUP + RecordCodec.wholeBytes(row) / BYTES_OF_ROW;
+        rowsLeft -= ROWS_PER_LOOKUP + RecordCodec.wholeBytes(row) / BYTES_PER_ROW;
         return row;
     }
 

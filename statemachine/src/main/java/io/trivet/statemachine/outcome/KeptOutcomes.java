@@ -38,7 +38,7 @@ public final class KeptOutcomes {
     private static final long EXPIRED_BYTES = 256 << 10;
 
     /** How many outcomes each new one may evict. More than one, so that their number can shrink again. */
-    private static final int GO_AT_ONCE = 4;
+    private static final int EVICTIONS_PER_WRITE = 4;
 
     private static final byte[] BOUNDS = {'k', 'e', 'p', 't'};
     private static final byte BY_KEY = 1;
@@ -171,7 +171,7 @@ public final class KeptOutcomes {
         bytes += place.bytes();
         // A large outcome may have to evict many small ones.
         long enough = since < 0 ? Long.MAX_VALUE : bytes - 2 * place.bytes();
-        for (int gone = 0; (gone < GO_AT_ONCE || bytes > enough) && letOldestGo(batch, now); gone++) {
+        for (int evicted = 0; (evicted < EVICTIONS_PER_WRITE || bytes > enough) && evictOldest(batch, now); evicted++) {
             // the condition evicts one per iteration
         }
         putBounds(batch);
@@ -181,7 +181,7 @@ public final class KeptOutcomes {
     public void expire(Batch batch, long now) {
         long oldest = first;
         long enough = bytes - EXPIRED_BYTES;
-        while (bytes > enough && letOldestGo(batch, now)) {
+        while (bytes > enough && evictOldest(batch, now)) {
             // the condition evicts one per iteration
         }
         if (first != oldest) {
@@ -199,7 +199,7 @@ public final class KeptOutcomes {
         batch.put(Family.META, BOUNDS, (since < 0 ? row : row.number(since)).toBytes());
     }
 
-    private boolean letOldestGo(Batch batch, long now) {
+    private boolean evictOldest(Batch batch, long now) {
         KeptRow oldest = first < next ? place(first) : null;
         if (oldest == null
                 || (next - first <= maxCount && bytes <= maxBytes && now - oldest.millis() <= MAX_AGE_MILLIS)) {

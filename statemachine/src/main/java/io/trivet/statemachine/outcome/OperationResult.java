@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of an {@link Operation}. Records with a lease carry the lease's expiry. */
 public sealed interface OperationResult {
-    int LEAST_BYTES = 2;
+    int MIN_BYTES = 2;
 
     /** Writes what {@link #read} reads: the kind, then the fields. */
     void write(ByteWriter out);
@@ -124,7 +124,7 @@ public sealed interface OperationResult {
         private static Listed read(ByteReader in) {
             boolean more = in.bool();
             boolean values = in.bool();
-            return new Listed(in.list(LEAST_BYTES, Item::read), more, values);
+            return new Listed(in.list(MIN_BYTES, Item::read), more, values);
         }
     }
 
@@ -175,11 +175,11 @@ public sealed interface OperationResult {
             case Appended.KIND -> new Appended(in.key());
             case Added.KIND -> new Added(in.number());
             case Deleted.KIND -> new Deleted(in.counter());
-            case Deleted.KIND_WITH_RECORDS -> Deleted.of(in.list(LEAST_BYTES, Item::read));
+            case Deleted.KIND_WITH_RECORDS -> Deleted.of(in.list(MIN_BYTES, Item::read));
             case Got.KIND -> Got.read(in);
             case Listed.KIND -> Listed.read(in);
-            case Selected.KIND -> new Selected(in.list(LEAST_BYTES, Item::read), in.counter(), in.bool());
-            case Nested.KIND -> new Nested(in.bool(), in.list(LEAST_BYTES, OperationResult::read));
+            case Selected.KIND -> new Selected(in.list(MIN_BYTES, Item::read), in.counter(), in.bool());
+            case Nested.KIND -> new Nested(in.bool(), in.list(MIN_BYTES, OperationResult::read));
             default -> throw in.malformed("a result of kind " + kind);
         };
     }

@@ -34,7 +34,7 @@ public final class OutcomeCodec {
     private static final int REPLAYED = 9;
     private static final int KEY_REUSED = 10;
     private static final int LEASED = 11;
-    private static final int ENDED = 12;
+    private static final int RECORDS_DELETED = 12;
     private static final int LOCKED = 13;
     private static final int HELD = 14;
     private static final int WAITING = 15;
@@ -102,7 +102,7 @@ public final class OutcomeCodec {
                     .text(leased.ttl());
             leased.expiry().write(out);
         } else if (outcome instanceof Outcome.RecordsDeleted deleted) {
-            out.unsignedByte(ENDED).number(deleted.revision()).number(deleted.records());
+            out.unsignedByte(RECORDS_DELETED).number(deleted.revision()).number(deleted.records());
         } else if (outcome instanceof Outcome.Locked locked) {
             out.unsignedByte(LOCKED)
                     .number(locked.revision())
@@ -150,7 +150,7 @@ public final class OutcomeCodec {
             case MEMBERS_CHANGED -> new Outcome.MembersChanged(in.counter(), in.bool());
             case TRANSACTED ->
                 new Outcome.Transacted(
-                        in.counter(), in.bool(), in.list(OperationResult.LEAST_BYTES, OperationResult::read));
+                        in.counter(), in.bool(), in.list(OperationResult.MIN_BYTES, OperationResult::read));
             case REJECTED -> {
                 long revision = in.counter();
                 int reason = in.unsignedByte();
@@ -166,7 +166,7 @@ public final class OutcomeCodec {
             case KEY_REUSED -> new Outcome.KeyReused(in.counter());
             case LEVEL_RAISED -> new Outcome.LevelRaised(in.counter(), in.unsignedByte());
             case LEASED -> new Outcome.Leased(in.counter(), in.counter(), in.text(), ExpiryTime.read(in));
-            case ENDED -> new Outcome.RecordsDeleted(in.counter(), in.counter());
+            case RECORDS_DELETED -> new Outcome.RecordsDeleted(in.counter(), in.counter());
             case LOCKED -> new Outcome.Locked(in.counter(), in.counter(), in.text());
             case HELD -> new Outcome.LockHeld(in.counter(), RecordCodec.decode(in.part()));
             case WAITING -> new Outcome.LockQueued(in.counter());

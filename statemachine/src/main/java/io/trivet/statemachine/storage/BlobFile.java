@@ -1,6 +1,6 @@
 package io.trivet.statemachine.storage;
 
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.disk.UncachedStream;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -54,15 +54,15 @@ final class BlobFile {
         this.in = in;
     }
 
-    static Path in(Path folder, long number) {
-        return folder.resolve(String.format(Locale.ROOT, "%06d", number) + SUFFIX);
+    static Path in(Path directory, long number) {
+        return directory.resolve(String.format(Locale.ROOT, "%06d", number) + SUFFIX);
     }
 
     /**
      * Reads a whole file, verifies all checksums, and passes the key of each value to a consumer.
      *
      * @return the total length of the values before compression
-     * @throws DamagedException when the file is corrupt
+     * @throws CorruptException when the file is corrupt
      */
     static long read(Path file, Consumer<byte[]> keys) throws IOException {
         try (FileChannel channel = FileChannel.open(file);
@@ -87,10 +87,10 @@ final class BlobFile {
             keys.accept(nextRecord(footerAt));
         }
         ByteBuffer footer = next(FOOTER_BYTES);
-        boolean isSound = hasChecksum(footer, FOOTER_BYTES - Integer.BYTES)
+        boolean isIntact = hasChecksum(footer, FOOTER_BYTES - Integer.BYTES)
                 && footer.getInt(0) == MAGIC
                 && footer.getLong(Integer.BYTES) == records;
-        require(isSound, "its footer is wrong");
+        require(isIntact, "its footer is wrong");
     }
 
     /** Reads and verifies the next record, and returns its key. */
@@ -153,7 +153,7 @@ final class BlobFile {
 
     private void require(boolean holds, String problem) {
         if (!holds) {
-            throw new DamagedException(
+            throw new CorruptException(
                     "the blob file " + file.getFileName() + " is damaged: " + problem + ", before byte " + position,
                     null);
         }

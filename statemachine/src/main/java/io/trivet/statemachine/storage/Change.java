@@ -25,7 +25,7 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
     /**
      * A change is noted in {@code history} once in this many versions of a key. That bounds the walk along the chain.
      */
-    static final int VERSIONS_A_NOTE = 64;
+    static final int VERSIONS_PER_NOTE = 64;
 
     /** A change that supersedes a row of this size or more is noted too, so that a walk reads at most one such row. */
     static final int LONG_ROW_BYTES = 4 << 10;
@@ -52,7 +52,7 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
     }
 
     /** The change in the store's number of records: 1, 0 or -1. */
-    public int keysMore() {
+    public int keyDelta() {
         return (kind.leavesRecord() ? 1 : 0) - (previous == null ? 0 : 1);
     }
 
@@ -64,7 +64,7 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
         return kind != Kind.PUT
                 || (previous != null
                         && (previous.length >= LONG_ROW_BYTES
-                                || (Version.of(previous).number() + 1) % VERSIONS_A_NOTE == 0));
+                                || (Version.of(previous).number() + 1) % VERSIONS_PER_NOTE == 0));
     }
 
     /** Adds the change and its notes to a batch. */

@@ -49,10 +49,10 @@ public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderles
         List<LeaderlessTime> recent = new ArrayList<>(leaderless);
         recent.removeIf(time -> time.to() + GRACE_MILLIS < now);
         if (entryTerm != term || now - millis > MAX_SILENCE_MILLIS) {
-            long behindLast = leaderless.isEmpty()
+            long lastEnd = leaderless.isEmpty()
                     ? 0
                     : leaderless.get(leaderless.size() - 1).to();
-            recent.add(new LeaderlessTime(Math.max(behindLast, millis - MAX_SILENCE_MILLIS), now));
+            recent.add(new LeaderlessTime(Math.max(lastEnd, millis - MAX_SILENCE_MILLIS), now));
         }
         return new ClusterTime(now, entryTerm, List.copyOf(recent), renews && entryTerm != term ? now : leaderSince);
     }
@@ -67,12 +67,12 @@ public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderles
     }
 
     /** Whether an expiry has passed, including any grace period. */
-    public boolean isOver(ExpiryTime expiry) {
-        return end(expiry) < millis;
+    public boolean hasExpired(ExpiryTime expiry) {
+        return effectiveDeadline(expiry) < millis;
     }
 
     /** The deadline including any grace period, assuming no renewal and no loss of the leader. */
-    public long end(ExpiryTime expiry) {
+    public long effectiveDeadline(ExpiryTime expiry) {
         for (LeaderlessTime time : leaderless) {
             if (time.from() <= expiry.deadline() && expiry.deadline() < time.to()) {
                 return time.to() + Math.min(GRACE_MILLIS, expiry.ttlMillis());

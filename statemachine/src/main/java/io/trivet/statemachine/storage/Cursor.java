@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cursor implements AutoCloseable {
     /** After stepping over more consecutive deleted rows than this, a cursor looks for a deleted range, or adds one. */
-    private static final int MAX_PASSED = 200;
+    private static final int MAX_SKIPPED = 200;
 
     private final Database database;
     private final Family family;
@@ -26,7 +26,7 @@ public final class Cursor implements AutoCloseable {
     private final long sequence;
     private final DeletedRanges deletedRanges;
 
-    /** A scan that gives up after {@link #MAX_PASSED} deleted rows. */
+    /** A scan that gives up after {@link #MAX_SKIPPED} deleted rows. */
     private final Scan quick;
 
     /** A scan without that limit, used where {@link #quick} gave up. */
@@ -50,7 +50,7 @@ public final class Cursor implements AutoCloseable {
         this.scans = scans;
         this.sequence = sequence;
         this.deletedRanges = database.deletedRanges(family);
-        this.quick = scans.open(from, before, MAX_PASSED);
+        this.quick = scans.open(from, before, MAX_SKIPPED);
         seek(from);
     }
 
@@ -81,19 +81,19 @@ public final class Cursor implements AutoCloseable {
                 return;
             }
         }
-        seek(behind(key));
+        seek(successor(key));
     }
 
     /**
      * Advances by up to {@code max} rows without reading their keys. Returns the number of rows skipped, which is less
      * at the end.
      */
-    public int skip(int most) {
+    public int skip(int max) {
         int skipped = 0;
-        while (hasRow() && skipped < most) {
+        while (hasRow() && skipped < max) {
             int rows = 1;
             if (here == quick) {
-                for (quick.next(); skipped + rows < most && quick.hasRow(); quick.next()) {
+                for (quick.next(); skipped + rows < max && quick.hasRow(); quick.next()) {
                     rows++;
                 }
                 if (isSettled(quick)) {
@@ -190,7 +190,7 @@ public final class Cursor implements AutoCloseable {
             byte[] start = previous == null || Arrays.compareUnsigned(previous, from) < 0 ? from : previous;
             scan(start, to).toLast();
             if (hasSettledThoroughly()) {
-                database.addDeletedRange(family, behind(key), to, sequence);
+                database.addDeletedRange(family, successor(key), to, sequence);
                 return;
             }
             database.addDeletedRange(family, start, to, sequence);
@@ -234,7 +234,7 @@ public final class Cursor implements AutoCloseable {
         quick.close();
     }
 
-    private static byte[] behind(byte[] key) {
+    private static byte[] successor(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }
 }

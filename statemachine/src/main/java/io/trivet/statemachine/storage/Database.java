@@ -3,7 +3,7 @@ package io.trivet.statemachine.storage;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.cache.ValueCache;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.CompactionLimit;
@@ -74,7 +74,7 @@ public final class Database implements RowSource, AutoCloseable {
         }
     }
 
-    private final Path folder;
+    private final Path directory;
     private final NativeObjects natives = new NativeObjects();
     private final Map<Family, ColumnFamilyHandle> families = new EnumMap<>(Family.class);
     private final Map<Family, DeletedRanges> deletedRanges = new EnumMap<>(Family.class);
@@ -107,8 +107,8 @@ public final class Database implements RowSource, AutoCloseable {
         READ
     }
 
-    private Database(Path folder, StoreOptions options, StoreDisk disk, Mode mode) throws RocksDBException {
-        this.folder = folder;
+    private Database(Path directory, StoreOptions options, StoreDisk disk, Mode mode) throws RocksDBException {
+        this.directory = directory;
         boolean opened = false;
         try {
             RocksOptions tuned = new RocksOptions(options, natives);
@@ -124,39 +124,39 @@ public final class Database implements RowSource, AutoCloseable {
     }
 
     /** Creates an empty database in a directory that is absent or empty. */
-    public static Database create(Path folder, StoreOptions options) {
+    public static Database create(Path directory, StoreOptions options) {
         try {
-            return new Database(folder, options, StoreDisk.UNLIMITED, Mode.CREATE);
+            return new Database(directory, options, StoreDisk.UNLIMITED, Mode.CREATE);
         } catch (RocksDBException e) {
-            throw failed("create the store in " + folder, e);
+            throw failed("create the store in " + directory, e);
         }
     }
 
     /** Opens a database that must exist and hold no family that this build does not know. */
-    public static Database open(Path folder, StoreOptions options) {
-        return open(folder, options, StoreDisk.UNLIMITED);
+    public static Database open(Path directory, StoreOptions options) {
+        return open(directory, options, StoreDisk.UNLIMITED);
     }
 
     /**
      * Opens a database on a disk that may be short of space. The caller must keep
      * {@link DatabaseFiles#limitCompactions} up to date.
      */
-    public static Database open(Path folder, StoreOptions options, StoreDisk disk) {
-        return open(folder, options, disk, Mode.OPEN);
+    public static Database open(Path directory, StoreOptions options, StoreDisk disk) {
+        return open(directory, options, disk, Mode.OPEN);
     }
 
     /** Opens a database read-only: nothing in the directory changes. */
-    public static Database openToRead(Path folder, StoreOptions options) {
-        return open(folder, options, StoreDisk.UNLIMITED, Mode.READ);
+    public static Database openToRead(Path directory, StoreOptions options) {
+        return open(directory, options, StoreDisk.UNLIMITED, Mode.READ);
     }
 
-    private static Database open(Path folder, StoreOptions options, StoreDisk disk, Mode mode) {
+    private static Database open(Path directory, StoreOptions options, StoreDisk disk, Mode mode) {
         try {
-            refuseUnknownFamilies(folder);
-            return new Database(folder, options, disk, mode);
+            refuseUnknownFamilies(directory);
+            return new Database(directory, options, disk, mode);
         } catch (RocksDBException e) {
-            StoreException failure = failed("open the store in " + folder, e);
-            throw isIncomplete(e) ? new DamagedException(String.valueOf(failure.getMessage()), e) : failure;
+            StoreException failure = failed("open the store in " + directory, e);
+            throw isIncomplete(e) ? new CorruptException(String.valueOf(failure.getMessage()), e) : failure;
         }
     }
 
@@ -171,10 +171,10 @@ public final class Database implements RowSource, AutoCloseable {
         return (isMissing || Disk.isUnreadable(e)) && !OsError.SHORTAGE.caused(e);
     }
 
-    private static void refuseUnknownFamilies(Path folder) throws RocksDBException {
+    private static void refuseUnknownFamilies(Path directory) throws RocksDBException {
         List<byte[]> found;
         try (Options options = new Options()) {
-            found = RocksDB.listColumnFamilies(options, folder.toString());
+            found = RocksDB.listColumnFamilies(options, directory.toString());
         }
         for (byte[] name : found) {
             boolean known = false;
@@ -182,7 +182,7 @@ public final class Database implements RowSource, AutoCloseable {
                 known |= Arrays.equals(name, family.rocksName());
             }
             if (!known) {
-                throw new NewerFormatException("the store in " + folder + " has a family "
+                throw new NewerFormatException("the store in " + directory + " has a family "
                         + new String(name, StandardCharsets.UTF_8) + ", which this build does not know");
             }
         }
@@ -196,8 +196,8 @@ public final class Database implements RowSource, AutoCloseable {
         DBOptions databaseOptions = options.ofDatabase(mode == Mode.CREATE);
         RocksDB opened = natives.keep(
                 mode == Mode.READ
-                        ? RocksDB.openReadOnly(databaseOptions, folder.toString(), descriptors, handles)
-                        : RocksDB.open(databaseOptions, folder.toString(), descriptors, handles));
+                        ? RocksDB.openReadOnly(databaseOptions, directory.toString(), descriptors, handles)
+                        : RocksDB.open(databaseOptions, directory.toString(), descriptors, handles));
         handles.forEach(natives::keep);
         Iterator<ColumnFamilyHandle> named = handles.iterator();
         for (Family family : Family.values()) {
@@ -230,7 +230,7 @@ public final class Database implements RowSource, AutoCloseable {
      * Empties the cache of long values. The writing thread must call this between deleting a long value and writing
      * another under its key.
      */
-    public void forgetCachedValues() {
+    public void invalidateCachedValues() {
         cachedValues = cachedValues.next();
     }
 
@@ -243,8 +243,8 @@ public final class Database implements RowSource, AutoCloseable {
         return closed;
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
     @Override
@@ -272,7 +272,7 @@ public final class Database implements RowSource, AutoCloseable {
         try {
             return rocks.multiGetAsList(readOptions, Collections.nCopies(keys.size(), family(family)), keys);
         } catch (RocksDBException e) {
-            throw unread(folder, e);
+            throw readFailure(directory, e);
         }
     }
 
@@ -292,7 +292,7 @@ public final class Database implements RowSource, AutoCloseable {
             if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
                 return null;
             }
-            throw unread(folder, e);
+            throw readFailure(directory, e);
         }
     }
 
@@ -301,7 +301,7 @@ public final class Database implements RowSource, AutoCloseable {
         try {
             return rocks.get(family(family), options, key);
         } catch (RocksDBException e) {
-            throw unread(folder, e);
+            throw readFailure(directory, e);
         }
     }
 
@@ -324,7 +324,7 @@ public final class Database implements RowSource, AutoCloseable {
                 return rows.isValid() ? new Row(rows.key(), rows.value()) : null;
             }
         } catch (RocksDBException e) {
-            throw unread(folder, e);
+            throw readFailure(directory, e);
         }
     }
 
@@ -379,7 +379,7 @@ public final class Database implements RowSource, AutoCloseable {
             recentPuts.add(List.copyOf(batch.puts), rocks.getLatestSequenceNumber());
             deletedValueBytes.addAndGet(batch.deletedValueBytes);
         } catch (RocksDBException e) {
-            throw failed("write " + folder, e);
+            throw failed("write " + directory, e);
         } finally {
             writing.unlock();
         }
@@ -425,7 +425,7 @@ public final class Database implements RowSource, AutoCloseable {
                 rocks.flush(options, List.copyOf(families.values()));
             } while (files.isFlushing());
         } catch (RocksDBException e) {
-            throw failed("flush " + folder, e);
+            throw failed("flush " + directory, e);
         }
     }
 
@@ -454,7 +454,7 @@ public final class Database implements RowSource, AutoCloseable {
     void addDeletedRange(Family family, byte[] start, byte @Nullable [] end, long sequence) {
         if (writing.tryLock()) {
             try {
-                if (recentPuts.goBackTo(sequence)) {
+                if (recentPuts.hasAllSince(sequence)) {
                     deletedRanges(family).add(start, recentPuts.first(family, start, end, sequence), sequence);
                 }
             } finally {
@@ -464,13 +464,13 @@ public final class Database implements RowSource, AutoCloseable {
     }
 
     private Scan.Source scans(Family family, @Nullable Snapshot snapshot, boolean fillsCache) {
-        return (from, before, maxPassed) ->
-                new Scan(rocks, folder, family(family), from, before, snapshot, maxPassed, fillsCache);
+        return (from, before, maxSkipped) ->
+                new Scan(rocks, directory, family(family), from, before, snapshot, maxSkipped, fillsCache);
     }
 
     void checkOpen() {
         if (closed) {
-            throw new StoreException("the store in " + folder + " is closed");
+            throw new StoreException("the store in " + directory + " is closed");
         }
     }
 
@@ -478,16 +478,16 @@ public final class Database implements RowSource, AutoCloseable {
      * Wraps a failed read. A bad sector must count as corruption, or each start would apply the same entry and fail at
      * the same place.
      */
-    static StoreException unread(Path folder, RocksDBException cause) {
-        StoreException failure = failed("read " + folder, cause);
-        return Disk.isUnreadable(cause) ? new DamagedException(String.valueOf(failure.getMessage()), cause) : failure;
+    static StoreException readFailure(Path directory, RocksDBException cause) {
+        StoreException failure = failed("read " + directory, cause);
+        return Disk.isUnreadable(cause) ? new CorruptException(String.valueOf(failure.getMessage()), cause) : failure;
     }
 
     static StoreException failed(String what, RocksDBException cause) {
         String message = "cannot " + what + ": " + cause.getMessage();
         boolean isCorrupt = cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption;
         return isCorrupt && !OsError.SHORTAGE.caused(cause) // RocksDB calls some failed reads corruption
-                ? new DamagedException(message, cause)
+                ? new CorruptException(message, cause)
                 : new StoreException(message, cause);
     }
 
@@ -504,7 +504,7 @@ public final class Database implements RowSource, AutoCloseable {
                 rows.put(family(family), key, value);
                 puts.add(new Put(family, key));
             } catch (RocksDBException e) {
-                throw failed("write " + folder, e);
+                throw failed("write " + directory, e);
             }
         }
 
@@ -512,7 +512,7 @@ public final class Database implements RowSource, AutoCloseable {
             try {
                 rows.delete(family(family), key);
             } catch (RocksDBException e) {
-                throw failed("write " + folder, e);
+                throw failed("write " + directory, e);
             }
         }
 
@@ -529,7 +529,7 @@ public final class Database implements RowSource, AutoCloseable {
             try {
                 rows.deleteRange(family(family), from, before);
             } catch (RocksDBException e) {
-                throw failed("write " + folder, e);
+                throw failed("write " + directory, e);
             }
         }
 
@@ -543,7 +543,7 @@ public final class Database implements RowSource, AutoCloseable {
                     delete(family, new byte[0], Arrays.copyOf(key, key.length + 1));
                 }
             } catch (RocksDBException e) {
-                throw failed("write " + folder, e);
+                throw failed("write " + directory, e);
             }
         }
 

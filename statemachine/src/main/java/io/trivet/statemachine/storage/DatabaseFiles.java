@@ -1,6 +1,6 @@
 package io.trivet.statemachine.storage;
 
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.CompactionLimit;
 import io.trivet.statemachine.disk.WriteThrottle;
@@ -120,8 +120,8 @@ public final class DatabaseFiles {
     /** The table files and blob files that the database consists of now. One that is still being written is not among them. */
     public synchronized List<Path> immutable() {
         List<Path> files = ask("its files", () -> rocks.getLiveFiles(false)).files.stream()
-                .map(name -> Path.of(database.folder().toString(), name))
-                .filter(ImmutableFiles::isOne)
+                .map(name -> Path.of(database.directory().toString(), name))
+                .filter(ImmutableFiles::isImmutable)
                 .toList();
         listed = new HashSet<>(files);
         return files;
@@ -139,7 +139,7 @@ public final class DatabaseFiles {
      * Verifies one of the {@link #immutable} files, bypassing the page cache. Does nothing if a compaction has replaced
      * it.
      *
-     * @throws DamagedException when it is corrupt or missing
+     * @throws CorruptException when it is corrupt or missing
      */
     public void scrub(Path file) {
         try {
@@ -147,7 +147,7 @@ public final class DatabaseFiles {
         } catch (StoreException e) {
             boolean isMissing = Files.notExists(file); // check first: RocksDB unlists a file, then deletes it
             if (isStillLive(file)) {
-                throw isMissing ? new DamagedException("the store lacks its file " + file.getFileName(), e) : e;
+                throw isMissing ? new CorruptException("the store lacks its file " + file.getFileName(), e) : e;
             }
         }
     }
@@ -209,7 +209,7 @@ public final class DatabaseFiles {
         try {
             rocks.compactRange(database.family(family));
         } catch (RocksDBException e) {
-            throw Database.failed("compact " + database.folder(), e);
+            throw Database.failed("compact " + database.directory(), e);
         }
     }
 
@@ -283,8 +283,8 @@ public final class DatabaseFiles {
             rocks.compactFiles(options, database.family(family), names, level, -1, null);
             return true;
         } catch (RocksDBException e) {
-            if (Database.failed("merge tables of " + database.folder(), e) instanceof DamagedException damage) {
-                throw damage;
+            if (Database.failed("merge tables of " + database.directory(), e) instanceof CorruptException corruption) {
+                throw corruption;
             }
             // Another compaction has taken the files or the space. A failing disk is detected when data is written.
             return false;

@@ -126,9 +126,9 @@ final class DeletedRanges {
         } else {
             ranges.put(range.start, new DeletedRange(range.start, key, range.sequence, cuts));
         }
-        byte[] behind = Arrays.copyOf(key, key.length + 1);
-        if (cuts <= MAX_CUTS && isBefore(behind, range.end)) {
-            ranges.put(behind, new DeletedRange(behind, range.end, range.sequence, cuts));
+        byte[] after = Arrays.copyOf(key, key.length + 1);
+        if (cuts <= MAX_CUTS && isBefore(after, range.end)) {
+            ranges.put(after, new DeletedRange(after, range.end, range.sequence, cuts));
         }
     }
 }

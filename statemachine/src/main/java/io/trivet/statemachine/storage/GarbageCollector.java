@@ -42,7 +42,7 @@ public final class GarbageCollector {
     private static final int PART_UNCOUNTED = 16;
 
     /** Step 1 also requires the possible garbage to be this many times what its compaction writes. */
-    private static final int GARBAGE_A_REFERENCE = 4;
+    private static final int GARBAGE_PER_REFERENCE = 4;
 
     /** Each flush creates a file. It is small if its values take less than this fraction (1/n) of the write buffer. */
     private static final int SMALL_PART = 8;
@@ -95,7 +95,7 @@ public final class GarbageCollector {
     private long countedBytes = -1;
 
     /** The state in which step 2 last found nothing. */
-    private @Nullable Look inVain;
+    private @Nullable Look lastEmptyLook;
 
     /** The deletions that step 1 has to count, while it waits for the views that predate them. */
     private @Nullable Due due;
@@ -113,7 +113,7 @@ public final class GarbageCollector {
     /**
      * Runs the next step, which may take seconds. Returns whether there may be another one.
      *
-     * @throws DamagedException when a blob file is corrupt
+     * @throws CorruptException when a blob file is corrupt
      */
     public boolean step(Urgency urgency) {
         if (files.blobBytes() == 0 || files.spareBytes() <= 0) {
@@ -137,7 +137,7 @@ public final class GarbageCollector {
 
     private long worthCounting() {
         long byFiles =
-                Math.max(files.blobBytes() / PART_UNCOUNTED, files.tableBytes(Family.VALUES) * GARBAGE_A_REFERENCE);
+                Math.max(files.blobBytes() / PART_UNCOUNTED, files.tableBytes(Family.VALUES) * GARBAGE_PER_REFERENCE);
         return Math.max(writeBufferBytes, byFiles);
     }
 
@@ -156,7 +156,7 @@ public final class GarbageCollector {
     /** Runs step 2. Returns whether it has found a file, or has to look again. */
     private boolean choose(Urgency urgency) {
         Look look = new Look(files.version(Family.VALUES), urgency);
-        if (look.equals(inVain)) {
+        if (look.equals(lastEmptyLook)) {
             return false;
         }
         List<Blobs> all = files.blobFiles();
@@ -169,7 +169,7 @@ public final class GarbageCollector {
         long liveBytes = best.stream().mapToLong(Blobs::liveBytes).sum();
         if (best.isEmpty()) {
             boolean hasMeasured = measureSome(candidates);
-            inVain = hasMeasured ? null : look;
+            lastEmptyLook = hasMeasured ? null : look;
             return hasMeasured;
         } else if (liveBytes > files.spareBytes()) {
             return false;
@@ -221,7 +221,7 @@ public final class GarbageCollector {
 
     /** See {@link BlobFile#read}. */
     private long read(Blobs blobs, Consumer<byte[]> eachKey) {
-        Path file = BlobFile.in(database.folder(), blobs.number());
+        Path file = BlobFile.in(database.directory(), blobs.number());
         try {
             return BlobFile.read(file, eachKey);
         } catch (NoSuchFileException e) {

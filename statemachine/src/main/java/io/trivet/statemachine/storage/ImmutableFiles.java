@@ -1,6 +1,6 @@
 package io.trivet.statemachine.storage;
 
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.OsError;
@@ -20,7 +20,7 @@ public final class ImmutableFiles {
 
     private ImmutableFiles() {}
 
-    public static boolean isOne(Path file) {
+    public static boolean isImmutable(Path file) {
         return file.toString().endsWith(TABLE_SUFFIX) || file.toString().endsWith(BlobFile.SUFFIX);
     }
 
@@ -28,7 +28,7 @@ public final class ImmutableFiles {
      * Reads a file, and verifies the checksum that RocksDB wrote with each block or value. A digest computed later
      * would not detect corruption that happened before it.
      *
-     * @throws DamagedException when a checksum differs, or the disk has a bad sector there
+     * @throws CorruptException when a checksum differs, or the disk has a bad sector there
      * @throws StoreException when the file cannot be read
      */
     public static void verify(Path file) {
@@ -55,7 +55,7 @@ public final class ImmutableFiles {
                 BlobFile.read(file, key -> {});
             }
         } catch (IOException e) {
-            throw unread(file, e);
+            throw readFailure(file, e);
         }
     }
 
@@ -66,21 +66,21 @@ public final class ImmutableFiles {
             reader.verifyChecksum();
         } catch (RocksDBException e) {
             if (OsError.SHORTAGE.caused(e)) {
-                throw unread(file, e);
+                throw readFailure(file, e);
             } else if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.IOError) {
-                throw new DamagedException(
+                throw new CorruptException(
                         "the table file " + file.getFileName() + " is damaged: " + e.getMessage(), e);
             } else if (!isUncached || Disk.isUnreadable(e)) {
-                throw unread(file, e);
+                throw readFailure(file, e);
             }
             verifyTable(file, false); // the file system may not allow O_DIRECT
         }
     }
 
-    private static StoreException unread(Path file, Exception e) {
+    private static StoreException readFailure(Path file, Exception e) {
         String message =
                 "cannot read " + file + ": " + (e instanceof IOException io ? Disk.reason(io) : e.getMessage());
-        return Disk.isUnreadable(e) ? new DamagedException(message, e) : new StoreException(message, e);
+        return Disk.isUnreadable(e) ? new CorruptException(message, e) : new StoreException(message, e);
     }
 
     /** Copies a closed database to a new directory. Immutable files are hard-linked if the file system allows it. */
@@ -88,7 +88,7 @@ public final class ImmutableFiles {
         Files.createDirectory(to);
         for (Path file : Disk.list(from)) {
             Path copy = to.resolve(file.getFileName());
-            if (isOne(file)) {
+            if (isImmutable(file)) {
                 linkOrCopy(file, copy);
             } else if (Files.isRegularFile(file)) {
                 Files.copy(file, copy);

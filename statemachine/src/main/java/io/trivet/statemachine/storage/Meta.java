@@ -1,6 +1,6 @@
 package io.trivet.statemachine.storage;
 
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.NewerFormatException;
@@ -114,7 +114,7 @@ public final class Meta {
     }
 
     /** Adds the deletion of the whole history to a batch. */
-    public static void forgetHistory(Database database, Batch batch, StoreState state) {
+    public static void deleteHistory(Database database, Batch batch, StoreState state) {
         SupersededValues.delete(database, batch, state.compactedRevision() + 1, state.revision() + 1);
         batch.clear(Family.HISTORY);
         batch.clear(Family.CHANGES);
@@ -151,7 +151,7 @@ public final class Meta {
         String cluster = clusterId(database);
         if (!cluster.equals(clusterId)) {
             throw new StoreException(
-                    "the store in " + database.folder() + " belongs to cluster " + cluster + ", not " + clusterId);
+                    "the store in " + database.directory() + " belongs to cluster " + cluster + ", not " + clusterId);
         }
         return state;
     }
@@ -162,7 +162,7 @@ public final class Meta {
      * @throws StoreException when the format is unsupported
      */
     public static StoreState open(Database database) {
-        String store = "the store in " + database.folder();
+        String store = "the store in " + database.directory();
         int version = format(database);
         if (version > NEWEST_FORMAT) {
             throw new NewerFormatException(store + " has format", version, NEWEST_FORMAT);
@@ -187,7 +187,7 @@ public final class Meta {
 
     private static byte[] present(byte @Nullable [] row) {
         if (row == null) {
-            throw new DamagedException("the store has lost a row that every store has", null);
+            throw new CorruptException("the store has lost a row that every store has", null);
         }
         return row;
     }

@@ -16,13 +16,13 @@ final class RecentPuts {
     /** The size limit. It covers some tenths of a second of writes, or far longer under light load. */
     private static final int MAX_BYTES = 256 << 10;
 
-    private static final int BYTES_A_KEY = 32;
+    private static final int BYTES_PER_KEY = 32;
 
     private final Deque<Write> writes = new ArrayDeque<>();
     private int bytes;
 
     /** The sequence number of the last write that was evicted. */
-    private long forgotten;
+    private long lastEvicted;
 
     /** The key of a row that was written. */
     record Put(Family family, byte[] key) {}
@@ -31,7 +31,7 @@ final class RecentPuts {
 
     /** @param sequence the first snapshot that sees these puts */
     void add(List<Put> puts, long sequence) {
-        int size = BYTES_A_KEY * puts.size();
+        int size = BYTES_PER_KEY * puts.size();
         for (Put put : puts) {
             size += put.key.length;
         }
@@ -40,13 +40,13 @@ final class RecentPuts {
         while (bytes > MAX_BYTES) {
             Write oldest = writes.remove();
             bytes -= oldest.bytes;
-            forgotten = oldest.sequence;
+            lastEvicted = oldest.sequence;
         }
     }
 
     /** Whether all writes after a snapshot are known. */
-    boolean goBackTo(long snapshot) {
-        return snapshot >= forgotten;
+    boolean hasAllSince(long snapshot) {
+        return snapshot >= lastEvicted;
     }
 
     /** The first key of a range that was written after a snapshot, or else the range's end. */

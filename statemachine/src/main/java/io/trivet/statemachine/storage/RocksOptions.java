@@ -22,7 +22,7 @@ import org.rocksdb.SstFileManager;
 
 /** RocksDB's options for one {@link Database}. What is not set here has RocksDB's default on purpose. */
 final class RocksOptions {
-    private static final int BLOOM_BITS_A_KEY = 10;
+    private static final int BLOOM_BITS_PER_KEY = 10;
 
     /**
      * Data blocks are evicted first: rows that are read again are in the row cache, and a lookup needs two index blocks
@@ -33,7 +33,7 @@ final class RocksOptions {
     private static final int INDEX_PIECE_BYTES = 4 << 10;
 
     /** By default RocksDB caches open files in 64 shards, with at least one file in each whatever the limit. */
-    private static final int FILES_A_SHARD = 8;
+    private static final int FILES_PER_SHARD = 8;
 
     private static final int BACKGROUND_JOBS = 2;
     private static final long INFO_LOG_BYTES = 1 << 20;
@@ -73,7 +73,7 @@ final class RocksOptions {
         this.options = options;
         this.natives = natives;
         this.cache = natives.keep(new LRUCache(options.blockCacheBytes(), -1, false, SHARE_OF_CACHE_FOR_INDEXES));
-        this.bloom = natives.keep(new BloomFilter(BLOOM_BITS_A_KEY));
+        this.bloom = natives.keep(new BloomFilter(BLOOM_BITS_PER_KEY));
         this.fileManager = natives.keep(new SstFileManager(Env.getDefault()));
     }
 
@@ -129,7 +129,7 @@ final class RocksOptions {
                 .setParanoidChecks(true)
                 .setDbWriteBufferSize(options.writeBufferBytes())
                 .setMaxOpenFiles(options.openFiles())
-                .setTableCacheNumshardbits(log2(options.openFiles() / FILES_A_SHARD))
+                .setTableCacheNumshardbits(log2(options.openFiles() / FILES_PER_SHARD))
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(INFO_LOG_BYTES)

@@ -49,7 +49,7 @@ public final class RowCache {
     private static final int HEAD_BYTES = ROW_LENGTH + Integer.BYTES;
 
     /** The maximum combined length of a key and its row. */
-    static final int MOST_BYTES = CELL_BYTES - HEAD_BYTES;
+    static final int MAX_BYTES = CELL_BYTES - HEAD_BYTES;
 
     /** The heap memory per cell. */
     private static final int INDEX_BYTES = 2 * Integer.BYTES + 1;
@@ -84,8 +84,8 @@ public final class RowCache {
      * @throws StoreException when the JVM refuses that much direct memory
      */
     public RowCache(long bytes) {
-        long most = (Integer.MAX_VALUE - LINE_BYTES) / (WAYS * CELL_BYTES);
-        sets = (int) Math.max(1, Math.min(most, bytes / (WAYS * (CELL_BYTES + INDEX_BYTES))));
+        long maxSets = (Integer.MAX_VALUE - LINE_BYTES) / (WAYS * CELL_BYTES);
+        sets = (int) Math.max(1, Math.min(maxSets, bytes / (WAYS * (CELL_BYTES + INDEX_BYTES))));
         cells = allocate(sets * WAYS * CELL_BYTES, bytes);
         states = new int[sets * WAYS];
         hashes = new int[sets * WAYS];
@@ -153,7 +153,7 @@ public final class RowCache {
     private byte @Nullable [] copy(int cell, byte[] key) {
         int at = cell * CELL_BYTES;
         int length = (int) INTS.get(cells, at + ROW_LENGTH);
-        if ((int) INTS.get(cells, at + KEY_LENGTH) != key.length || length < 0 || length > MOST_BYTES - key.length) {
+        if ((int) INTS.get(cells, at + KEY_LENGTH) != key.length || length < 0 || length > MAX_BYTES - key.length) {
             return null;
         }
         for (int i = 0; i < key.length; i++) {
@@ -176,7 +176,7 @@ public final class RowCache {
      * to the set has begun since, or another thread is changing the cell.
      */
     void put(byte[] key, int hash, long generation, byte[] row) {
-        if (isOdd(generation) || key.length + row.length > MOST_BYTES) {
+        if (isOdd(generation) || key.length + row.length > MAX_BYTES) {
             return;
         }
         int cell = cellFor(hash);

@@ -15,37 +15,37 @@ import org.rocksdb.Status;
 final class Scan implements AutoCloseable {
     /** Opens scans of the rows of a family, as they are at one moment. */
     interface Source {
-        /** @param maxPassed how many deleted rows it skips before it gives up, 0 for no limit */
-        Scan open(byte[] from, byte @Nullable [] before, int maxPassed);
+        /** @param maxSkipped how many deleted rows it skips before it gives up, 0 for no limit */
+        Scan open(byte[] from, byte @Nullable [] before, int maxSkipped);
     }
 
     /** Without readahead, a scan of the whole store would need a system call for each block. */
     private static final int READAHEAD_BYTES = 128 << 10;
 
-    private final Path folder;
+    private final Path directory;
     private final ReadOptions options = new ReadOptions();
     private final Slice start;
     private final @Nullable Slice end;
     private final RocksIterator rows;
 
     /**
-     * @param folder the database's directory, for error messages
-     * @param maxPassed how many deleted rows it skips before it gives up, 0 for no limit
+     * @param directory the database's directory, for error messages
+     * @param maxSkipped how many deleted rows it skips before it gives up, 0 for no limit
      * @param fillsCache whether the blocks that it reads stay in the block cache
      */
     Scan(
             RocksDB rocks,
-            Path folder,
+            Path directory,
             ColumnFamilyHandle family,
             byte[] from,
             byte @Nullable [] before,
             @Nullable Snapshot snapshot,
-            int maxPassed,
+            int maxSkipped,
             boolean fillsCache) {
-        this.folder = folder;
+        this.directory = directory;
         start = new Slice(from);
         options.setIterateLowerBound(start)
-                .setMaxSkippableInternalKeys(maxPassed)
+                .setMaxSkippableInternalKeys(maxSkipped)
                 .setFillCache(fillsCache)
                 .setReadaheadSize(fillsCache ? 0 : READAHEAD_BYTES);
         end = before == null ? null : new Slice(before);
@@ -110,7 +110,7 @@ final class Scan implements AutoCloseable {
             if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
                 return false;
             }
-            throw Database.unread(folder, e);
+            throw Database.readFailure(directory, e);
         }
     }
 

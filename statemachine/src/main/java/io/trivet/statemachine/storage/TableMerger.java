@@ -1,6 +1,6 @@
 package io.trivet.statemachine.storage;
 
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.storage.Database.Family;
 import java.util.EnumMap;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class TableMerger {
     /**
      * Merges some tables, if the disk has space for that, and returns their number.
      *
-     * @throws DamagedException when one is corrupt
+     * @throws CorruptException when one is corrupt
      */
     public int step() {
         for (Family family : Family.values()) {

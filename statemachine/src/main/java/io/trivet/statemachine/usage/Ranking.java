@@ -72,8 +72,8 @@ final class Ranking {
         keep(prefixes, query.limit(), complete);
     }
 
-    private static void keep(PriorityQueue<Entry> largest, int most, Entry entry) {
-        if (largest.size() < most) {
+    private static void keep(PriorityQueue<Entry> largest, int max, Entry entry) {
+        if (largest.size() < max) {
             largest.add(entry);
         } else if (LARGEST_FIRST.compare(entry, largest.element()) < 0) {
             largest.remove();

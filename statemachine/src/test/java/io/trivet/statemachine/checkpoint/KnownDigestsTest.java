@@ -8,7 +8,7 @@ import io.trivet.statemachine.Rows;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.TestLog;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
@@ -112,7 +112,7 @@ class KnownDigestsTest {
             if (level == Level.NEWEST) {
                 assertEquals(sound, digests.sha256(table));
             } else {
-                assertThrows(DamagedException.class, () -> digests.sha256(table));
+                assertThrows(CorruptException.class, () -> digests.sha256(table));
             }
         }
     }

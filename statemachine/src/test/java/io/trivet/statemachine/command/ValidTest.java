@@ -20,7 +20,7 @@ class ValidTest {
                 Map.entry("a lease's id", () -> new Command.GrantLease(-1, 1, "1ms")),
                 Map.entry("a lease's time", () -> new Command.GrantLease(0, -1, "-1ms")),
                 Map.entry("a renewal", () -> new Command.RenewLease(-1)),
-                Map.entry("the end of a lease", () -> new Command.EndLease(-1)),
+                Map.entry("the end of a lease", () -> new Command.RevokeLease(-1)),
                 Map.entry("a compaction", () -> new Command.Compact(-1)),
                 Map.entry("a lock's token", () -> new Command.RenewLock(KEY, -1, 0, "")),
                 Map.entry("a record's lease", () -> new Lifetime.OfLease(-1)),

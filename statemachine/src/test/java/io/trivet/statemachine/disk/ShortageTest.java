@@ -16,7 +16,7 @@ class ShortageTest {
     private int reads;
 
     private String read(int failures, String reason) throws IOException {
-        return Shortage.outlast(
+        return Shortage.retry(
                 () -> {
                     if (reads++ < failures) {
                         throw new FileSystemException("file", null, reason);

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class FailedReadTest {
     })
     void when_rocksDbFailsToRead_then_onlyCorruptionIsDamage(Status.Code code, String text, boolean isDamage) {
         RocksDBException failure = new RocksDBException(text, new Status(code, Status.SubCode.None, text));
-        assertEquals(isDamage, Database.unread(Path.of("store"), failure) instanceof DamagedException);
+        assertEquals(isDamage, Database.readFailure(Path.of("store"), failure) instanceof CorruptException);
     }
 
     /** The first page of a process's memory gives EIO. */
@@ -36,6 +36,6 @@ class FailedReadTest {
     @EnabledOnOs(OS.LINUX)
     void when_aCheckpointHasABadSector_then_itIsDamaged(@TempDir Path folder) throws IOException {
         Files.createSymbolicLink(folder.resolve(CheckpointManifest.FILE_NAME), Path.of("/proc/self/mem"));
-        assertThrows(DamagedException.class, () -> CheckpointManifest.verify(folder));
+        assertThrows(CorruptException.class, () -> CheckpointManifest.verify(folder));
     }
 }

@@ -44,12 +44,12 @@ class RowCacheTest {
     void when_rowIsEmptyOrFillsTheCell_then_itIsFound_and_when_itIsLonger_then_not() {
         put(KEY, new byte[0]);
         assertArrayEquals(new byte[0], get(KEY));
-        byte[] longest = bytes(RowCache.MOST_BYTES - KEY.length, 7);
+        byte[] longest = bytes(RowCache.MAX_BYTES - KEY.length, 7);
         byte[] key = key("yek");
         put(key, longest);
         assertArrayEquals(longest, get(key));
         byte[] tooLong = key("eyk");
-        put(tooLong, bytes(RowCache.MOST_BYTES - KEY.length + 1, 7));
+        put(tooLong, bytes(RowCache.MAX_BYTES - KEY.length + 1, 7));
         assertNull(get(tooLong));
         assertNull(get(bytes(10_000, 1)));
     }

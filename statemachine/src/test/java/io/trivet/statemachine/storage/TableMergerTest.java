@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.testing.Poll;
@@ -84,7 +84,7 @@ class TableMergerTest {
 
         Path merged = Collections.max(tables());
         Files.delete(merged);
-        assertThrows(DamagedException.class, () -> database.files().scrub(merged));
+        assertThrows(CorruptException.class, () -> database.files().scrub(merged));
     }
 
     @Test
@@ -95,7 +95,7 @@ class TableMergerTest {
         bytes[50] ^= 1;
         Files.write(table, bytes);
 
-        assertThrows(DamagedException.class, merger::step);
+        assertThrows(CorruptException.class, merger::step);
     }
 
     /** Each checkpoint copies the manifest. Long keys make it as long as thousands of tables would. */
@@ -110,8 +110,9 @@ class TableMergerTest {
             flush(Family.LATEST, Arrays.copyOf(new byte[] {next++}, 12_000), new byte[0]);
         }
 
-        Path manifest = database.folder()
-                .resolve(Files.readString(database.folder().resolve("CURRENT")).strip());
+        Path manifest = database.directory()
+                .resolve(Files.readString(database.directory().resolve("CURRENT"))
+                        .strip());
         assertTrue(Files.size(manifest) < 512 << 10, Files.size(manifest) + " bytes");
     }
 

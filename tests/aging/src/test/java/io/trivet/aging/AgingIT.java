@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.testing.JavaProcess;
-import io.trivet.testing.TestFolders;
+import io.trivet.testing.TestDirectories;
 import io.trivet.torture.cluster.Clock;
 import io.trivet.torture.cluster.ProjectRoot;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ class AgingIT {
         }
     }
 
-    @TempDir(factory = TestFolders.class)
+    @TempDir(factory = TestDirectories.class)
     private Path directory;
 
     @ParameterizedTest
@@ -101,6 +101,6 @@ class AgingIT {
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Dcom.google.protobuf.use_unsafe_pre22_gencode=true",
-                "-Dlogback.configurationFile=" + ProjectRoot.find().folder().resolve("conf/logback.xml"));
+                "-Dlogback.configurationFile=" + ProjectRoot.find().directory().resolve("conf/logback.xml"));
     }
 }

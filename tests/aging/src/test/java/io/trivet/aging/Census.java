@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.trivet.client.Range;
 import io.trivet.server.Node;
 import io.trivet.server.flow.NodeMemory;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.DataFolder;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.check.Scrubber;
 import io.trivet.server.raft.peer.MemberNetwork;
@@ -119,13 +119,13 @@ final class Census {
             Cluster.snapshot(node);
         });
         cluster.veterans().forEach(Cluster::snapshot);
-        DataFolder folder = Internals.find(node, DataFolder.class);
+        DataDirectory folder = Internals.find(node, DataDirectory.class);
         RaftStorage storage = Internals.find(node, RaftStorage.class);
         time("a scrub", () -> {
             Scrubber scrubber = new Scrubber(folder, Cluster.store(node), storage);
             while (scrubber.finishedMillis() == 0) {
                 scrubber.step();
-                assertNull(storage.health().damage());
+                assertNull(storage.health().corruption());
             }
         });
         time("a count", () -> cluster.client().count(Range.all()));
@@ -149,7 +149,7 @@ final class Census {
     /** Counts a file with several hard links once. */
     private void countFiles(Node node) {
         Path home = node.config().dataDir().getParent();
-        Path log = DataFiles.log(Internals.find(node, DataFolder.class).raft());
+        Path log = DataFiles.log(Internals.find(node, DataDirectory.class).raft());
         Map<Object, Long> sizes = new HashMap<>();
         Poll.until("no file is deleted while they are counted", () -> {
             sizes.clear();

@@ -48,7 +48,7 @@ final class Jvm {
     private static void countDescriptor(Figures.Builder figures, Path descriptor) throws IOException {
         try {
             Path target = Files.readSymbolicLink(descriptor);
-            if (!ImmutableFiles.isOne(target)) {
+            if (!ImmutableFiles.isImmutable(target)) {
                 figures.add(
                         Resource.DESCRIPTORS,
                         target.isAbsolute() ? "file" : target.toString().split(":", 2)[0],

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         footer = "Exit code: 0 all checks passed, 1 a violation was found, 2 it could not run.")
 public final class Simulate implements ToolCommand {
     private static final int DEFAULT_RUNS = 1_000;
-    private static final int MOST_SEEDS = 1_000_000_000;
+    private static final int MAX_SEEDS = 1_000_000_000;
     private static final double NANOS_PER_MILLI = 1e6;
 
     @Option(names = "--seed", paramLabel = "0..", description = "replays the run with this seed")
@@ -34,13 +34,13 @@ public final class Simulate implements ToolCommand {
 
     @Option(
             names = "--from",
-            paramLabel = "0.." + (Long.MAX_VALUE - MOST_SEEDS),
+            paramLabel = "0.." + (Long.MAX_VALUE - MAX_SEEDS),
             description = "the seed of the first of many runs; random and printed by default")
     private @Nullable Long from;
 
     @Option(
             names = "--runs",
-            paramLabel = "1.." + MOST_SEEDS,
+            paramLabel = "1.." + MAX_SEEDS,
             description = "how many runs; " + DEFAULT_RUNS + " by default")
     private @Nullable Integer runs;
 
@@ -75,11 +75,11 @@ public final class Simulate implements ToolCommand {
     public int run(PrintStream out) throws IOException {
         try (Simulation simulation = new Simulation(members ? Scenarios.MEMBERS : Scenarios.ALL, members)) {
             return seed != null
-                    ? again(out, simulation, seed, trace)
+                    ? replay(out, simulation, seed, trace)
                     : many(
                             out,
                             simulation,
-                            from == null ? ThreadLocalRandom.current().nextInt(MOST_SEEDS) : from,
+                            from == null ? ThreadLocalRandom.current().nextInt(MAX_SEEDS) : from,
                             runs == null ? DEFAULT_RUNS : runs);
         } catch (UncheckedIOException e) {
             throw e;
@@ -113,7 +113,7 @@ public final class Simulate implements ToolCommand {
         return CORRECT;
     }
 
-    private static int again(PrintStream out, Simulation simulation, long seed, @Nullable Path trace)
+    private static int replay(PrintStream out, Simulation simulation, long seed, @Nullable Path trace)
             throws IOException {
         List<Step> steps = simulation.steps(seed);
         List<String> violations = simulation.run(seed, steps, Trace.NONE);

@@ -19,13 +19,13 @@ public final class MavenBuild implements LauncherSessionListener {
     private static final String REPORT = "trivet.report";
 
     /** Maven's log level under {@code mvn -q}. */
-    private static final String ERRORS_ALONE = "level 3";
+    private static final String ERRORS_ONLY = "level 3";
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         String module = System.getProperty(MODULE);
         if (module != null) {
-            boolean isQuiet = ERRORS_ALONE.equals(System.getProperty(LOG));
+            boolean isQuiet = ERRORS_ONLY.equals(System.getProperty(LOG));
             String tests = System.getProperty(TESTS, "");
             session.getLauncher().registerTestExecutionListeners(new TestOutput(Path.of(module), tests, isQuiet));
         }

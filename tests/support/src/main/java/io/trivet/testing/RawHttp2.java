@@ -330,7 +330,7 @@ public final class RawHttp2 implements AutoCloseable {
     }
 
     /** Reads until the server closes the connection, and returns the number of bytes read. */
-    public long awaitEnd() throws IOException {
+    public long awaitClose() throws IOException {
         return in.transferTo(OutputStream.nullOutputStream());
     }
 

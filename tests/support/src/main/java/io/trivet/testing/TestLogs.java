@@ -32,7 +32,7 @@ final class TestLogs {
 
     private static final InheritableThreadLocal<Running> RUNNING = new InheritableThreadLocal<>();
 
-    private final Path folder;
+    private final Path directory;
     private final Path processes;
     private final Set<Path> begun = new HashSet<>();
     private final AtomicInteger failures = new AtomicInteger();
@@ -44,7 +44,7 @@ final class TestLogs {
      * @param tests names this run of its tests, which gets its own subdirectory; empty if there is only one run
      */
     TestLogs(Path module, String tests) {
-        this.folder = module.resolve("target/test-logs").resolve(tests);
+        this.directory = module.resolve("target/test-logs").resolve(tests);
         this.processes = module.resolve(PROCESSES);
     }
 
@@ -61,7 +61,7 @@ final class TestLogs {
 
     /** The log of the class that this thread belongs to. */
     Path file() {
-        return folder.resolve(current().testClass + ".txt");
+        return directory.resolve(current().testClass + ".txt");
     }
 
     private static Running current() {
@@ -89,7 +89,7 @@ final class TestLogs {
         Path file = file();
         boolean isNew = begun.add(file); // an existing file is from an earlier build
         if (isNew) {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         }
         // Not a channel, which would be closed if the test is interrupted.
         try (OutputStream log = new FileOutputStream(file.toFile(), !isNew)) {
@@ -104,7 +104,7 @@ final class TestLogs {
      */
     void keepLogsOfProcesses() {
         Running now = current();
-        Path copies = folder.resolve(now.testClass).resolve("failure-" + failures.incrementAndGet());
+        Path copies = directory.resolve(now.testClass).resolve("failure-" + failures.incrementAndGet());
         try {
             for (Path log : logsSince(now.since)) {
                 copy(log, copies.resolve(processes.relativize(log)));

@@ -17,7 +17,7 @@ import org.junit.platform.launcher.TestPlan;
  * that tests and their nodes print goes to {@link TestLogs}. JUnit makes each call on the thread that runs the test.
  */
 final class TestOutput implements TestExecutionListener {
-    private static final int LONGEST_REASON = 300;
+    private static final int MAX_REASON_LENGTH = 300;
 
     private final Path module;
     private final String title;
@@ -133,7 +133,7 @@ final class TestOutput implements TestExecutionListener {
 
     private static String brief(String reason) {
         String line = reason.lines().findFirst().orElse("");
-        return line.length() > LONGEST_REASON ? line.substring(0, LONGEST_REASON) + "…" : line;
+        return line.length() > MAX_REASON_LENGTH ? line.substring(0, MAX_REASON_LENGTH) + "…" : line;
     }
 
     private Path fromProject(Path file) {

@@ -26,7 +26,7 @@ final class Aftermath {
     static final Duration LIVENESS = Duration.ofSeconds(60);
 
     /** The timeout of one request. On a busy machine, even a healthy node may need over a second. */
-    private static final Duration TRY = Duration.ofSeconds(3);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
     /**
      * On a busy machine, the load starves a starting JVM. So the load pauses if the nodes have not served after this
@@ -69,9 +69,10 @@ final class Aftermath {
 
     private static boolean serves(RecordingClient client) {
         String key = "liveness/" + client.node();
-        return client.put(key, "at " + System.nanoTime(), WriteOptions.PLAIN.within(TRY))
+        return client.put(key, "at " + System.nanoTime(), WriteOptions.PLAIN.within(REQUEST_TIMEOUT))
                         .ok()
-                && client.get(key, ReadOptions.LINEARIZABLE.within(TRY)).ok();
+                && client.get(key, ReadOptions.LINEARIZABLE.within(REQUEST_TIMEOUT))
+                        .ok();
     }
 
     /**
@@ -84,7 +85,7 @@ final class Aftermath {
                 .client()
                 .listAsync(Probes.PREFIX, cluster.nodes().size(), ReadOptions.LINEARIZABLE)
                 .join();
-        if (!(reply instanceof Reply.Answered list) || !list.ok()) {
+        if (!(reply instanceof Reply.Response list) || !list.ok()) {
             return List.of("the records could not be listed: " + reply);
         }
         Instant now = Instant.now();

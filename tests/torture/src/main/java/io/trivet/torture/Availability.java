@@ -8,10 +8,10 @@ import java.util.Collection;
 /** The times at which a cluster was available, as shown by a successful write or linearizable read. */
 public final class Availability {
 
-    private final long[] answers;
+    private final long[] responseTimes;
 
     public Availability(Collection<Operation> operations) {
-        answers = operations.stream()
+        responseTimes = operations.stream()
                 .filter(operation -> operation.outcome() == Outcome.OK && !operation.stale())
                 .mapToLong(Operation::end)
                 .sorted()
@@ -27,10 +27,10 @@ public final class Availability {
     public Duration longestSilence(long from, long to, long last) {
         long longest = 0;
         long before = from;
-        for (long answer : answers) {
-            if (answer > from && answer <= last) {
-                longest = Math.max(longest, answer - before);
-                before = answer;
+        for (long responseTime : responseTimes) {
+            if (responseTime > from && responseTime <= last) {
+                longest = Math.max(longest, responseTime - before);
+                before = responseTime;
             }
             if (before > to) {
                 return Duration.ofNanos(longest);

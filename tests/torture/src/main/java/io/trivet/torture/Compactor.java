@@ -68,11 +68,11 @@ final class Compactor {
         Reply reply = nodes.get(random.nextInt(nodes.size())).post("/v3/kv/compaction", Map.of("revision", revision));
         if (reply.ok()) {
             compactions.increment();
-        } else if (reply instanceof Reply.Answered answer && answer.status() < 500) {
-            if (answer.text().contains(COMPACTED)) {
+        } else if (reply instanceof Reply.Response response && response.status() < 500) {
+            if (response.text().contains(COMPACTED)) {
                 return true;
             }
-            history.complain("a compaction was refused", "up to " + revision + ": " + answer.text());
+            history.complain("a compaction was refused", "up to " + revision + ": " + response.text());
         }
         return reply.ok();
     }

@@ -228,8 +228,8 @@ final class Load implements AutoCloseable {
     private static String token(NodeProcess node) {
         Object wanted = Map.of("allow", List.of(Map.of("access", "write", "prefix", "")));
         Reply made = node.client().createTokenAsync(wanted, TOKEN_LIMIT).join();
-        if (made instanceof Reply.Answered answer && answer.ok()) {
-            return answer.json().path("token").asText();
+        if (made instanceof Reply.Response response && response.ok()) {
+            return response.json().path("token").asText();
         }
         throw new IllegalStateException("there is no token for the clients: " + made);
     }

@@ -20,7 +20,7 @@ import java.util.Map;
 final class Pauses implements Clients, Prelude.Cutover {
 
     private static final String LEASED = FaultRunner.KEYS + "leased";
-    private static final String MARK = FaultRunner.KEYS + "mark";
+    private static final String MARKER = FaultRunner.KEYS + "mark";
     private static final String VALUE = "~".repeat(5_000);
 
     private final LocalCluster cluster;
@@ -62,7 +62,7 @@ final class Pauses implements Clients, Prelude.Cutover {
         try {
             pause();
             compact(cluster.operator()
-                    .call("a put", node -> node.put(MARK, VALUE, WriteOptions.PLAIN))
+                    .call("a put", node -> node.put(MARKER, VALUE, WriteOptions.PLAIN))
                     .storeRevision());
             step.run();
         } finally {

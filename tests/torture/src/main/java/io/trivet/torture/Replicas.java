@@ -23,18 +23,18 @@ import java.util.stream.Collectors;
 /** Checks that all nodes have the same data, byte for byte, after the last write. */
 final class Replicas {
 
-    private static final Duration LEVEL = Duration.ofSeconds(60);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
     private static final String UNREADABLE = "unreadable";
     private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
     private static final Duration SAVE = Duration.ofMinutes(5);
 
     private final LocalCluster cluster;
-    private final Path folder;
+    private final Path directory;
 
-    /** @param folder for the backups of the nodes' data directories, which are deleted if all are equal */
-    Replicas(LocalCluster cluster, Path folder) {
+    /** @param directory for the backups of the nodes' data directories, which are deleted if all are equal */
+    Replicas(LocalCluster cluster, Path directory) {
         this.cluster = cluster;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /**
@@ -43,7 +43,7 @@ final class Replicas {
      */
     List<String> compareAndKill() throws IOException {
         try {
-            Poll.until("all nodes have applied the same", LEVEL, this::level);
+            Poll.until("all nodes have applied the same", CATCH_UP_TIMEOUT, this::haveAppliedTheSame);
         } catch (IllegalStateException e) {
             return List.of(String.valueOf(e.getMessage()));
         }
@@ -61,7 +61,7 @@ final class Replicas {
     }
 
     private Path backup(NodeProcess node) {
-        return folder.resolve(node.id() + ".backup");
+        return directory.resolve(node.id() + ".backup");
     }
 
     private String content(NodeProcess node) {
@@ -86,7 +86,7 @@ final class Replicas {
                 + report.get("content_sha256").asText();
     }
 
-    private boolean level() {
+    private boolean haveAppliedTheSame() {
         Set<Long> applied = new HashSet<>();
         for (NodeProcess node : cluster.nodes()) {
             ClusterView view = node.client().cluster().orElse(null);

@@ -70,14 +70,14 @@ final class TortureClient implements Runnable {
     }
 
     private void remember(Step step, Reply reply) {
-        if (!(reply instanceof Reply.Answered answer) || answer.storeRevision() == 0) {
+        if (!(reply instanceof Reply.Response response) || response.storeRevision() == 0) {
             return;
         }
-        if (answer.ok() || answer.status() == 404) {
+        if (response.ok() || response.status() == 404) {
             earlierRevision = seenRevision;
-            seenRevision = Math.max(seenRevision, answer.storeRevision());
+            seenRevision = Math.max(seenRevision, response.storeRevision());
             if (showsPresentRecord(step.kind())) {
-                tags.put(step.key(), answer.etag());
+                tags.put(step.key(), response.etag());
             }
         }
     }

@@ -121,8 +121,8 @@ final class TortureRun {
             cluster.awaitReady(START);
             observe(cluster);
             if (options.archive) {
-                Path folder = options.report().resolve("archive");
-                archiving = Optional.of(new Archiving(cluster, folder, options.length, options.random(ARCHIVER)));
+                Path directory = options.report().resolve("archive");
+                archiving = Optional.of(new Archiving(cluster, directory, options.length, options.random(ARCHIVER)));
             }
             try {
                 if (!options.upgrades()) {
@@ -286,13 +286,13 @@ final class TortureRun {
         faults.problems()
                 .forEach(problem -> out.println("  not as planned: " + problem)); // the run may not reach its report
         Aftermath aftermath = new Aftermath(cluster, history, options.clients);
-        long mended = System.nanoTime();
+        long healed = System.nanoTime();
         checks.put(
                 "every node serves within " + LIVENESS.toSeconds() + " s of the last fault", aftermath.liveness(load));
         notes.add(String.format(
                 Locale.ROOT,
                 "every node served again %.2f s after the last fault",
-                (System.nanoTime() - mended) / 1e9));
+                (System.nanoTime() - healed) / 1e9));
         if (options.everything) {
             lastFaults(faults);
             checkUsage(cluster, load, before);
@@ -314,11 +314,11 @@ final class TortureRun {
         checks.put("every node shows every key", aftermath.readAll());
         List<Watcher> watchers = load.watchers();
         checks.put("no node fails more than its faults excuse", faults.violations());
-        List<String> unsound = Operator.check(cluster.nodes(), LIVENESS);
-        archiving.ifPresent(archive -> checks.putAll(archive.check(mostTimelines(faults), notes)));
+        List<String> checkFailures = Operator.check(cluster.nodes(), LIVENESS);
+        archiving.ifPresent(archive -> checks.putAll(archive.check(maxTimelines(faults), notes)));
         checks.put(
                 "all replicas hold the same, byte for byte",
-                unsound.isEmpty() ? new Replicas(cluster, options.report()).compareAndKill() : unsound);
+                checkFailures.isEmpty() ? new Replicas(cluster, options.report()).compareAndKill() : checkFailures);
         checks.put(NO_REPAIR, faults.falseAlarms());
         notes.add("transfers to a higher priority: "
                 + cluster.nodes().stream()
@@ -334,7 +334,7 @@ final class TortureRun {
      * The maximum number of timelines in the archive. Each rollback may add one: the node that the cluster has left
      * behind may give the archiver the write that was lost.
      */
-    private long mostTimelines(FaultRunner faults) {
+    private long maxTimelines(FaultRunner faults) {
         long rollbacks = faults.events().stream()
                 .filter(event -> event.kind().equals(OlderCopy.FAULT.name()))
                 .count();
@@ -376,7 +376,7 @@ final class TortureRun {
         checks.put(
                 "watches tell of each change once, in order",
                 WatchCheck.check(
-                        watchers.stream().map(Watcher::told).toList(),
+                        watchers.stream().map(Watcher::received).toList(),
                         history.operations(),
                         Replay.written(multiKeyCalls),
                         UNRECORDED));

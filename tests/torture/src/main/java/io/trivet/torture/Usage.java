@@ -19,25 +19,25 @@ import java.util.stream.Collectors;
 record Usage(Map<String, Long> counts) {
 
     /** The length from which the store keeps a value apart from its row. */
-    private static final int LONG = 1_024;
+    private static final int LONG_VALUE_BYTES = 1_024;
 
     /** Counts from the start of the run. */
     static Usage of(LocalCluster cluster, Load load, List<Operation> operations) {
-        List<Operation> answered = operations.stream()
+        List<Operation> succeeded = operations.stream()
                 .filter(operation -> operation.outcome() == Operation.Outcome.OK)
                 .toList();
         Map<String, Long> counts = new LinkedHashMap<>();
-        counts.put("responses of /v1", answered.size() - load.etcdResponses());
+        counts.put("responses of /v1", succeeded.size() - load.etcdResponses());
         counts.put("responses of etcd's API", load.etcdResponses());
         counts.put(
                 "responses of observers",
-                count(answered, operation -> cluster.observers().contains(cluster.node(operation.node()))));
+                count(succeeded, operation -> cluster.observers().contains(cluster.node(operation.node()))));
         counts.put(
                 "long values",
                 count(
-                        answered,
+                        succeeded,
                         write -> write.isAppliedWrite()
-                                && Objects.toString(write.result(), "").length() >= LONG));
+                                && Objects.toString(write.result(), "").length() >= LONG_VALUE_BYTES));
         counts.putAll(load.recipeChecks());
         counts.put("compactions", load.compactor().compactions());
         counts.put("member changes", (long) cluster.operator().memberChanges());

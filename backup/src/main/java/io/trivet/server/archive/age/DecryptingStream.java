@@ -55,11 +55,11 @@ final class DecryptingStream extends InputStream {
         throw new UnsupportedRecipientStanzaException("no key fits");
     }
 
-    private static IOException unchanged(Exception ofSource) {
-        if (ofSource instanceof RuntimeException unchecked) {
+    private static IOException unchanged(Exception sourceFailure) {
+        if (sourceFailure instanceof RuntimeException unchecked) {
             throw unchecked;
         }
-        return (IOException) ofSource;
+        return (IOException) sourceFailure;
     }
 
     @Override

@@ -63,8 +63,8 @@ public final class Identities {
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read " + subject + ": " + Disk.reason(e), e);
         }
-        int mark = bytes.getChar(0); // PowerShell writes UTF-16
-        boolean isWide = mark == 0xFEFF || mark == 0xFFFE;
+        int byteOrderMark = bytes.getChar(0); // PowerShell writes UTF-16
+        boolean isWide = byteOrderMark == 0xFEFF || byteOrderMark == 0xFFFE;
         return (isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
                 .decode(bytes.flip())
                 .toString();

@@ -73,7 +73,7 @@ public final class DirectoryBucket implements Bucket {
     /** Creates the directory if it is missing. */
     public static DirectoryBucket create(Path root) throws BucketException {
         try {
-            Disk.makeFolders(root);
+            Disk.makeDirectories(root);
         } catch (IOException e) {
             if (!Files.exists(root)) {
                 throw failure("cannot create the directory " + root, e);
@@ -160,7 +160,7 @@ public final class DirectoryBucket implements Bucket {
 
     private static void createDirectory(Path directory) throws IOException {
         try {
-            Disk.close(Files.createDirectory(directory));
+            Disk.restrictToOwner(Files.createDirectory(directory));
         } catch (FileAlreadyExistsException e) {
             // if it is a file, the next step fails
         }
@@ -192,7 +192,7 @@ public final class DirectoryBucket implements Bucket {
         Path object = root.resolve(name);
         try {
             long size = Files.size(object);
-            return new Reading(object, FileChannel.open(object), size);
+            return new ObjectStream(object, FileChannel.open(object), size);
         } catch (NoSuchFileException e) {
             requireRoot();
             throw new BucketException(Kind.MISSING, object + " is missing", e);
@@ -216,8 +216,9 @@ public final class DirectoryBucket implements Bucket {
         requireRoot(); // if the root has vanished, the remaining objects would only appear to be deleted
     }
 
-    /** @param above the ancestor directories, to detect cycles of symbolic links */
-    private void walk(String prefix, String from, Path directory, Set<Path> above, Listing visitor) throws IOException {
+    /** @param ancestors the ancestor directories, to detect cycles of symbolic links */
+    private void walk(String prefix, String from, Path directory, Set<Path> ancestors, Listing visitor)
+            throws IOException {
         Path real;
         List<String> children;
         try {
@@ -228,7 +229,7 @@ public final class DirectoryBucket implements Bucket {
         } catch (IOException e) {
             throw failure("cannot list " + directory, e);
         }
-        if (!above.add(real)) {
+        if (!ancestors.add(real)) {
             return;
         }
         for (String child : children) {
@@ -238,11 +239,11 @@ public final class DirectoryBucket implements Bucket {
                 if (file != null) {
                     visitor.accept(file);
                 } else if (name.endsWith("/") && !isForeign(prefix, root.resolve(name))) {
-                    walk(name, from, root.resolve(name), above, visitor);
+                    walk(name, from, root.resolve(name), ancestors, visitor);
                 }
             }
         }
-        above.remove(real);
+        ancestors.remove(real);
     }
 
     /**
@@ -338,12 +339,12 @@ public final class DirectoryBucket implements Bucket {
     }
 
     /** Reads an object's file, and fails if it has been truncated. */
-    private static final class Reading extends BlockStream {
+    private static final class ObjectStream extends BlockStream {
         private final Path object;
         private final FileChannel file;
         private final long size;
 
-        Reading(Path object, FileChannel file, long size) {
+        ObjectStream(Path object, FileChannel file, long size) {
             this.object = object;
             this.file = file;
             this.size = size;

@@ -162,7 +162,7 @@ public final class S3Bucket implements Bucket {
                             body(whole))
                     .eTag();
         } catch (RuntimeException e) {
-            if (S3Failures.isCutOff(e) && !transport.isStopped()) {
+            if (S3Failures.isConnectionDropped(e) && !transport.isStopped()) {
                 // A server that refuses an upload may close the connection before its error is read. A request without
                 // a body gets the error.
                 abort(name, begin(name));
@@ -206,7 +206,8 @@ public final class S3Bucket implements Bucket {
                             body(part))
                     .eTag();
         } catch (RuntimeException e) {
-            if (S3Failures.isCutOff(e) && part.length() > 1) { // as in putWhole; the upload is aborted in any case
+            if (S3Failures.isConnectionDropped(e)
+                    && part.length() > 1) { // as in putWhole; the upload is aborted in any case
                 putPart(key, upload, number, new FilePart(part.file(), 0, 1));
             }
             throw e;

@@ -35,7 +35,7 @@ record S3Failures(
         S3Transport transport,
         AtomicBoolean hasListed) {
     /** Error codes that may be transient although their status is below 500. */
-    private static final Set<String> PASSING = Set.of(
+    private static final Set<String> TRANSIENT_CODES = Set.of(
             "RequestTimeout",
             "BadDigest",
             "XAmzContentSHA256Mismatch",
@@ -154,9 +154,9 @@ record S3Failures(
             return refused(
                     server() + " redirects elsewhere, which is not followed; check --s3-endpoint and --s3-region");
         }
-        String said = " (" + credentials.quote(text(response)) + ")";
+        String detail = " (" + credentials.quote(text(response)) + ")";
         if (status == 403 && !isFromServer(response)) {
-            return refused("access to " + server() + " is denied" + said);
+            return refused("access to " + server() + " is denied" + detail);
         }
         return switch (status == 403 && code.isEmpty() && action == Action.READ ? "AccessDenied" : code) {
             case "NoSuchBucket" ->
@@ -174,13 +174,14 @@ record S3Failures(
                     "IllegalLocationConstraintException",
                     "InvalidRegion",
                     "InvalidRegionName" ->
-                refused(server() + " rejects the region " + region + " or the access key ID; check --s3-region" + said);
+                refused(server() + " rejects the region " + region + " or the access key ID; check --s3-region"
+                        + detail);
             case "InvalidObjectState" ->
                 refused("it is in Glacier or an archive tier; restore it, and check the bucket's lifecycle rules");
             case "AccessDenied" -> {
                 Matcher named = KMS_ACTION.matcher(text(response));
                 yield refused("access is denied to the credentials of " + credentials + "; this needs "
-                        + (named.find() ? named.group() + " on the KMS key" : action.needs) + said);
+                        + (named.find() ? named.group() + " on the KMS key" : action.needs) + detail);
             }
             default -> {
                 if (code.isEmpty() && hasListed.get()) {
@@ -188,11 +189,11 @@ record S3Failures(
                             isRefusal(response) ? Kind.REFUSED : Kind.UNAVAILABLE,
                             ofProxy("with the HTTP status " + status, usualCause(status)));
                 } else if (!isRefusal(response)) {
-                    yield new Cause(Kind.UNAVAILABLE, server() + " has failed" + said);
+                    yield new Cause(Kind.UNAVAILABLE, server() + " has failed" + detail);
                 }
                 yield code.isEmpty()
                         ? notS3("with the HTTP status " + status)
-                        : refused(server() + " refuses it" + said);
+                        : refused(server() + " refuses it" + detail);
             }
         };
     }
@@ -245,7 +246,7 @@ record S3Failures(
 
     /** Whether a server has responded, and retrying the request would not help. */
     static boolean isRefusal(Exception failure) {
-        if (!(failure instanceof AwsServiceException response) || PASSING.contains(code(response))) {
+        if (!(failure instanceof AwsServiceException response) || TRANSIENT_CODES.contains(code(response))) {
             return false;
         }
         int status = response.statusCode();
@@ -253,7 +254,7 @@ record S3Failures(
     }
 
     /** Whether a connection was established and then closed without a response. */
-    static boolean isCutOff(Exception failure) {
+    static boolean isConnectionDropped(Exception failure) {
         return cause(failure, IOException.class) != null
                 && cause(failure, BucketException.class) == null
                 && cause(failure, ConnectException.class) == null

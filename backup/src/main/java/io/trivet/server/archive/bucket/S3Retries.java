@@ -51,8 +51,8 @@ final class S3Retries {
                     hasResponded = true;
                 }
                 BucketException failure = failures.of(action, name, e);
-                boolean mayPass = hasResponded && failure.kind() == Kind.UNAVAILABLE;
-                if (!mayPass || failures.transport().isStopped() || System.nanoTime() - deadline >= 0) {
+                boolean isTransient = hasResponded && failure.kind() == Kind.UNAVAILABLE;
+                if (!isTransient || failures.transport().isStopped() || System.nanoTime() - deadline >= 0) {
                     throw failure;
                 } else if (pauseMillis == 0) {
                     LOG.warn("{}; retrying for up to {} s", failure.getMessage(), maxOutage.toSeconds());

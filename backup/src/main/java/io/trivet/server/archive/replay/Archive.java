@@ -8,7 +8,7 @@ import io.trivet.server.archive.age.AgeException;
 import io.trivet.server.archive.age.Identities;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.bucket.BucketException;
-import io.trivet.server.archive.replay.DamageException.Kind;
+import io.trivet.server.archive.replay.UnusableObjectException.Kind;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -55,20 +55,20 @@ public final class Archive {
         }
     }
 
-    Segment segment(ObjectName name) throws DamageException, ArchiveException {
+    Segment segment(ObjectName name) throws UnusableObjectException, ArchiveException {
         try {
             Segment segment = read(name, decrypted -> Segment.read(name, decrypted));
             segment.entries().forEach(entry -> ProposalCodec.wallMillis(entry.data())); // fails for a newer format
             return segment;
         } catch (NewerFormatException e) {
-            throw DamageException.newer(name, e);
+            throw UnusableObjectException.newer(name, e);
         } catch (StoreException e) {
-            throw DamageException.corrupt(name, String.valueOf(e.getMessage()), e);
+            throw UnusableObjectException.corrupt(name, String.valueOf(e.getMessage()), e);
         }
     }
 
     /** Decrypts an object into a file. */
-    void download(ObjectName name, Path file, LongConsumer progress) throws DamageException, ArchiveException {
+    void download(ObjectName name, Path file, LongConsumer progress) throws UnusableObjectException, ArchiveException {
         try {
             read(name, decrypted -> copy(decrypted, file, progress));
         } catch (UncheckedIOException e) {
@@ -95,9 +95,9 @@ public final class Archive {
     }
 
     @CanIgnoreReturnValue
-    private <T> T read(ObjectName name, Reader<T> reader) throws DamageException, ArchiveException {
+    private <T> T read(ObjectName name, Reader<T> reader) throws UnusableObjectException, ArchiveException {
         if (name.isEncrypted() && identities.isEmpty()) {
-            throw new DamageException(
+            throw new UnusableObjectException(
                     Kind.LOCKED, name + " is encrypted; name the file with its private key in --identity");
         }
         try (InputStream stored = bucket.get(name.toString());
@@ -105,18 +105,18 @@ public final class Archive {
             return reader.read(decrypted);
         } catch (AgeException e) {
             throw e.isWrongKey()
-                    ? new DamageException(
+                    ? new UnusableObjectException(
                             Kind.LOCKED,
                             name + " is encrypted for another key; add the file with that key as --identity",
                             e)
-                    : new DamageException(Kind.CORRUPT, name + " " + e.getMessage(), e);
+                    : new UnusableObjectException(Kind.CORRUPT, name + " " + e.getMessage(), e);
         } catch (BucketException e) {
             if (e.kind() == BucketException.Kind.MISSING) {
-                throw new DamageException(Kind.MISSING, name + " is missing", e);
+                throw new UnusableObjectException(Kind.MISSING, name + " is missing", e);
             }
             // Fails if the whole bucket is down, so that no other object is tried.
             list(bucket, name.timeline().prefix() + "base/", item -> {});
-            throw new DamageException(Kind.UNREADABLE, String.valueOf(e.getMessage()), e);
+            throw new UnusableObjectException(Kind.UNREADABLE, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             throw new ArchiveException(
                     ExitCode.STORAGE, "cannot read " + name + " in " + bucket + ": " + Disk.reason(e), e);

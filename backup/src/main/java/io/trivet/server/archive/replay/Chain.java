@@ -6,7 +6,7 @@ import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Segment;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.TimelineId;
-import io.trivet.server.archive.replay.DamageException.Kind;
+import io.trivet.server.archive.replay.UnusableObjectException.Kind;
 import io.trivet.statemachine.command.Entry;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -41,10 +41,10 @@ final class Chain implements AutoCloseable {
 
     private final TimelineId timeline;
     private final Segments segments;
-    private final BiConsumer<ObjectName, DamageException> observer;
+    private final BiConsumer<ObjectName, UnusableObjectException> observer;
 
     /** The unusable objects that end after {@link #passed}, each with its reason. */
-    private final Map<ObjectName, DamageException> unusable = new LinkedHashMap<>();
+    private final Map<ObjectName, UnusableObjectException> unusable = new LinkedHashMap<>();
 
     private @Nullable Furthest furthest;
     private Stamp reached;
@@ -60,7 +60,7 @@ final class Chain implements AutoCloseable {
             Catalog catalog,
             ObjectName base,
             long last,
-            BiConsumer<ObjectName, DamageException> observer) {
+            BiConsumer<ObjectName, UnusableObjectException> observer) {
         this.timeline = base.timeline();
         this.segments = new Segments(archive, catalog, timeline, base.after(), last);
         this.observer = observer;
@@ -71,9 +71,9 @@ final class Chain implements AutoCloseable {
     /**
      * Returns the next entries, or null once all entries up to index {@code last} have been returned.
      *
-     * @throws DamageException when the log cannot be continued
+     * @throws UnusableObjectException when the log cannot be continued
      */
-    @Nullable Link next(long last) throws DamageException, ArchiveException {
+    @Nullable Link next(long last) throws UnusableObjectException, ArchiveException {
         while (true) {
             while (segments.nextAfter() <= passed) {
                 add(segments.next());
@@ -88,7 +88,7 @@ final class Chain implements AutoCloseable {
             if (passed >= last) {
                 return null;
             } else if (source == null || source.name().end().index() <= passed) {
-                throw unusable.isEmpty() ? missing(upTo) : DamageException.ofAll(unusable.values());
+                throw unusable.isEmpty() ? missing(upTo) : UnusableObjectException.ofAll(unusable.values());
             }
             requireLink(source.name(), source.segment());
             Link link = new Link(source.name(), between(source.segment().entries(), passed, upTo));
@@ -105,14 +105,14 @@ final class Chain implements AutoCloseable {
      * that the log has different entries.
      */
     static void requireUndisputed(Archive archive, Catalog catalog, ObjectName base)
-            throws DamageException, ArchiveException {
+            throws UnusableObjectException, ArchiveException {
         try (Segments covering = new Segments(archive, catalog, base.timeline(), base.after() - 1, base.after())) {
             while (covering.nextAfter() < base.after()) {
                 Segments.Pending next = covering.next();
                 Segment segment;
                 try {
                     segment = next.await();
-                } catch (DamageException e) {
+                } catch (UnusableObjectException e) {
                     continue; // an unusable segment proves nothing
                 }
                 if (!lastUpTo(segment, base.after()).equals(base.end().stamp())) {
@@ -122,8 +122,8 @@ final class Chain implements AutoCloseable {
         }
     }
 
-    private static DamageException conflict(ObjectName one, ObjectName other) {
-        return new DamageException(
+    private static UnusableObjectException conflict(ObjectName one, ObjectName other) {
+        return new UnusableObjectException(
                 Kind.CONFLICT,
                 one + " and " + other
                         + " have different entries at the same index; has a copy of the cluster archived here?");
@@ -134,7 +134,7 @@ final class Chain implements AutoCloseable {
         return count == 0 ? segment.previous() : Stamp.of(segment.entries().get(count - 1));
     }
 
-    private void add(Segments.Pending pending) throws DamageException, ArchiveException {
+    private void add(Segments.Pending pending) throws UnusableObjectException, ArchiveException {
         ObjectName name = pending.name();
         Segment segment;
         count++;
@@ -144,7 +144,7 @@ final class Chain implements AutoCloseable {
                 return;
             }
             requireLink(name, segment);
-        } catch (DamageException e) {
+        } catch (UnusableObjectException e) {
             addUnusable(name, e);
             return;
         }
@@ -159,24 +159,24 @@ final class Chain implements AutoCloseable {
         furthest = name.end().index() > shared ? new Furthest(name, segment) : known;
     }
 
-    private void requireLink(ObjectName name, Segment segment) throws DamageException {
+    private void requireLink(ObjectName name, Segment segment) throws UnusableObjectException {
         if (!reached.equals(lastUpTo(segment, passed))) {
-            throw new DamageException(
+            throw new UnusableObjectException(
                     Kind.CORRUPT,
                     name + " is of another history: it does not continue entry " + reached.index() + " of term "
                             + reached.term());
         }
     }
 
-    private DamageException missing(long last) {
-        return new DamageException(
+    private UnusableObjectException missing(long last) {
+        return new UnusableObjectException(
                 Kind.MISSING,
                 "the segments of " + timeline + " after index " + passed + " and up to " + last + " are missing");
     }
 
     /** Records an unusable object. It is reported as a cause if the chain breaks before the object's end. */
-    void addUnusable(ObjectName name, DamageException damage) {
-        unusable.put(name, damage);
+    void addUnusable(ObjectName name, UnusableObjectException failure) {
+        unusable.put(name, failure);
     }
 
     /** Continues after a later entry. The segments before that entry are still read. */
@@ -186,7 +186,7 @@ final class Chain implements AutoCloseable {
     }
 
     /** The number of segments read so far. */
-    long count() {
+    long segmentCount() {
         return count;
     }
 

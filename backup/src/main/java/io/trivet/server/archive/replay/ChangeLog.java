@@ -7,7 +7,7 @@ import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.Timeline.Range;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.replay.Chain.Link;
-import io.trivet.server.archive.replay.DamageException.Kind;
+import io.trivet.server.archive.replay.UnusableObjectException.Kind;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.ChangeListener;
 import io.trivet.statemachine.Store;
@@ -37,7 +37,7 @@ public final class ChangeLog {
 
     private Window window;
     private boolean hasBegun;
-    private boolean hasEnded;
+    private boolean isDone;
     private boolean hasNotedMigration;
     private int gaps;
 
@@ -74,41 +74,41 @@ public final class ChangeLog {
 
     private String list(View view) throws ArchiveException {
         List<Timeline> timelines = view.timelines();
-        List<Timeline> having = timelines.stream().filter(this::overlaps).toList();
-        if (having.isEmpty()) {
+        List<Timeline> candidates = timelines.stream().filter(this::overlaps).toList();
+        if (candidates.isEmpty()) {
             throw Nearest.outside(view, new Goal.At(from), timelines)
                     .refusal(
                             "the archive has nothing from " + Points.text(from)
                                     + (to.equals(Instant.MAX) ? " on" : " to " + Points.text(to)),
                             null);
         }
-        Timeline timeline = view.choose(having, "have changes in that time").get(0);
+        Timeline timeline = view.choose(candidates, "have changes in that time").get(0);
         view.warn(timeline, session);
         Point start = timeline.ranges().get(0).start();
-        if (from.isBefore(Points.time(start)) && having.size() > 1) {
+        if (from.isBefore(Points.time(start)) && candidates.size() > 1) {
             noteGap("the timeline begins at " + Points.text(start)
                     + ", after a fork; list the changes before that with an earlier --to");
         } else if (from.isBefore(Points.time(start))) {
             session.notes().accept("the archive begins at " + Points.text(start) + ", and so do these changes");
         }
         for (Range range : timeline.ranges()) {
-            if (!hasEnded
+            if (!isDone
                     && (overlaps(range.start(), Points.end(range))
                             || spans(timeline.id(), range.start(), range.end()))) {
                 read(view.catalog(), timeline.id(), range);
             }
             Gap gap = Gap.after(range, timeline);
-            if (gap == null && !hasEnded && view.mayLackWrites(timeline, to)) {
+            if (gap == null && !isDone && view.mayLackWrites(timeline, to)) {
                 noteGap("the timeline has forked after "
                         + Points.text(Instant.ofEpochMilli(range.end().stamp().wallMillis())));
             } else if (gap == null
-                    && !hasEnded
+                    && !isDone
                     && !to.equals(Instant.MAX)
                     && to.isAfter(Points.time(Points.end(range)))) {
                 session.notes()
                         .accept("the archive ends at " + Points.text(Points.end(range)) + ", and so do these changes");
             } else if (gap != null
-                    && !hasEnded
+                    && !isDone
                     && (overlaps(gap.from(), gap.to()) || spans(timeline.id(), gap.from(), gap.to()))
                     && continuesAfter(timeline.id(), gap.from())) {
                 noteGap(gap.toString());
@@ -161,15 +161,15 @@ public final class ChangeLog {
                 try {
                     follow(timeline, replay);
                     return;
-                } catch (DamageException e) {
+                } catch (UnusableObjectException e) {
                     if (e.kind() != Kind.CONFLICT && !continuesAfter(timeline, replay.reached())) {
-                        hasEnded = true;
+                        isDone = true;
                         return;
                     }
                     passed = Math.max(passed, replay.reached().index());
                     throw e;
                 }
-            } catch (DamageException e) {
+            } catch (UnusableObjectException e) {
                 if (e.exitCode() != ExitCode.BACKUP) {
                     throw new ArchiveException(e.exitCode(), e.text(), e);
                 }
@@ -187,10 +187,10 @@ public final class ChangeLog {
         }
     }
 
-    private void follow(TimelineId timeline, Replay replay) throws DamageException, ArchiveException {
+    private void follow(TimelineId timeline, Replay replay) throws UnusableObjectException, ArchiveException {
         Listener listener = new Listener(replay.replica().store());
         replay.replica().store().listen(listener);
-        while (!hasEnded) {
+        while (!isDone) {
             Link link = replay.next();
             if (link == null) {
                 return;
@@ -206,9 +206,9 @@ public final class ChangeLog {
             replay.replica().apply(link.segment(), due.subList(0, early));
             hasBegun |= early < due.size();
             if (hasBegun) {
-                replay.replica().apply(link.segment(), due.subList(early, due.size()), listener::hear);
+                replay.replica().apply(link.segment(), due.subList(early, due.size()), listener::capture);
             }
-            hasEnded |= due.size() < link.entries().size();
+            isDone |= due.size() < link.entries().size();
         }
     }
 
@@ -222,7 +222,7 @@ public final class ChangeLog {
         private List<Entry> batch = List.of();
 
         /** The position in the batch of the entry that made the last change, and the revision after that entry. */
-        private int place;
+        private int batchIndex;
 
         private long revision;
 
@@ -230,19 +230,19 @@ public final class ChangeLog {
             this.store = store;
         }
 
-        void hear(List<Entry> entries, Runnable apply) {
-            if (!hasEnded) {
+        void capture(List<Entry> entries, Runnable apply) {
+            if (!isDone) {
                 batch = entries;
-                place = -1;
+                batchIndex = -1;
                 revision = -1;
                 apply.run();
                 batch = List.of();
-                hasEnded = !output.flush();
+                isDone = !output.flush();
             }
         }
 
         @Override
-        public boolean isAwaiting() {
+        public boolean wantsChanges() {
             return !batch.isEmpty();
         }
 
@@ -250,9 +250,9 @@ public final class ChangeLog {
         public void changed(List<KeyChange> changes) {
             for (KeyChange change : changes) {
                 while (revision < change.revision()) {
-                    revision = store.revisionUpTo(batch.get(++place).index());
+                    revision = store.revisionUpTo(batch.get(++batchIndex).index());
                 }
-                output.changed(time(batch.get(place)), change);
+                output.changed(time(batch.get(batchIndex)), change);
             }
         }
 
@@ -261,7 +261,7 @@ public final class ChangeLog {
 
         @Override
         public void rewritten(long at) {
-            if (isAwaiting() && !hasNotedMigration) {
+            if (wantsChanges() && !hasNotedMigration) {
                 hasNotedMigration = true;
                 session.notes()
                         .accept("migrate has copied or removed keys at revision " + at + "; those are not listed");

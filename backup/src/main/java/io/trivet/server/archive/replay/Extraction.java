@@ -9,7 +9,7 @@ import io.trivet.server.archive.Timeline.Range;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.replay.Chain.Link;
-import io.trivet.server.archive.replay.DamageException.Kind;
+import io.trivet.server.archive.replay.UnusableObjectException.Kind;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.Restore;
 import io.trivet.server.backup.Source;
@@ -87,11 +87,11 @@ public final class Extraction {
                 try (Replay replay = Replay.open(session, view.catalog(), range, bases)) {
                     try {
                         return extract(view, timeline, range, replay);
-                    } catch (DamageException e) {
+                    } catch (UnusableObjectException e) {
                         reached = replay.reached();
                         throw e;
                     }
-                } catch (DamageException e) {
+                } catch (UnusableObjectException e) {
                     if (e.kind() == Kind.MISSING && listing < MAX_LISTINGS) {
                         session.notes().accept(e.text() + "; listing the archive again");
                         break;
@@ -116,13 +116,13 @@ public final class Extraction {
             view.requireOne();
         }
         List<Timeline> timelines = view.timelines();
-        List<Timeline> having = timelines.stream()
+        List<Timeline> candidates = timelines.stream()
                 .filter(timeline -> rangeIn(timeline) != null && !(isLatest && view.endsAtFork(timeline)))
                 .toList();
-        if (having.isEmpty()) {
+        if (candidates.isEmpty()) {
             throw Nearest.outside(view, goal, timelines).refusal(goal + " is not in the archive" + whyNot(view), null);
         }
-        return view.choose(having, "have " + goal);
+        return view.choose(candidates, "have " + goal);
     }
 
     /** The last range that contains the goal, or null. An earlier point is never accepted as the latest. */
@@ -174,7 +174,11 @@ public final class Extraction {
      * @param reached null if none of the bases that were tried could be opened
      */
     private ArchiveException refusal(
-            DamageException damage, View view, Timeline timeline, List<ObjectName> tried, @Nullable Point reached)
+            UnusableObjectException failure,
+            View view,
+            Timeline timeline,
+            List<ObjectName> tried,
+            @Nullable Point reached)
             throws ArchiveException {
         Nearest nearest = new Nearest(view, goal);
         if (reached != null) {
@@ -188,20 +192,20 @@ public final class Extraction {
                 }
             }
         }
-        return nearest.refusal(goal + " cannot be restored: " + damage.text(), damage);
+        return nearest.refusal(goal + " cannot be restored: " + failure.text(), failure);
     }
 
     private boolean opens(View view, ObjectName base) throws ArchiveException {
         try {
             Replay.openBase(session, view.catalog(), base).close();
             return true;
-        } catch (DamageException e) {
+        } catch (UnusableObjectException e) {
             return false;
         }
     }
 
     private Result extract(View view, Timeline timeline, Range range, Replay replay)
-            throws DamageException, ArchiveException, BackupException {
+            throws UnusableObjectException, ArchiveException, BackupException {
         Store store = replay.replica().store();
         Instant time;
         boolean mayMove = false;
@@ -215,8 +219,8 @@ public final class Extraction {
             boolean isCovered = advance(
                             replay,
                             link -> search.stopsIn(link, replay.replica()),
-                            end -> search.lasts(timeline.id(), end))
-                    || search.lasts(timeline.id(), range.end());
+                            end -> search.wasLatest(timeline.id(), end))
+                    || search.wasLatest(timeline.id(), range.end());
             search.requireUnambiguous(timeline.id(), store, isCovered, view.option(timeline));
             time = Instant.ofEpochMilli(goal.position());
             if (view.mayLackWrites(timeline, time)) {
@@ -249,7 +253,7 @@ public final class Extraction {
 
     private interface Stop {
         /** Applies the link's entries up to the goal, and returns whether the goal is reached. */
-        boolean isIn(Link link) throws DamageException, ArchiveException;
+        boolean isIn(Link link) throws UnusableObjectException, ArchiveException;
     }
 
     /**
@@ -258,12 +262,12 @@ public final class Extraction {
      */
     @CanIgnoreReturnValue
     private boolean advance(Replay replay, Stop stop, Predicate<Point> suffices)
-            throws DamageException, ArchiveException {
+            throws UnusableObjectException, ArchiveException {
         while (true) {
             Link link;
             try {
                 link = replay.next();
-            } catch (DamageException e) {
+            } catch (UnusableObjectException e) {
                 if (!suffices.test(replay.reached())) {
                     throw e;
                 }
@@ -279,7 +283,7 @@ public final class Extraction {
     }
 
     private void reach(long revision, View view, Timeline timeline, Replay replay)
-            throws DamageException, ArchiveException {
+            throws UnusableObjectException, ArchiveException {
         RevisionSearch search = new RevisionSearch(replay.replica(), revision);
         advance(replay, search::stopsIn, end -> end.revision() >= revision);
         long reached = replay.replica().store().revision();

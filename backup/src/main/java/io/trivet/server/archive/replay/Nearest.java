@@ -50,7 +50,7 @@ final class Nearest {
     }
 
     /** Adds the points to a message, as options of {@code extract}. */
-    ArchiveException refusal(String problem, @Nullable DamageException cause) {
+    ArchiveException refusal(String problem, @Nullable UnusableObjectException cause) {
         ExitCode code = cause == null ? ExitCode.BACKUP : cause.exitCode();
         if (code != ExitCode.BACKUP && before.isEmpty() && after.isEmpty()) {
             return new ArchiveException(code, problem, cause); // the right key or permission may fix it all

@@ -39,8 +39,8 @@ final class Replay implements AutoCloseable {
 
     /** @param bases oldest first, and at least one */
     static Replay open(Session session, Catalog catalog, Range range, List<ObjectName> bases)
-            throws DamageException, ArchiveException {
-        Map<ObjectName, DamageException> failures = new LinkedHashMap<>();
+            throws UnusableObjectException, ArchiveException {
+        Map<ObjectName, UnusableObjectException> failures = new LinkedHashMap<>();
         for (int i = bases.size() - 1; i >= 0; i--) {
             try {
                 Replica replica = openBase(session, catalog, bases.get(i));
@@ -49,15 +49,15 @@ final class Replay implements AutoCloseable {
                         .forEach(failure -> session.notes().accept(failure.text() + "; an older base is used"));
                 failures.forEach(replay.chain::addUnusable);
                 return replay;
-            } catch (DamageException e) {
+            } catch (UnusableObjectException e) {
                 failures.put(bases.get(i), e);
             }
         }
-        throw DamageException.ofAll(failures.values());
+        throw UnusableObjectException.ofAll(failures.values());
     }
 
     static Replica openBase(Session session, Catalog catalog, ObjectName base)
-            throws DamageException, ArchiveException {
+            throws UnusableObjectException, ArchiveException {
         Chain.requireUndisputed(session.archive(), catalog, base);
         return Replica.open(session.archive(), base, session.work(), session.progress());
     }
@@ -74,7 +74,7 @@ final class Replay implements AutoCloseable {
     /**
      * Returns the next link, as {@link Chain#next} does. The caller must apply a whole link before it requests another.
      */
-    @Nullable Link next() throws DamageException, ArchiveException {
+    @Nullable Link next() throws UnusableObjectException, ArchiveException {
         reached = new Point(given.stamp(), replica.store().revision(), true, given.time());
         Link link = chain.next(last);
         if (link != null) {
@@ -85,9 +85,9 @@ final class Replay implements AutoCloseable {
         return link;
     }
 
-    private void noteBypassed(ObjectName name, DamageException damage) {
-        if (!name.isBase() && damage.kind() != DamageException.Kind.LOCKED && notes++ < MAX_NOTES) {
-            session.notes().accept(damage.text() + "; other segments have its entries");
+    private void noteBypassed(ObjectName name, UnusableObjectException failure) {
+        if (!name.isBase() && failure.kind() != UnusableObjectException.Kind.LOCKED && notes++ < MAX_NOTES) {
+            session.notes().accept(failure.text() + "; other segments have its entries");
         }
     }
 

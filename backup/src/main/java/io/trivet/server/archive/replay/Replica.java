@@ -6,7 +6,7 @@ import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.WorkDirectory;
-import io.trivet.server.archive.replay.DamageException.Kind;
+import io.trivet.server.archive.replay.UnusableObjectException.Kind;
 import io.trivet.server.backup.Progress;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.EntryBatcher;
@@ -15,7 +15,7 @@ import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.KnownDigests;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
@@ -58,7 +58,7 @@ final class Replica implements AutoCloseable {
 
     /** Downloads a base, verifies its digests, and checks that it matches its name. */
     static Replica open(Archive archive, ObjectName base, WorkDirectory work, Progress progress)
-            throws DamageException, ArchiveException {
+            throws UnusableObjectException, ArchiveException {
         Path directory = newDirectory(work);
         Path file = directory.resolve("base");
         Replica replica = null;
@@ -75,14 +75,14 @@ final class Replica implements AutoCloseable {
             if (!replica.stamp().equals(base.end().stamp())
                     || !replica.fits(base.end())
                     || !manifest.clusterId().equals(base.timeline().cluster())) {
-                throw DamageException.corrupt(base, "it is not the backup that its name describes", null);
+                throw UnusableObjectException.corrupt(base, "it is not the backup that its name describes", null);
             }
             isOpen = true;
             return replica;
         } catch (IOException e) {
             throw diskFailure(directory, e);
         } catch (StoreException e) {
-            throw damage(base, directory, e);
+            throw blame(base, directory, e);
         } finally {
             if (!isOpen) {
                 discard(replica == null ? null : replica.store, directory);
@@ -110,17 +110,18 @@ final class Replica implements AutoCloseable {
     }
 
     /** Attributes a failure of the store to an object, unless the local machine is at fault. */
-    private static DamageException damage(ObjectName object, Path directory, StoreException e) throws ArchiveException {
+    private static UnusableObjectException blame(ObjectName object, Path directory, StoreException e)
+            throws ArchiveException {
         if (e instanceof NewerFormatException) {
-            return DamageException.newer(object, e);
+            return UnusableObjectException.newer(object, e);
         } else if (Stream.of(OsError.FULL, OsError.SHORTAGE, OsError.CORRUPT).anyMatch(error -> error.caused(e))
-                || (e.getCause() instanceof IOException && !(e instanceof DamagedException))) {
+                || (e.getCause() instanceof IOException && !(e instanceof CorruptException))) {
             throw diskFailure(directory, e);
         }
         String why = String.valueOf(e.getMessage())
                 .replace(" " + directory.resolve("base"), "")
                 .replace("the backup is corrupt: ", "");
-        return DamageException.corrupt(object, why, e);
+        return UnusableObjectException.corrupt(object, why, e);
     }
 
     Store store() {
@@ -141,7 +142,7 @@ final class Replica implements AutoCloseable {
      * @param applying receives each batch, and the call that applies it
      */
     void apply(ObjectName segment, List<Entry> entries, BiConsumer<List<Entry>, Runnable> applying)
-            throws DamageException, ArchiveException {
+            throws UnusableObjectException, ArchiveException {
         try {
             EntryBatcher batcher = new EntryBatcher(batch -> applying.accept(batch, () -> {
                 store.apply(batch, place -> false);
@@ -150,18 +151,18 @@ final class Replica implements AutoCloseable {
             entries.forEach(batcher::add);
             batcher.flush();
         } catch (StoreException e) {
-            DamageException damage = damage(e instanceof DamagedException ? base : segment, directory, e);
-            throw new DamageException(Kind.CONFLICT, damage.text(), e);
+            UnusableObjectException failure = blame(e instanceof CorruptException ? base : segment, directory, e);
+            throw new UnusableObjectException(Kind.CONFLICT, failure.text(), e);
         }
         if (store.appliedIndex() == segment.end().index() && !fits(segment.end())) {
-            throw new DamageException(
+            throw new UnusableObjectException(
                     Kind.CONFLICT,
                     "the replay of " + segment + " after " + base + " gives revision " + store.revision()
                             + ", which its name contradicts");
         }
     }
 
-    void apply(ObjectName segment, List<Entry> entries) throws DamageException, ArchiveException {
+    void apply(ObjectName segment, List<Entry> entries) throws UnusableObjectException, ArchiveException {
         apply(segment, entries, (batch, call) -> call.run());
     }
 
@@ -198,23 +199,23 @@ final class Replica implements AutoCloseable {
     }
 
     /** See {@link StoreView#digest}. */
-    String digest(Progress progress) throws DamageException, ArchiveException {
+    String digest(Progress progress) throws UnusableObjectException, ArchiveException {
         LongConsumer hashed = progress.begin("hashed");
         return HexFormat.of().formatHex(read(view -> view.withProgress(hashed).digest()));
     }
 
     /** Checks that the store is internally consistent, as a restore does. */
-    void audit(Progress progress) throws DamageException, ArchiveException {
+    void audit(Progress progress) throws UnusableObjectException, ArchiveException {
         LongConsumer audited = progress.begin("audited");
         read(view -> view.withProgress(audited).audit());
     }
 
     @CanIgnoreReturnValue
-    private <T> T read(Function<StoreView, T> all) throws DamageException, ArchiveException {
+    private <T> T read(Function<StoreView, T> all) throws UnusableObjectException, ArchiveException {
         try {
             return store.view(all);
         } catch (StoreException e) {
-            throw damage(base, directory, e);
+            throw blame(base, directory, e);
         }
     }
 

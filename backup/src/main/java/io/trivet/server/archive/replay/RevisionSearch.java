@@ -28,7 +28,7 @@ final class RevisionSearch {
     private final long revision;
 
     /** The first entry that takes the store past the wanted revision; null until it is found. */
-    private @Nullable Entry passing;
+    private @Nullable Entry overshooting;
 
     /** The lowest revision above the wanted one that the store has had. */
     private long above;
@@ -39,21 +39,21 @@ final class RevisionSearch {
     }
 
     /** Applies a link up to the wanted revision. Returns whether the rest of it would overshoot. */
-    boolean stopsIn(Link link) throws DamageException, ArchiveException {
+    boolean stopsIn(Link link) throws UnusableObjectException, ArchiveException {
         if (link.segment().end().revision() <= revision) {
             replica.apply(link.segment(), link.entries());
             return false;
         }
         replica.save();
         replica.apply(link.segment(), link.entries(), this::tryBatch);
-        Entry entry = passing;
+        Entry entry = overshooting;
         if (entry == null) {
             return false;
         }
         replica.rollBack();
         replica.apply(link.segment(), Chain.between(link.entries(), 0, entry.index() - 1));
         if (replica.store().revision() < revision) {
-            cut(entry);
+            split(entry);
         }
         return true;
     }
@@ -66,14 +66,14 @@ final class RevisionSearch {
     private void tryBatch(List<Entry> batch, Runnable apply) {
         apply.run();
         Store store = replica.store();
-        for (int i = 0; passing == null && store.revision() > revision; i++) {
+        for (int i = 0; overshooting == null && store.revision() > revision; i++) {
             above = store.revisionUpTo(batch.get(i).index());
-            passing = above > revision ? batch.get(i) : null;
+            overshooting = above > revision ? batch.get(i) : null;
         }
     }
 
     /** Applies as many parts of an entry as possible without overshooting, found by binary search. */
-    private void cut(Entry entry) throws ArchiveException {
+    private void split(Entry entry) throws ArchiveException {
         Proposal whole = ProposalCodec.decode(entry.data());
         int fit = 0;
         int tooMany = parts(whole);

@@ -26,22 +26,22 @@ final class Segments implements AutoCloseable {
     /** Bounds a segment's decoded size by its stored size: deflate compresses by this ratio at most. */
     private static final long MAX_INFLATION = 1032;
 
-    private static final long LONGEST_BYTES = 2L * Segment.FULL_BYTES;
+    private static final long MAX_DECODED_BYTES = 2L * Segment.FULL_BYTES;
     private static final long MAX_AHEAD_BYTES = 3L * Segment.FULL_BYTES;
 
     private record Listed(ObjectName name, long decodedBytes) {}
 
     /** A segment that is being read. */
     record Pending(ObjectName name, long decodedBytes, Future<Segment> result) {
-        Segment await() throws DamageException, ArchiveException {
+        Segment await() throws UnusableObjectException, ArchiveException {
             try {
                 return result.get();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException("interrupted while reading " + name, e);
             } catch (ExecutionException e) {
-                if (e.getCause() instanceof DamageException damage) {
-                    throw damage;
+                if (e.getCause() instanceof UnusableObjectException unusable) {
+                    throw unusable;
                 } else if (e.getCause() instanceof ArchiveException failure) {
                     throw failure;
                 }
@@ -107,7 +107,7 @@ final class Segments implements AutoCloseable {
                         || days.element().after() <= listed.element().name().after())) {
             Archive.list(archive.bucket(), days.remove().prefix(), ObjectName.listing((name, item) -> {
                 if (name.end().index() > after && name.after() < last && catalog.shows(name)) {
-                    listed.add(new Listed(name, Math.min(LONGEST_BYTES, item.bytes() * MAX_INFLATION)));
+                    listed.add(new Listed(name, Math.min(MAX_DECODED_BYTES, item.bytes() * MAX_INFLATION)));
                 }
             }));
         }

@@ -121,7 +121,7 @@ final class TimeSearch {
     }
 
     /** Whether a point was still the latest at the wanted time. */
-    boolean lasts(TimelineId timeline, Point end) {
+    boolean wasLatest(TimelineId timeline, Point end) {
         long until = goal.positionOf(end);
         return end.index() >= bounds(timeline).low().index()
                 && end.stamp().wallMillis() <= time
@@ -130,7 +130,7 @@ final class TimeSearch {
     }
 
     /** Applies the entries of a link that the wanted state includes. Returns whether entries are left. */
-    boolean stopsIn(Link link, Replica replica) throws DamageException, ArchiveException {
+    boolean stopsIn(Link link, Replica replica) throws UnusableObjectException, ArchiveException {
         TimelineId timeline = link.segment().timeline();
         Bounds bounds = bounds(timeline);
         List<Stamp> stamps = link.entries().stream().map(Stamp::of).toList();

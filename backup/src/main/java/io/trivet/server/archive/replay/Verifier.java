@@ -7,7 +7,7 @@ import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.Timeline.Range;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.replay.Chain.Link;
-import io.trivet.server.archive.replay.DamageException.Kind;
+import io.trivet.server.archive.replay.UnusableObjectException.Kind;
 import io.trivet.server.failure.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class Verifier {
     private final Consumer<String> report;
 
     /** The failures for missing objects, by the index up to which each object is needed. */
-    private final NavigableMap<Long, DamageException> missing = new TreeMap<>();
+    private final NavigableMap<Long, UnusableObjectException> missing = new TreeMap<>();
 
     private ExitCode exitCode = ExitCode.CONFIGURATION;
     private int problems;
@@ -104,7 +104,7 @@ public final class Verifier {
                 catalog,
                 first,
                 range.end().index(),
-                (name, damage) -> found(name.end().index(), damage))) {
+                (name, failure) -> found(name.end().index(), failure))) {
             for (ObjectName base : range.bases()) {
                 replay(chain, base.end());
                 open(base);
@@ -112,7 +112,7 @@ public final class Verifier {
             replay(chain, range.end());
             reportMissing(first.timeline());
             report.accept("  " + (problems + locked == before ? "intact: " : "NOT intact: ") + Points.text(range) + ", "
-                    + count(range.bases().size(), "base") + ", " + count(chain.count(), "segment") + ", "
+                    + count(range.bases().size(), "base") + ", " + count(chain.segmentCount(), "segment") + ", "
                     + count(compared, "digest") + " compared");
             return replica != null || problems == known;
         } finally {
@@ -130,8 +130,9 @@ public final class Verifier {
                 } else if (replica != null) {
                     replica.apply(link.segment(), link.entries());
                 }
-            } catch (DamageException e) {
-                if (!(e.getCause() instanceof DamageException)) { // the chain reports such causes when it passes them
+            } catch (UnusableObjectException e) {
+                if (!(e.getCause()
+                        instanceof UnusableObjectException)) { // the chain reports such causes when it passes them
                     found(end.index(), e);
                 }
                 discard();
@@ -152,11 +153,12 @@ public final class Verifier {
                 if (replayed != null) {
                     compared++;
                     if (!replayed.digest(session.progress()).equals(opened.digest(session.progress()))) {
-                        throw new DamageException(Kind.CONFLICT, base + " differs from the replay of the log up to it");
+                        throw new UnusableObjectException(
+                                Kind.CONFLICT, base + " differs from the replay of the log up to it");
                     }
                 }
             }
-        } catch (DamageException e) {
+        } catch (UnusableObjectException e) {
             found(base.after() + 1, e); // a base is needed until a later one is the oldest
         }
     }
@@ -168,20 +170,20 @@ public final class Verifier {
         replica = null;
     }
 
-    private void found(long index, DamageException damage) {
-        if (damage.kind() == Kind.MISSING) {
-            missing.put(index, damage);
-        } else if (damage.kind() != Kind.LOCKED) {
-            problem(damage);
+    private void found(long index, UnusableObjectException failure) {
+        if (failure.kind() == Kind.MISSING) {
+            missing.put(index, failure);
+        } else if (failure.kind() != Kind.LOCKED) {
+            problem(failure);
         } else if (locked++ == 0) {
-            report.accept("  " + damage.text());
+            report.accept("  " + failure.text());
         }
     }
 
-    private void problem(DamageException damage) {
+    private void problem(UnusableObjectException failure) {
         problems++;
-        exitCode = exitCode == ExitCode.BACKUP ? exitCode : damage.exitCode();
-        report.accept("  " + damage.text());
+        exitCode = exitCode == ExitCode.BACKUP ? exitCode : failure.exitCode();
+        report.accept("  " + failure.text());
     }
 
     /**

@@ -115,23 +115,23 @@ public final class View {
     /**
      * The timelines to read, newest first. All belong to one cluster.
      *
-     * @param having the timelines that contain what was requested, at least one
+     * @param candidates the timelines that contain what was requested, at least one
      * @param what completes "2 timelines"
      */
-    List<Timeline> choose(List<Timeline> having, String what) throws ArchiveException {
-        Timeline first = having.get(0);
+    List<Timeline> choose(List<Timeline> candidates, String what) throws ArchiveException {
+        Timeline first = candidates.get(0);
         if (chosen != null) {
-            return having.stream()
+            return candidates.stream()
                     .sorted(Comparator.comparingInt(timeline -> -timeline.id().number()))
                     .toList();
-        } else if (having.size() > 1) {
-            throw Catalog.choice(having.size() + " timelines " + what, having);
+        } else if (candidates.size() > 1) {
+            throw Catalog.choice(candidates.size() + " timelines " + what, candidates);
         } else if (catalog.whole().stream().anyMatch(other -> mayBeCopy(first, other))) {
             throw Catalog.choice(
                     "that is only in " + first.id() + ", which may be the timeline of a copy of the cluster",
                     timelines());
         }
-        return having;
+        return candidates;
     }
 
     /**

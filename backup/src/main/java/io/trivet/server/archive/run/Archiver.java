@@ -48,7 +48,7 @@ public final class Archiver {
         this.following = new Loop("follow the log", follower::step, Duration.ofSeconds(1), clocks, crash);
         this.uploading = new Loop("upload the log", spool::step, Duration.ofSeconds(4), clocks, crash);
         this.others = List.of(
-                new Loop("store a base", bases::step, Duration.ofMinutes(4), clocks, crash).resting(4),
+                new Loop("store a base", bases::step, Duration.ofMinutes(4), clocks, crash).withBackoffFactor(4),
                 new Loop("check the archive", inspector::step, Duration.ofSeconds(30), clocks, crash),
                 new Loop("check for a fork", lookout::step, Duration.ofSeconds(10), clocks, crash),
                 new Loop("list the archive", retention::step, Duration.ofMinutes(10), clocks, crash),

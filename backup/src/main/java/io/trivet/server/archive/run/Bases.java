@@ -118,13 +118,13 @@ final class Bases {
         for (int i = 0; i < members.size(); i++) {
             Member member = members.get((first + i) % members.size());
             Path plain = work.newFile();
-            Instant asked = clocks.now();
+            Instant requestedAt = clocks.now();
             try {
                 Saved saved = serves(member, session)
-                        ? new FileTarget(plain, true).save(within(member.backup()), Progress.NONE)
+                        ? new FileTarget(plain, true).save(withSpaceCheck(member.backup()), Progress.NONE)
                         : null;
                 if (saved != null && serves(member, session)) {
-                    return encrypt(session, saved, asked);
+                    return encrypt(session, saved, requestedAt);
                 }
                 failures.add(member + " is of another cluster");
             } catch (MemberException e) {
@@ -149,12 +149,13 @@ final class Bases {
         return Follower.isOf(session.id(), member.log(OptionalLong.empty(), true));
     }
 
-    /** @param asked the backup has every write that was acknowledged before this time */
-    private Ready encrypt(Session session, Saved saved, Instant asked) throws IOException {
+    /** @param requestedAt the backup has every write that was acknowledged before this time */
+    private Ready encrypt(Session session, Saved saved, Instant requestedAt) throws IOException {
         long savedAt = clocks.nanoTime();
         CheckpointManifest manifest = saved.backup().manifest();
         Stamp stamp = new Stamp(manifest.index(), manifest.term(), saved.wallMillis());
-        Instant complete = manifest.created().isBefore(asked) ? manifest.created() : asked; // one clock may be ahead
+        Instant complete =
+                manifest.created().isBefore(requestedAt) ? manifest.created() : requestedAt; // one clock may be ahead
         Instant time = Instant.ofEpochMilli(Math.max(complete.toEpochMilli(), stamp.wallMillis()));
         Path file = work.newFile();
         try (OutputStream raw = Files.newOutputStream(file);
@@ -165,11 +166,11 @@ final class Bases {
             throw e;
         }
         Point end = new Point(stamp, manifest.revision(), true, time);
-        return new Ready(session, session.signed(policy.base(session.id(), end)), file, savedAt);
+        return new Ready(session, session.withWriter(policy.base(session.id(), end)), file, savedAt);
     }
 
     /** Wraps a source so that the download fails before it leaves too little space for the encrypted copy. */
-    private Source within(Source source) {
+    private Source withSpaceCheck(Source source) {
         return new Source() {
             @Override
             public void writeTo(OutputStream out) throws IOException, BackupException {

@@ -127,7 +127,7 @@ final class Follower {
      * caught up, or start a gap or a timeline.
      */
     private @Nullable LogPage follow(LogWriter log, Member member) throws IOException, MemberException {
-        long asked = clocks.nanoTime();
+        long requestedAt = clocks.nanoTime();
         Instant now = clocks.now();
         LogPage page;
         try {
@@ -147,9 +147,9 @@ final class Follower {
         isRolledBack = false;
         // Uses the earlier of two clocks, so that one that runs ahead cannot claim completeness for the future.
         log.add(page, page.hasMore() ? null : (now.isBefore(page.time()) ? now : page.time()));
-        log.session().history().confirmed(asked, page.hasMore());
+        log.session().history().confirmed(requestedAt, page.hasMore());
         if (!page.hasMore()) {
-            log.session().caughtUp(log.position().index(), asked);
+            log.session().caughtUp(log.position().index(), requestedAt);
         }
         return page;
     }

@@ -12,7 +12,7 @@ final class History {
     private static final int SIZE = 1 << 20;
 
     private static final int UNKNOWN = 0;
-    private static final int RAFTS_OWN = 2;
+    private static final int RAFT_INTERNAL = 2;
 
     /** A ring buffer, by log index. The hash of a stamp is odd, so it never equals one of the two constants above. */
     private final int[] hashes = new int[SIZE];
@@ -30,7 +30,7 @@ final class History {
 
     /** Records the next entry that has writes. */
     void add(Stamp stamp) {
-        advance(stamp, RAFTS_OWN);
+        advance(stamp, RAFT_INTERNAL);
     }
 
     void skipTo(Stamp stamp) {

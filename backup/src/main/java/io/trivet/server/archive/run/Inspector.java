@@ -103,7 +103,7 @@ final class Inspector {
     private void check(Upload upload, Item item, boolean isReadable, boolean isProbed) throws IOException {
         if (item.equals(MISSING)) {
             throw new IOException(upload.name() + " is missing");
-        } else if (item.bytes() != upload.bytes() || (isReadable && !upload.hasItsContent(bucket, item.version()))) {
+        } else if (item.bytes() != upload.bytes() || (isReadable && !upload.isUnchanged(bucket, item.version()))) {
             throw new IOException(upload.name() + " has changed since its upload");
         } else if (isReadable && isProbed) {
             bucket.probe(item.name());

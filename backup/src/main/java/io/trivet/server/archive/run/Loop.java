@@ -28,7 +28,7 @@ final class Loop {
 
     private final String task;
     private final Step step;
-    private final Duration longestBackoff;
+    private final Duration maxBackoff;
     private final CountDownLatch stop = new CountDownLatch(1);
     private final Thread thread;
     private final Clocks clocks;
@@ -37,20 +37,20 @@ final class Loop {
     private Duration backoff = Duration.ZERO;
 
     private long warnedAt;
-    private int rest;
+    private int backoffFactor;
 
     /**
      * @param task completes "cannot …" in the log
      * @param crash receives an unexpected exception, which stops the loop
      */
-    Loop(String task, Step step, Duration longestBackoff, Clocks clocks, CompletableFuture<?> crash) {
+    Loop(String task, Step step, Duration maxBackoff, Clocks clocks, CompletableFuture<?> crash) {
         this.clocks = clocks;
         this.task = task;
         this.step = step;
-        this.longestBackoff = longestBackoff;
+        this.maxBackoff = maxBackoff;
         this.thread = new Thread(this::run, "trivet-archive: " + task);
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((ended, failure) -> crash.completeExceptionally(failure));
+        thread.setUncaughtExceptionHandler((crashed, failure) -> crash.completeExceptionally(failure));
     }
 
     /**
@@ -58,8 +58,8 @@ final class Loop {
      * the nodes.
      */
     @CanIgnoreReturnValue
-    Loop resting(int factor) {
-        rest = factor;
+    Loop withBackoffFactor(int factor) {
+        backoffFactor = factor;
         return this;
     }
 
@@ -77,12 +77,12 @@ final class Loop {
     private void run() {
         Duration pause = Duration.ZERO;
         while (!isStoppedWithin(pause)) {
-            pause = turn();
+            pause = runStep();
         }
     }
 
     /** Runs one step, and returns the pause before the next. */
-    Duration turn() {
+    Duration runStep() {
         long begun = clocks.nanoTime();
         try {
             Duration pause = step.run();
@@ -97,8 +97,8 @@ final class Loop {
                 warnedAt = clocks.nanoTime();
             }
             Duration doubled = backoff.isZero() ? FIRST_BACKOFF : backoff.multipliedBy(2);
-            backoff = Collections.min(List.of(doubled, longestBackoff));
-            return Collections.max(List.of(backoff, clocks.since(begun).multipliedBy(rest)));
+            backoff = Collections.min(List.of(doubled, maxBackoff));
+            return Collections.max(List.of(backoff, clocks.since(begun).multipliedBy(backoffFactor)));
         }
     }
 

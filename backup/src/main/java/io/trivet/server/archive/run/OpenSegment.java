@@ -60,7 +60,7 @@ final class OpenSegment {
     }
 
     void finish(Session session, Spool spool) throws IOException {
-        ObjectName name = session.signed(policy.segment(session.id(), previous.index(), end));
+        ObjectName name = session.withWriter(policy.segment(session.id(), previous.index(), end));
         writer.finish(name);
         spool.add(session, name, file);
     }

@@ -21,11 +21,12 @@ public record Policy(
         @Nullable Duration keep) {
 
     ObjectName base(TimelineId timeline, Point end) {
-        return ObjectName.ofBase(timeline, end, !recipients.isEmpty()).marked(recipients.fingerprint());
+        return ObjectName.ofBase(timeline, end, !recipients.isEmpty()).withRandomPrefix(recipients.fingerprint());
     }
 
     ObjectName segment(TimelineId timeline, long after, Point end) {
-        return ObjectName.ofSegment(timeline, after, end, !recipients.isEmpty()).marked(recipients.fingerprint());
+        return ObjectName.ofSegment(timeline, after, end, !recipients.isEmpty())
+                .withRandomPrefix(recipients.fingerprint());
     }
 
     /** Whether an object was written for these recipients. */

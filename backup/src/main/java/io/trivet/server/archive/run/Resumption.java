@@ -46,13 +46,13 @@ record Resumption(
         Map<Integer, Point> ownEnds = new HashMap<>();
         List<Fork> forks = new ArrayList<>();
 
-        int least = left == null ? 1 : left.id().number() + 1;
+        int minNumber = left == null ? 1 : left.id().number() + 1;
         bucket.list(
                 TimelineId.prefix(head.cluster()),
                 ObjectName.listing(
                         (name, item) -> {
                             int number = name.timeline().number();
-                            if (Follower.isOf(name.timeline(), head) && number >= least) {
+                            if (Follower.isOf(name.timeline(), head) && number >= minNumber) {
                                 ends.merge(number, name.end(), Point::max);
                                 if (policy.owns(name)) {
                                     ownEnds.merge(number, name.end(), Point::max);
@@ -77,7 +77,7 @@ record Resumption(
                         List.of());
             }
         }
-        int number = ends.isEmpty() ? least : ends.lastKey() + 1;
+        int number = ends.isEmpty() ? minNumber : ends.lastKey() + 1;
         if (!forks.isEmpty() || (left != null && left.history().isForked())) {
             number += new SplittableRandom(last.wallMillis() + number).nextInt(FORK_NUMBERS);
         }

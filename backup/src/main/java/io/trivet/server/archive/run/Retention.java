@@ -31,7 +31,7 @@ final class Retention {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration IDLE = Duration.ofSeconds(1);
-    private static final int LEAST_BASES = 2;
+    private static final int MIN_BASES = 2;
 
     /** A base with its two timestamps: the one in its name, and the bucket's. Either may be wrong. */
     private record Base(ObjectName name, Instant earlier, Instant later) {}
@@ -58,7 +58,7 @@ final class Retention {
         }
         Duration keep = policy.keep();
         if (keep == null) {
-            session.forgetLossesBut(Set.of());
+            session.pruneLosses(Set.of());
         } else {
             expire(session, keep);
         }
@@ -99,7 +99,7 @@ final class Retention {
             }
         }));
         bases.sort(Comparator.comparingLong(base -> base.name().after()));
-        session.forgetLossesBut(bases.stream().map(Base::name).collect(Collectors.toSet()));
+        session.pruneLosses(bases.stream().map(Base::name).collect(Collectors.toSet()));
         int oldest = session.history().isForked() ? -1 : oldestKept(session, bases, keep);
         if (oldest >= 0) {
             long index = bases.get(oldest).name().after();
@@ -124,7 +124,7 @@ final class Retention {
      * and then advances by the monotonic clock. So a single base taken under wrong clocks cannot expire much.
      */
     private int oldestKept(Session session, List<Base> bases, Duration keep) {
-        int last = bases.size() - LEAST_BASES;
+        int last = bases.size() - MIN_BASES;
         if (last < 0) {
             return -1;
         }

@@ -45,7 +45,7 @@ final class Session {
      * An upload after this much idle time triggers an inspection: a copy of the cluster may have joined the timeline
      * meanwhile.
      */
-    private static final Duration QUIET = Duration.ofSeconds(15);
+    private static final Duration IDLE_BEFORE_INSPECTION = Duration.ofSeconds(15);
 
     /** @param isReadable false if the archiver may only write */
     record Base(Upload upload, long savedAt, boolean isReadable) {
@@ -102,8 +102,8 @@ final class Session {
     }
 
     /** Returns the name with this session as its writer. */
-    ObjectName signed(ObjectName name) {
-        return name.marked(name.fingerprint() + writer);
+    ObjectName withWriter(ObjectName name) {
+        return name.withRandomPrefix(name.fingerprint() + writer);
     }
 
     /** Returns a callback that parses a listing of the timeline, and compares it with the cluster's history. */
@@ -155,7 +155,7 @@ final class Session {
     }
 
     synchronized void uploaded(Upload segment) {
-        if (clocks.hasPassed(QUIET, uploadedAt)) {
+        if (clocks.hasPassed(IDLE_BEFORE_INSPECTION, uploadedAt)) {
             doubt();
         }
         uploadedAt = clocks.nanoTime();
@@ -210,7 +210,7 @@ final class Session {
     }
 
     /** Drops the losses that no longer count toward the repair limit, unless they concern one of these listed bases. */
-    synchronized void forgetLossesBut(Set<ObjectName> bases) {
+    synchronized void pruneLosses(Set<ObjectName> bases) {
         losses.entrySet()
                 .removeIf(loss ->
                         clocks.hasPassed(Duration.ofHours(1), loss.getValue()) && !bases.contains(loss.getKey()));

@@ -48,7 +48,7 @@ final class Upload {
      * Whether the object still has the uploaded content. A new version does not prove a change, so in that case the
      * object is read and its checksum compared.
      */
-    boolean hasItsContent(Bucket bucket, String listedVersion) throws IOException {
+    boolean isUnchanged(Bucket bucket, String listedVersion) throws IOException {
         if (!listedVersion.equals(version) && checksum(bucket.get(name.toString())) != checksum) {
             return false;
         }

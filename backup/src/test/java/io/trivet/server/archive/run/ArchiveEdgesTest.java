@@ -137,7 +137,7 @@ class ArchiveEdgesTest {
         world.bucket.isWriteOnce = true;
         apply(Event.DAY, Event.DAY, Event.DAY, Event.DAY);
         world.bucket.isWriteOnce = false;
-        ObjectName fresh = bases().get(bases().size() - 1).marked(KeyPair.SECOND.fingerprint);
+        ObjectName fresh = bases().get(bases().size() - 1).withRandomPrefix(KeyPair.SECOND.fingerprint);
         world.bucket.afterListing = () -> {
             world.bucket.objects.put(fresh.toString(), new byte[1]);
             world.bucket.afterListing = () -> {};

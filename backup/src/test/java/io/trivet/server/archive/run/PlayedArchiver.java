@@ -65,7 +65,7 @@ final class PlayedArchiver {
     private void turn() {
         for (Map.Entry<Loop, Instant> loop : due.entrySet()) {
             while (!loop.getValue().isAfter(cluster.realTime())) {
-                loop.setValue(cluster.realTime().plus(loop.getKey().turn()));
+                loop.setValue(cluster.realTime().plus(loop.getKey().runStep()));
             }
         }
     }

@@ -179,11 +179,11 @@ class RetentionTest {
     @Test
     void when_objectsAreForOtherRecipients_then_theyExpireOnlyTogether() throws IOException {
         fill(OWN, 20, 1, 5, 12, 14, 19);
-        ObjectName stopped = POLICY.base(OWN, point(4)).marked("aaaa");
+        ObjectName stopped = POLICY.base(OWN, point(4)).withRandomPrefix("aaaa");
         List<ObjectName> running = List.of(
-                POLICY.base(OWN, point(2)).marked("bbbb"),
-                POLICY.segment(OWN, 2, point(3)).marked("bbbb"),
-                POLICY.segment(OWN, 3, point(20)).marked("bbbb"));
+                POLICY.base(OWN, point(2)).withRandomPrefix("bbbb"),
+                POLICY.segment(OWN, 2, point(3)).withRandomPrefix("bbbb"),
+                POLICY.segment(OWN, 3, point(20)).withRandomPrefix("bbbb"));
         store(stopped);
         running.forEach(this::store);
 

@@ -76,7 +76,7 @@ final class LoadedCluster implements AutoCloseable {
         return Poll.untilPresent(
                 "a read",
                 TIMEOUT,
-                () -> client.get("first") instanceof Reply.Answered read && read.ok()
+                () -> client.get("first") instanceof Reply.Response read && read.ok()
                         ? Optional.of(read.storeRevision())
                         : Optional.empty());
     }

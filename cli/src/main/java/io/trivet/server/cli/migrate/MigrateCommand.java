@@ -46,7 +46,7 @@ public final class MigrateCommand extends ClusterCommand {
     @Option(
             names = "--quiet-for",
             paramLabel = "DURATION",
-            converter = FlagConverter.Patience.class,
+            converter = FlagConverter.Timeout.class,
             defaultValue = "3s",
             description = "with --finish: how long etcd must have had no writes; by default 3s")
     @SuppressWarnings("NullAway.Init") // picocli sets it

@@ -3,8 +3,8 @@ package io.trivet.server.cli.options;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetClientBuilder;
 import io.trivet.client.admin.ClusterStatus;
-import io.trivet.client.http.Answer;
 import io.trivet.client.http.Call;
+import io.trivet.client.http.CallResult;
 import io.trivet.client.http.Transport;
 import io.trivet.server.auth.TokenFile;
 import io.trivet.server.config.ConfigException;
@@ -189,14 +189,14 @@ public final class Endpoints {
      * Sends one GET request to a node, without retries, and returns the raw response. Cancelling the future aborts the
      * call.
      */
-    public CompletableFuture<Answer> get(URI node, String path, Duration patience) {
+    public CompletableFuture<CallResult> get(URI node, String path, Duration timeout) {
         String token = token();
-        Transport transport = new Transport(List.of(node), tls(), patience, () -> token, false, true);
-        CompletableFuture<Answer> answer = transport.send(new Call(Call.Kind.READ, "GET", path, patience)
-                .preparedIn(patience)
+        Transport transport = new Transport(List.of(node), tls(), timeout, () -> token, false, true);
+        CompletableFuture<CallResult> response = transport.send(new Call(Call.Kind.READ, "GET", path, timeout)
+                .preparedIn(timeout)
                 .withoutTimeoutParameter());
-        answer.whenComplete((given, failure) -> transport.close());
-        return answer;
+        response.whenComplete((given, failure) -> transport.close());
+        return response;
     }
 
     /** Like {@link #connect()}, but tries the node that sent a status first, and then the other members. */

@@ -44,8 +44,8 @@ public abstract class FlagConverter<T> implements ITypeConverter<T> {
     }
 
     /** A timeout of at least a second, such as how long a node may send nothing. */
-    public static final class Patience extends FlagConverter<Duration> {
-        Patience() {
+    public static final class Timeout extends FlagConverter<Duration> {
+        Timeout() {
             super(ValueType.seconds("1s", "24h"));
         }
     }

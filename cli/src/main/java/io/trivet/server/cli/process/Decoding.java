@@ -42,8 +42,8 @@ public final class Decoding {
         List<String> arguments = parsed.expandedArgs();
         for (int i = 0; i < arguments.size(); i++) {
             if (isChanged(arguments.get(i), "cmdline")) { // not quoted, as it may be a secret
-                String cure = command.getCommandName().equals("put") ? "; pass a binary value as - or @FILE" : "";
-                throw new ParameterException(command, invalid("argument " + (i + 1)) + cure);
+                String advice = command.getCommandName().equals("put") ? "; pass a binary value as - or @FILE" : "";
+                throw new ParameterException(command, invalid("argument " + (i + 1)) + advice);
             }
         }
         for (Map.Entry<String, List<String>> option : VARIABLES.entrySet()) {

@@ -23,11 +23,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class FatalExit implements FatalErrorHandler {
     private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.FatalExit");
-    private static final long ANSWERS_MILLIS = 500;
-    private static final Duration LONGEST_STOP = Duration.ofSeconds(10);
+    private static final long RESPONSE_GRACE_MILLIS = 500;
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
     private static final int OUT_OF_MEMORY = 3;
 
-    private final AtomicBoolean ending = new AtomicBoolean();
+    private final AtomicBoolean isExiting = new AtomicBoolean();
 
     /** The exit code, 0 until it is decided within this process. */
     private volatile int exitCode;
@@ -51,14 +51,14 @@ public final class FatalExit implements FatalErrorHandler {
 
     @Override
     public void halt(String message, @Nullable Throwable cause) {
-        if (!ending.compareAndSet(false, true)) {
+        if (!isExiting.compareAndSet(false, true)) {
             return;
         }
         int code = code(cause).code();
         say(code, message, cause instanceof StoreException || cause instanceof Refusal ? null : cause);
-        Thread end = new Thread(() -> end(code), "trivet-end");
-        end.setDaemon(true);
-        end.start();
+        Thread halter = new Thread(() -> haltAfterGrace(code), "trivet-end");
+        halter.setDaemon(true);
+        halter.start();
     }
 
     /**
@@ -67,12 +67,14 @@ public final class FatalExit implements FatalErrorHandler {
      */
     static ExitCode code(@Nullable Throwable storageFailure) {
         boolean hasDiverged = storageFailure instanceof Refusal refusal && refusal.reason() == Refusal.Reason.DIVERGED;
-        return hasDiverged || storageFailure instanceof NewerFormatException ? ExitCode.DATA_FOLDER : ExitCode.STORAGE;
+        return hasDiverged || storageFailure instanceof NewerFormatException
+                ? ExitCode.DATA_DIRECTORY
+                : ExitCode.STORAGE;
     }
 
     @Override
     public void removed(String message) {
-        if (!ending.compareAndSet(false, true)) {
+        if (!isExiting.compareAndSet(false, true)) {
             return;
         }
         LOG.warn("{}", message);
@@ -120,7 +122,7 @@ public final class FatalExit implements FatalErrorHandler {
             return; // it did not start, and has logged why
         }
         int code = exitCode == 0 ? signal() : exitCode;
-        ShutdownWatchdog.after(LONGEST_STOP, code, this::halt);
+        ShutdownWatchdog.after(SHUTDOWN_TIMEOUT, code, this::halt);
         if (node != null) {
             node.close();
         }
@@ -148,9 +150,9 @@ public final class FatalExit implements FatalErrorHandler {
         exits.accept(message);
     }
 
-    private void end(int code) {
+    private void haltAfterGrace(int code) {
         try {
-            Thread.sleep(ANSWERS_MILLIS);
+            Thread.sleep(RESPONSE_GRACE_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 public final class LogOutput extends OutputStream {
 
     private static final int MAX_QUEUED_BYTES = 1 << 20;
-    private static final Duration LAST_LINES = Duration.ofSeconds(2);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     private final OutputStream target;
     private ByteArrayOutputStream queued = new ByteArrayOutputStream();
@@ -63,7 +63,7 @@ public final class LogOutput extends OutputStream {
     /** Waits up to two seconds until all output is written. Call it before the process exits. */
     public void drain() {
         try {
-            written().await(LAST_LINES.toMillis(), TimeUnit.MILLISECONDS);
+            written().await(DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -77,15 +77,15 @@ public final class LogbackLevels implements LogLevels {
      * The level that a logger will have after a change expires: its own, or that of the nearest parent, which may be
      * changed too.
      */
-    private Level levelAfter(Logger logger, Change ended) {
-        Level level = ended.own();
+    private Level levelAfter(Logger logger, Change expiring) {
+        Level level = expiring.own();
         String name = logger.getName();
         while (level == null) {
             int dot = name.lastIndexOf('.');
             name = dot < 0 ? Logger.ROOT_LOGGER_NAME : name.substring(0, dot);
             Logger parent = context.getLogger(name);
             Change change = changes.get(parent);
-            level = change == null || change.end() - ended.end() > 0 ? parent.getLevel() : change.own();
+            level = change == null || change.end() - expiring.end() > 0 ? parent.getLevel() : change.own();
         }
         return level;
     }

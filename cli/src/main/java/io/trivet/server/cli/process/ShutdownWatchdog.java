@@ -19,17 +19,17 @@ public final class ShutdownWatchdog {
      * @param exitCode the exit code in that case
      * @param halt halts the process
      */
-    public static void after(Duration longest, int exitCode, IntConsumer halt) {
+    public static void after(Duration timeout, int exitCode, IntConsumer halt) {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        Thread.sleep(longest.toMillis());
+                        Thread.sleep(timeout.toMillis());
                     } catch (InterruptedException e) {
                         return;
                     }
                     LOG.warn(
                             "the stop took longer than {} ms and is cut short; the node ends with exit code {}",
-                            longest.toMillis(),
+                            timeout.toMillis(),
                             exitCode);
                     halt.accept(exitCode);
                 },

@@ -13,11 +13,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 final class Draft {
     private static final int MAX_NAME = 100;
 
-    private final Path folder;
+    private final Path directory;
     private final Path file;
 
-    private Draft(Path folder, Path file) {
-        this.folder = folder;
+    private Draft(Path directory, Path file) {
+        this.directory = directory;
         this.file = file;
     }
 
@@ -26,11 +26,11 @@ final class Draft {
         String temporary = System.getenv("TMPDIR");
         Path parent =
                 Path.of(temporary == null || temporary.isBlank() ? System.getProperty("java.io.tmpdir") : temporary);
-        Path folder = Files.createTempDirectory(parent, "trivet-").toAbsolutePath(); // with rwx------
-        Path file = folder.resolve(name(key));
+        Path directory = Files.createTempDirectory(parent, "trivet-").toAbsolutePath(); // with rwx------
+        Path file = directory.resolve(name(key));
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.write(file, value);
-        return new Draft(folder, file);
+        return new Draft(directory, file);
     }
 
     private static String name(String key) {
@@ -48,6 +48,6 @@ final class Draft {
     }
 
     void delete() throws IOException {
-        Disk.deleteTree(folder);
+        Disk.deleteTree(directory);
     }
 }

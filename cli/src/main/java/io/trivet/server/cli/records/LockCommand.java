@@ -40,13 +40,13 @@ final class LockCommand extends RecordCommand {
      * The TTL is divided by this to get the command's grace period. A lock counts as lost when a tenth of its TTL is
      * left. Half of that is for the command to exit, and half for killing it.
      */
-    private static final int GRACE = 20;
+    private static final int GRACE_DIVISOR = 20;
 
     /**
      * How long the command's remaining child processes may run before the user is warned that the lock is kept for
      * them.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration CHILD_WARNING_DELAY = Duration.ofSeconds(2);
 
     @Parameters(index = "0", paramLabel = "NAME", description = "the key of the lock, such as jobs/nightly")
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -81,7 +81,7 @@ final class LockCommand extends RecordCommand {
     private String value = System.getProperty("trivet.host", "localhost") + " pid "
             + ProcessHandle.current().pid();
 
-    private int ended;
+    private int commandExitCode;
 
     LockCommand(Terminal terminal) {
         super(terminal);
@@ -124,28 +124,28 @@ final class LockCommand extends RecordCommand {
                 "TRIVET_LOCK_TOKEN", String.valueOf(lock.token()),
                 "TRIVET_LOCK", lock.header());
         try (Program program = Program.start(command, environment)) {
-            awaitEnd(program);
+            awaitExit(program);
         } catch (IOException e) {
             warn(String.valueOf(e.getMessage()));
-            ended = String.valueOf(e.getMessage()).matches(".*error[=:] ?2\\b.*") ? NOT_FOUND : CANNOT_RUN;
+            commandExitCode = String.valueOf(e.getMessage()).matches(".*error[=:] ?2\\b.*") ? NOT_FOUND : CANNOT_RUN;
         }
     }
 
-    private void awaitEnd(Program program) throws InterruptedException {
+    private void awaitExit(Program program) throws InterruptedException {
         try {
-            ended = program.waitFor();
-            if (!program.awaitAll(PATIENCE)) {
+            commandExitCode = program.waitFor();
+            if (!program.awaitAll(CHILD_WARNING_DELAY)) {
                 warn("the command has exited, but processes that it started still run; the lock is kept until then");
                 program.awaitAll(Duration.ofNanos(Long.MAX_VALUE));
             }
         } catch (InterruptedException e) {
-            program.end(ttl.dividedBy(GRACE));
+            program.terminate(ttl.dividedBy(GRACE_DIVISOR));
             throw e;
         }
     }
 
     @Override
     int number(ExitCode code) {
-        return code == ExitCode.OK ? ended : super.number(code);
+        return code == ExitCode.OK ? commandExitCode : super.number(code);
     }
 }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 final class Program implements AutoCloseable {
     /** Termination signals, which go to the program and all its descendants. Other signals go only to the program. */
-    private static final Set<String> ENDING = Set.of("HUP", "INT", "QUIT", "TERM");
+    private static final Set<String> TERMINATING = Set.of("HUP", "INT", "QUIT", "TERM");
 
     /** The signals that a terminal itself sends to all processes in its foreground. */
     private static final Set<String> OF_TERMINAL = Set.of("INT", "QUIT", "WINCH");
@@ -111,7 +111,7 @@ final class Program implements AutoCloseable {
         if (OF_TERMINAL.contains(signal) && isInForeground()) {
             return;
         }
-        Set<ProcessHandle> receivers = ENDING.contains(signal) ? all.running() : Set.of(process.toHandle());
+        Set<ProcessHandle> receivers = TERMINATING.contains(signal) ? all.running() : Set.of(process.toHandle());
         String pids = receivers.stream()
                 .filter(ProcessHandle::isAlive)
                 .map(receiver -> String.valueOf(receiver.pid()))
@@ -142,13 +142,13 @@ final class Program implements AutoCloseable {
 
     /** Waits until the program and all its descendants have exited. Returns false on timeout. */
     boolean awaitAll(Duration limit) throws InterruptedException {
-        return all.awaitEnd(limit);
+        return all.awaitExit(limit);
     }
 
     /** Sends SIGTERM to the program and all its descendants, and kills those that remain after the grace period. */
-    void end(Duration grace) throws InterruptedException {
+    void terminate(Duration grace) throws InterruptedException {
         all.running().forEach(ProcessHandle::destroy);
-        if (all.awaitEnd(grace)) {
+        if (all.awaitExit(grace)) {
             return;
         }
         Set<ProcessHandle> killed = new HashSet<>();

@@ -21,7 +21,7 @@ final class StartedProcesses {
     private static final String VARIABLE = "TRIVET_JOB";
     private static final Path PROC = Path.of("/proc");
     private static final long FIRST_PAUSE_MILLIS = 5;
-    private static final long LONGEST_PAUSE_MILLIS = 500;
+    private static final long MAX_PAUSE_MILLIS = 500;
 
     private final String mark;
 
@@ -59,7 +59,7 @@ final class StartedProcesses {
     }
 
     /** Waits until all processes have exited. Returns false on timeout. */
-    boolean awaitEnd(Duration limit) throws InterruptedException {
+    boolean awaitExit(Duration limit) throws InterruptedException {
         long start = System.nanoTime();
         long pause = FIRST_PAUSE_MILLIS;
         while (!running().isEmpty()) {
@@ -68,7 +68,7 @@ final class StartedProcesses {
                 return false;
             }
             Thread.sleep(Math.min(pause, left));
-            pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
+            pause = Math.min(2 * pause, MAX_PAUSE_MILLIS);
         }
         return true;
     }

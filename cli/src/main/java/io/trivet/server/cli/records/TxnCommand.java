@@ -35,14 +35,13 @@ final class TxnCommand extends RecordCommand {
     @Override
     protected ExitCode run(TrivetClient client) throws IOException {
         byte[] request = input(transaction);
-        String answer = client.transact(request);
-        ObjectMapper mapper =
-                new ObjectMapper(); // not a constant: every run instantiates all commands
-        JsonNode json = mapper.readTree(answer);
+        String response = client.transact(request);
+        ObjectMapper mapper = new ObjectMapper(); // not a constant: every run instantiates all commands
+        JsonNode json = mapper.readTree(response);
         boolean hasSucceeded = json.path("succeeded").asBoolean();
         ExitCode code = decide(hasSucceeded ? ExitCode.OK : ExitCode.NEGATIVE);
         if (isJson || !terminal.isInteractive()) {
-            terminal.printJson(answer.strip());
+            terminal.printJson(response.strip());
         } else {
             JsonNode operations = mapper.readTree(request).path(hasSucceeded ? "then" : "else");
             terminal.println(
@@ -50,13 +49,13 @@ final class TxnCommand extends RecordCommand {
                             ? "done, at revision " + json.path("revision")
                             : "the comparisons do not hold" + (operations.isEmpty() ? "" : "; instead:"));
             for (int i = 0; i < operations.size(); i++) {
-                tell(operations.path(i), json.path("results").path(i));
+                printResult(operations.path(i), json.path("results").path(i));
             }
         }
         return code;
     }
 
-    private void tell(JsonNode operation, JsonNode result) throws IOException {
+    private void printResult(JsonNode operation, JsonNode result) throws IOException {
         String name = result.path("op").asText();
         String on = KeyValueJson.text(operation, operation.has("prefix") ? "prefix" : "key");
         String start = (name + " " + Text.line(on)).strip() + ": ";

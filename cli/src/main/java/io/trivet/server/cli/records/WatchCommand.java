@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code trivet watch}. The client calls {@link #tell} on one thread at a time. */
+/** {@code trivet watch}. The client calls {@link #printEvent} on one thread at a time. */
 @Command(
         name = "watch",
         description = {
@@ -38,7 +38,7 @@ import picocli.CommandLine.TypeConversionException;
             "If a node fails, the watch resumes on another without missing a change."
         })
 final class WatchCommand extends RecordCommand {
-    private static final String FORGOTTEN = "compacted";
+    private static final String COMPACTED = "compacted";
 
     @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "the key prefix; by default all keys")
     private String prefix = "";
@@ -98,23 +98,23 @@ final class WatchCommand extends RecordCommand {
             throw misuse("--initial begins with what there is, and --from with what was: use one of them");
         }
         Range range = isExact || prefix.isEmpty() ? Range.all() : Range.prefix(prefix);
-        try (Watch watch = client.watch(range, this::choose, this::tell)) {
+        try (Watch watch = client.watch(range, this::choose, this::printEvent)) {
             CompletableFuture.anyOf(enough, watch.ended()).get();
             return ExitCode.OK;
         } catch (ExecutionException e) {
             if (e.getCause() instanceof IOException failed) {
                 throw failed;
             } else if (e.getCause() instanceof TrivetException refused) {
-                return ended(refused);
+                return handleFailure(refused);
             }
             throw e;
         } catch (TrivetException e) {
-            return ended(e);
+            return handleFailure(e);
         }
     }
 
-    private ExitCode ended(TrivetException refused) {
-        if (!refused.code().equals(FORGOTTEN)) {
+    private ExitCode handleFailure(TrivetException refused) {
+        if (!refused.code().equals(COMPACTED)) {
             throw refused;
         }
         warn("the changes that come next are compacted; --initial begins with what there is now");
@@ -135,7 +135,7 @@ final class WatchCommand extends RecordCommand {
         }
     }
 
-    private void tell(WatchEvent event) {
+    private void printEvent(WatchEvent event) {
         if (enough.isDone()) {
             return;
         }

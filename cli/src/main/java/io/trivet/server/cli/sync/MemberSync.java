@@ -5,7 +5,7 @@ import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.server.backup.ClientFailure;
-import io.trivet.server.cli.options.Patience;
+import io.trivet.server.cli.options.PollTimeout;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.text.Text;
@@ -46,8 +46,8 @@ final class MemberSync {
 
         default void waits(String reason) {}
 
-        /** @param mayPass whether the cause may be transient, so that it is worth running the command again */
-        ClusterException stopped(String reason, boolean mayPass);
+        /** @param isTransient whether the cause may be transient, so that it is worth running the command again */
+        ClusterException stopped(String reason, boolean isTransient);
     }
 
     /**
@@ -99,7 +99,7 @@ final class MemberSync {
      */
     private final Set<String> shown = new HashSet<>();
 
-    private Patience patience;
+    private PollTimeout timeout;
     private int failedTransfers;
 
     MemberSync(Nodes nodes, Goal goal, Limit limit, Report report) {
@@ -107,7 +107,7 @@ final class MemberSync {
         this.goal = goal;
         this.limit = limit;
         this.report = report;
-        this.patience = new Patience(limit.time());
+        this.timeout = new PollTimeout(limit.time());
     }
 
     /** Waits for a leader, and changes nothing. */
@@ -220,7 +220,7 @@ final class MemberSync {
 
     private void extend() {
         if (limit.isExtended()) {
-            patience = new Patience(limit.time());
+            timeout = new PollTimeout(limit.time());
         }
     }
 
@@ -238,7 +238,7 @@ final class MemberSync {
     }
 
     private void await(String reason) throws ClusterException, InterruptedException {
-        if (!patience.pause()) {
+        if (!timeout.pause()) {
             throw report.stopped(limit.passed() + ": " + Text.line(reason), true);
         } else if (shown.add(reason)) {
             report.waits(reason);

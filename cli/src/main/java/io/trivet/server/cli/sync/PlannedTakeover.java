@@ -2,7 +2,7 @@ package io.trivet.server.cli.sync;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.ClusterStatus;
-import io.trivet.server.cli.options.Patience;
+import io.trivet.server.cli.options.PollTimeout;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
@@ -53,7 +53,7 @@ public final class PlannedTakeover {
      * missing, the cluster refuses the first change.
      */
     private SyncPlan checked() throws ClusterException, InterruptedException {
-        Patience patience = new Patience(CHECK);
+        PollTimeout timeout = new PollTimeout(CHECK);
         while (true) {
             ClusterStatus status = client.status();
             SyncPlan plan = new SyncPlan(goal(status), status);
@@ -63,7 +63,7 @@ public final class PlannedTakeover {
                     : plan.defect();
             if (problem.isEmpty()) {
                 return plan;
-            } else if (!patience.pause()) {
+            } else if (!timeout.pause()) {
                 throw lines.stopped(Text.line(problem.get()), true);
             }
         }
@@ -112,7 +112,7 @@ public final class PlannedTakeover {
         }
 
         @Override
-        public ClusterException stopped(String reason, boolean mayPass) {
+        public ClusterException stopped(String reason, boolean isTransient) {
             return new ClusterException(
                     shown.isEmpty()
                             ? "no takeover: " + reason

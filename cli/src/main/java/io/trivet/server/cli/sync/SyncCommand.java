@@ -123,9 +123,9 @@ public final class SyncCommand extends ClusterCommand {
         }
 
         @Override
-        public ClusterException stopped(String reason, boolean mayPass) {
-            return new ClusterException(
-                    "the members are not in sync: " + reason + (mayPass ? "; run the command again to continue" : ""));
+        public ClusterException stopped(String reason, boolean isTransient) {
+            return new ClusterException("the members are not in sync: " + reason
+                    + (isTransient ? "; run the command again to continue" : ""));
         }
     }
 }

@@ -158,7 +158,7 @@ record SyncPlan(Goal goal, ClusterStatus status) {
     Optional<String> obstacle() {
         if (status.leader() == null
                 || 2
-                                * members(member -> member.votes() && MemberProgress.answers(member))
+                                * members(member -> member.votes() && MemberProgress.responds(member))
                                         .size()
                         <= members(Member::votes).size()) {
             return Optional.of("the cluster has no leader with a quorum");
@@ -199,7 +199,7 @@ record SyncPlan(Goal goal, ClusterStatus status) {
     }
 
     private static Optional<String> defect(Member member) {
-        if (!MemberProgress.answers(member)) {
+        if (!MemberProgress.responds(member)) {
             return Optional.of("does not respond");
         } else if (!member.fault().isEmpty()) {
             return Optional.of("has a fault: " + member.fault());

@@ -22,7 +22,7 @@ final class Liveness {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     /** An I/O thread that uses more CPU time than this to reach its next task is in an endless loop. */
-    private static final Duration LONGEST_TURN = Duration.ofSeconds(30);
+    private static final Duration MAX_TASK_CPU = Duration.ofSeconds(30);
 
     /** @param threads the IDs of the stuck threads */
     record Freeze(String cause, List<Long> threads) {
@@ -44,15 +44,15 @@ final class Liveness {
     }
 
     private final List<IoThread> ioThreads;
-    private final Duration longestTurn;
+    private final Duration maxTaskCpu;
 
     Liveness(List<Executor> ioThreads) {
-        this(ioThreads, LONGEST_TURN);
+        this(ioThreads, MAX_TASK_CPU);
     }
 
-    Liveness(List<Executor> ioThreads, Duration longestTurn) {
+    Liveness(List<Executor> ioThreads, Duration maxTaskCpu) {
         this.ioThreads = ioThreads.stream().map(IoThread::new).toList();
-        this.longestTurn = longestTurn;
+        this.maxTaskCpu = maxTaskCpu;
     }
 
     /** Returns null if each I/O thread has made progress since null was last returned, and there is no deadlock. Does not block. */
@@ -95,7 +95,7 @@ final class Liveness {
             if (ran) {
                 cpuAtLastTask = cpu;
             }
-            hasProgressed |= ran || (cpu > cpuAtLastPoll && cpu - cpuAtLastTask < longestTurn.toNanos());
+            hasProgressed |= ran || (cpu > cpuAtLastPoll && cpu - cpuAtLastTask < maxTaskCpu.toNanos());
             cpuAtLastPoll = cpu;
             try {
                 executor.execute(this::run);

@@ -29,10 +29,10 @@ public final class Notifier implements Supervisor {
      * After this many intervals, startup is reported as complete even if it is still reading much data, because the
      * node is already listening.
      */
-    static final int LONGEST_START = 30;
+    static final int MAX_START_INTERVALS = 30;
 
     /** After this many intervals without a sign of life, the status and the log report the cause. */
-    static final int LONGEST_SILENCE = 30;
+    static final int MAX_SILENT_INTERVALS = 30;
 
     private record Followed(Supplier<Health> readiness, Liveness liveness) {}
 
@@ -79,7 +79,7 @@ public final class Notifier implements Supervisor {
         Followed followed = node;
         if (followed == null) {
             return;
-        } else if (!isUp && ++listened >= LONGEST_START) {
+        } else if (!isUp && ++listened >= MAX_START_INTERVALS) {
             isUp = true;
         }
         String ready = isUp ? "READY=1\n" : "";
@@ -88,10 +88,10 @@ public final class Notifier implements Supervisor {
         silent = freeze == null ? 0 : silent + 1;
         if (freeze == null) {
             send(ready + "WATCHDOG=1\n", health.reason());
-        } else if (silent < LONGEST_SILENCE) {
+        } else if (silent < MAX_SILENT_INTERVALS) {
             send(ready, health.reason());
         } else {
-            if (silent == LONGEST_SILENCE) {
+            if (silent == MAX_SILENT_INTERVALS) {
                 LOG.error("this node is frozen: {}{}", freeze.cause(), freeze.stacks());
             }
             send(ready, "frozen: " + freeze.cause());

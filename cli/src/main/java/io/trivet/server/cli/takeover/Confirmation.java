@@ -33,7 +33,7 @@ final class Confirmation {
     void require(Takeover plan, @Nullable List<String> named) throws ClusterException {
         List<String> lost = named != null
                 ? named
-                : Names.parse(answer("Make sure that the lost members do not run. Then type their names:"));
+                : Names.parse(prompt("Make sure that the lost members do not run. Then type their names:"));
         for (String name : lost) {
             if (plan.members().contains(name)) {
                 throw refusal(name + " responds, so it is not lost");
@@ -44,13 +44,13 @@ final class Confirmation {
         if (!Names.areSame(lost, plan.lost())) {
             throw refusal("not all lost members were named");
         }
-        String agreed = answer("Take over without them? This cannot be undone. Type yes or no:");
+        String agreed = prompt("Take over without them? This cannot be undone. Type yes or no:");
         if (!agreed.equalsIgnoreCase("yes") && !agreed.equalsIgnoreCase("y")) {
             throw refusal("the answer was not yes");
         }
     }
 
-    private String answer(String question) throws ClusterException {
+    private String prompt(String question) throws ClusterException {
         out.accept(question);
         String line;
         try {

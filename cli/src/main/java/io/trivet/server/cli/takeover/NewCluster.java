@@ -7,7 +7,7 @@ import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Takeover;
 import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.cli.options.Endpoints;
-import io.trivet.server.cli.options.Patience;
+import io.trivet.server.cli.options.PollTimeout;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.Installation;
@@ -41,23 +41,23 @@ final class NewCluster {
 
     /** Returns the members once the cluster serves, and all of them vote or a short timeout has passed. */
     List<Member> await() throws ClusterException, InterruptedException {
-        Patience patience = new Patience(SERVES);
-        while (!serves(look())) {
-            if (!patience.pause()) {
+        PollTimeout timeout = new PollTimeout(SERVES);
+        while (!serves(fetchStatus())) {
+            if (!timeout.pause()) {
                 throw new ClusterException("the takeover is decided, but the cluster does not serve after "
                         + SERVES.toSeconds() + " s: " + advice());
             }
         }
-        patience = new Patience(ALL_VOTE);
+        timeout = new PollTimeout(ALL_VOTE);
         while (!members().stream().allMatch(member -> MemberProgress.votes(member) || isLoading(member))
-                && patience.pause()) {
-            look();
+                && timeout.pause()) {
+            fetchStatus();
         }
         return members();
     }
 
     /** Fetches the status. Returns null while the node restarts, or does not know of the takeover yet. */
-    private @Nullable ClusterStatus look() {
+    private @Nullable ClusterStatus fetchStatus() {
         try {
             ClusterStatus status = client.status();
             Takeover shown = status.takeover();
@@ -112,7 +112,7 @@ final class NewCluster {
                     + " run, so look with " + Installation.command("status") + " at another of them";
         }
         List<String> missing = members().stream()
-                .filter(member -> !MemberProgress.answers(member))
+                .filter(member -> !MemberProgress.responds(member))
                 .map(Member::id)
                 .toList();
         if (missing.isEmpty()) {

@@ -1,9 +1,9 @@
 package io.trivet.server.cli.takeover;
 
-import io.trivet.client.http.Answer;
+import io.trivet.client.http.CallResult;
 import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.cli.options.Endpoints;
-import io.trivet.server.cli.options.Patience;
+import io.trivet.server.cli.options.PollTimeout;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import java.net.URI;
@@ -33,54 +33,54 @@ final class NodeChoice {
         if (nodes.size() == 1) {
             return nodes.get(0);
         }
-        List<CompletableFuture<Answer>> asked = nodes.stream()
+        List<CompletableFuture<CallResult>> asked = nodes.stream()
                 .map(node -> endpoints.get(node, "/v1/cluster", TIMEOUT))
                 .toList();
         try {
-            await(asked, TIMEOUT.plus(GRACE), answer -> isStatus(answer) || isRefusal(answer));
+            await(asked, TIMEOUT.plus(GRACE), response -> isStatus(response) || isRefusal(response));
             await(asked, GRACE, NodeChoice::isStatus);
             return first(asked, NodeChoice::isStatus)
                     .or(() -> first(asked, NodeChoice::isRefusal))
-                    .or(() -> first(asked, answer -> answer.status() != 0))
-                    .orElseThrow(() -> noAnswer(asked));
+                    .or(() -> first(asked, response -> response.status() != 0))
+                    .orElseThrow(() -> noResponse(asked));
         } finally {
-            asked.forEach(answer -> answer.cancel(false));
+            asked.forEach(response -> response.cancel(false));
         }
     }
 
-    private static boolean isStatus(Answer answer) {
-        return answer.status() == 200
-                && answer.headers().firstValue("Content-Type").orElse("").contains("json");
+    private static boolean isStatus(CallResult response) {
+        return response.status() == 200
+                && response.headers().firstValue("Content-Type").orElse("").contains("json");
     }
 
-    private static boolean isRefusal(Answer answer) {
-        return !answer.code().isEmpty();
+    private static boolean isRefusal(CallResult response) {
+        return !response.code().isEmpty();
     }
 
-    private static void await(List<CompletableFuture<Answer>> asked, Duration time, Predicate<Answer> wanted)
+    private static void await(List<CompletableFuture<CallResult>> asked, Duration time, Predicate<CallResult> wanted)
             throws InterruptedException {
-        Patience patience = new Patience(time);
+        PollTimeout timeout = new PollTimeout(time);
         while (first(asked, wanted).isEmpty() && !asked.stream().allMatch(CompletableFuture::isDone)) {
-            if (!patience.pause()) {
+            if (!timeout.pause()) {
                 return;
             }
         }
     }
 
-    private static Optional<URI> first(List<CompletableFuture<Answer>> asked, Predicate<Answer> wanted) {
-        return arrived(asked).stream().filter(wanted).map(Answer::node).findFirst();
+    private static Optional<URI> first(List<CompletableFuture<CallResult>> asked, Predicate<CallResult> wanted) {
+        return arrived(asked).stream().filter(wanted).map(CallResult::node).findFirst();
     }
 
-    private static List<Answer> arrived(List<CompletableFuture<Answer>> asked) {
+    private static List<CallResult> arrived(List<CompletableFuture<CallResult>> asked) {
         return asked.stream()
                 .filter(CompletableFuture::isDone)
                 .map(CompletableFuture::join)
                 .toList();
     }
 
-    private static ClusterException noAnswer(List<CompletableFuture<Answer>> asked) {
+    private static ClusterException noResponse(List<CompletableFuture<CallResult>> asked) {
         Map<URI, Throwable> silent = new LinkedHashMap<>();
-        arrived(asked).forEach(answer -> silent.putAll(answer.silent()));
-        return new ClusterException(ClientFailure.noAnswer(silent));
+        arrived(asked).forEach(response -> silent.putAll(response.silent()));
+        return new ClusterException(ClientFailure.noResponse(silent));
     }
 }

@@ -6,7 +6,7 @@ import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.Takeover;
 import io.trivet.server.backup.ClientFailure;
-import io.trivet.server.cli.options.Patience;
+import io.trivet.server.cli.options.PollTimeout;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.Installation;
@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks one node for the plan and for the takeover. Retries a call while the members settle or the node restarts. */
 final class TakeoverCalls {
-    private static final Duration PATIENCE = Duration.ofSeconds(45);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(45);
     private static final String MAJORITY_ANSWERS = "majority_answers";
-    private static final Set<String> PASSING = Set.of("not_settled", "starting", "stopping");
+    private static final Set<String> TRANSIENT_CODES = Set.of("not_settled", "starting", "stopping");
 
     private final URI node;
     private final TrivetClient client;
     private final Consumer<String> out;
-    private boolean hasAnswered;
+    private boolean hasResponded;
     private boolean hasWaited;
     private boolean mayBeDone;
 
@@ -40,7 +40,7 @@ final class TakeoverCalls {
     }
 
     /** Sends one request, and fails only if a quorum responds. */
-    void requireNoMajority() throws ClusterException {
+    void requireNoQuorum() throws ClusterException {
         try {
             client.takeoverPlan();
         } catch (TrivetException e) {
@@ -56,8 +56,8 @@ final class TakeoverCalls {
      * @param lost the lost members from the command line; null if it names none
      */
     Takeover plan(@Nullable List<String> lost) throws ClusterException, InterruptedException {
-        Instant earliest = Instant.now().minus(PATIENCE);
-        return repeated(() -> {
+        Instant earliest = Instant.now().minus(RETRY_TIMEOUT);
+        return withRetries(() -> {
             try {
                 return client.takeoverPlan();
             } catch (TrivetException e) {
@@ -76,7 +76,7 @@ final class TakeoverCalls {
         Takeover last = status.takeover();
         boolean isBack = last != null
                 && status.members().stream()
-                        .anyMatch(member -> last.lost().contains(member.id()) && MemberProgress.answers(member));
+                        .anyMatch(member -> last.lost().contains(member.id()) && MemberProgress.responds(member));
         return isBack ? null : last;
     }
 
@@ -86,33 +86,33 @@ final class TakeoverCalls {
     }
 
     Takeover takeOver(List<String> lost) throws ClusterException, InterruptedException {
-        return repeated(() -> client.takeOver(lost));
+        return withRetries(() -> client.takeOver(lost));
     }
 
-    private Takeover repeated(Supplier<Takeover> call) throws ClusterException, InterruptedException {
-        Patience patience = new Patience(PATIENCE);
+    private Takeover withRetries(Supplier<Takeover> call) throws ClusterException, InterruptedException {
+        PollTimeout timeout = new PollTimeout(RETRY_TIMEOUT);
         while (true) {
             try {
-                Takeover answer = call.get();
-                hasAnswered = true;
-                return answer;
+                Takeover response = call.get();
+                hasResponded = true;
+                return response;
             } catch (TrivetException e) {
-                hasAnswered |= e.status() != 0;
+                hasResponded |= e.status() != 0;
                 mayBeDone |= e instanceof OutcomeUnknownException;
-                if (!isPassing(e) || !patience.pause()) {
+                if (!isTransient(e) || !timeout.pause()) {
                     throw refusal(e);
                 } else if (!hasWaited) {
                     hasWaited = true;
-                    out.accept("Waiting for up to " + PATIENCE.toSeconds() + " s: " + ClientFailure.detail(e));
+                    out.accept("Waiting for up to " + RETRY_TIMEOUT.toSeconds() + " s: " + ClientFailure.detail(e));
                 }
             }
         }
     }
 
-    private boolean isPassing(TrivetException failure) {
+    private boolean isTransient(TrivetException failure) {
         return failure.status() == 0
-                ? hasAnswered || mayBeDone
-                : failure.status() == 504 || PASSING.contains(failure.code());
+                ? hasResponded || mayBeDone
+                : failure.status() == 504 || TRANSIENT_CODES.contains(failure.code());
     }
 
     private ClusterException refusal(TrivetException failure) {

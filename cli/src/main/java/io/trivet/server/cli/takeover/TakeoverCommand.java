@@ -88,7 +88,7 @@ public final class TakeoverCommand extends ClusterCommand {
             throw mistake;
         }
         try (TrivetClient client = endpoints.connectTo(node)) {
-            new TakeoverCalls(node, client, this::print).requireNoMajority();
+            new TakeoverCalls(node, client, this::print).requireNoQuorum();
         }
         throw mistake;
     }

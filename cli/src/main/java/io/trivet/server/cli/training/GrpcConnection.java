@@ -118,15 +118,15 @@ final class GrpcConnection implements Closeable {
             open -= readFrame(bodies) ? 1 : 0;
         }
         out.flush();
-        List<M> answers = new ArrayList<>();
+        List<M> responses = new ArrayList<>();
         for (ByteArrayOutputStream body : bodies.values()) {
             if (body.size() < GrpcMessages.HEADER_BYTES) {
                 throw new IOException(node + " has refused " + method);
             }
-            answers.add(type.parseFrom(
+            responses.add(type.parseFrom(
                     body.toByteArray(), GrpcMessages.HEADER_BYTES, body.size() - GrpcMessages.HEADER_BYTES));
         }
-        return answers;
+        return responses;
     }
 
     private int begin(String method, Message request, int flags) throws IOException {

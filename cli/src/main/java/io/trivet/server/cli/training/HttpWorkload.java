@@ -77,9 +77,9 @@ final class HttpWorkload implements Workload {
             throws IOException {
         HttpURLConnection request = send(method, path, body, headers);
         int status = request.getResponseCode();
-        try (InputStream answer = status < 400 ? request.getInputStream() : request.getErrorStream()) {
-            if (answer != null) { // an error may have no body
-                answer.transferTo(OutputStream.nullOutputStream());
+        try (InputStream response = status < 400 ? request.getInputStream() : request.getErrorStream()) {
+            if (response != null) { // an error may have no body
+                response.transferTo(OutputStream.nullOutputStream());
             }
         }
         if (status != expected) {

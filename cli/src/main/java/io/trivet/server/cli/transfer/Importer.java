@@ -63,8 +63,8 @@ final class Importer {
     /** Adds a record to the batch, after flushing the batch if the record does not fit or repeats a key. */
     void add(FileRecord record) {
         int size = record.key().length() + record.value().length;
-        int most = onlyAbsent ? MAX_OPERATIONS / 2 : MAX_OPERATIONS;
-        if (batch.size() == most || bytes + size > MAX_BYTES || keys.contains(record.key())) {
+        int maxRecords = onlyAbsent ? MAX_OPERATIONS / 2 : MAX_OPERATIONS;
+        if (batch.size() == maxRecords || bytes + size > MAX_BYTES || keys.contains(record.key())) {
             flush();
         }
         batch.add(record);

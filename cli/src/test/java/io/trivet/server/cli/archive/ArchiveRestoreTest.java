@@ -9,7 +9,7 @@ import io.trivet.server.Run;
 import io.trivet.server.archive.replay.PlayedHistory;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.statemachine.Store;
@@ -81,8 +81,8 @@ class ArchiveRestoreTest extends WithHistory {
 
     @Test
     void when_aRestoreWasInterruptedOrANodeOnlyWaited_then_itsDirectoryCountsAsEmpty() throws Exception {
-        DataFolder.restore(node("a")).close();
-        DataFolder.open(node("b")).close();
+        DataDirectory.restore(node("a")).close();
+        DataDirectory.open(node("b")).close();
 
         restore("a", "--revision 2 --if-empty").expect(0, "restored a");
         restore("b", "--revision 2 --if-empty").expect(0, "restored b");
@@ -92,8 +92,8 @@ class ArchiveRestoreTest extends WithHistory {
 
     @Test
     void when_aDirectoryHasData_then_ifEmptyNeedsNoArchive() throws Exception {
-        try (DataFolder restored = DataFolder.open(node("a"));
-                DataFolder member = DataFolder.open(node("b"))) {
+        try (DataDirectory restored = DataDirectory.open(node("a"));
+                DataDirectory member = DataDirectory.open(node("b"))) {
             restored.update(restored.identity().with(State.NEW, "backup:"));
             member.update(member.identity().with(State.MEMBER, NodeIdentity.EMPTY));
         }
@@ -114,7 +114,7 @@ class ArchiveRestoreTest extends WithHistory {
     }
 
     private Restored restored(String id) throws Exception {
-        try (DataFolder folder = DataFolder.open(node(id));
+        try (DataDirectory folder = DataDirectory.open(node(id));
                 Store store = Store.open(folder.store(), "new", new StoreOptions(8 << 20, 1 << 20, 8 << 20))) {
             return new Restored(
                     folder.identity().origin(),

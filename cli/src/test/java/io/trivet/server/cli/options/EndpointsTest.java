@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.client.TrivetClient;
-import io.trivet.client.http.Answer;
+import io.trivet.client.http.CallResult;
 import io.trivet.server.config.ConfigException;
 import io.trivet.testing.FreePorts;
 import java.io.IOException;
@@ -57,7 +57,7 @@ class EndpointsTest {
         Asking command = new Asking(null);
         new CommandLine(command).parseArgs();
         URI nobody = URI.create("https://127.0.0.1:" + FreePorts.one());
-        Answer answer =
+        CallResult answer =
                 command.endpoints.get(nobody, "/readyz", Duration.ofMinutes(1)).join();
         assertInstanceOf(ConnectException.class, answer.cause());
     }

@@ -55,7 +55,7 @@ class FatalExitTest {
     void when_aNodeThatHasRunIsRefused_then_onlyDivergenceKeepsItDown() {
         for (Reason reason : Reason.values()) {
             assertEquals(
-                    reason == Reason.DIVERGED ? ExitCode.DATA_FOLDER : ExitCode.STORAGE,
+                    reason == Reason.DIVERGED ? ExitCode.DATA_DIRECTORY : ExitCode.STORAGE,
                     FatalExit.code(reason.because("refused")),
                     reason::name);
         }

@@ -44,7 +44,7 @@ class NotifierTest {
     @Test
     void when_aNodeThatListensReadsItsDataForLong_then_theStartEnds() {
         listen();
-        assertEquals("WATCHDOG=1\nSTATUS=starting", report(Notifier.LONGEST_START - 1));
+        assertEquals("WATCHDOG=1\nSTATUS=starting", report(Notifier.MAX_START_INTERVALS - 1));
         assertEquals("READY=1\nWATCHDOG=1\nSTATUS=starting", report(1));
     }
 
@@ -53,7 +53,7 @@ class NotifierTest {
         notifier.listens(() -> new Health(true, "ready"), List.of(task -> {}));
         notifier.isUp();
         assertEquals("READY=1\nSTATUS=ready", report(2));
-        assertEquals("READY=1\nSTATUS=frozen: an I/O thread does not respond", report(Notifier.LONGEST_SILENCE));
+        assertEquals("READY=1\nSTATUS=frozen: an I/O thread does not respond", report(Notifier.MAX_SILENT_INTERVALS));
     }
 
     @Test

@@ -62,10 +62,10 @@ class ServiceMountsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "/m/tmp/trivet, DATA_FOLDER, (PrivateTmp=)",
-        "/m/home/trivet, DATA_FOLDER, (ProtectHome=",
-        "/m/library, DATA_FOLDER, ReadWritePaths=/m/library under",
-        "/m/a disk/5%, DATA_FOLDER, ReadWritePaths=\"/m/a disk/5%%\" under",
+        "/m/tmp/trivet, DATA_DIRECTORY, (PrivateTmp=)",
+        "/m/home/trivet, DATA_DIRECTORY, (ProtectHome=",
+        "/m/library, DATA_DIRECTORY, ReadWritePaths=/m/library under",
+        "/m/a disk/5%, DATA_DIRECTORY, ReadWritePaths=\"/m/a disk/5%%\" under",
         "/m/missing/trivet, STORAGE, /m/missing is not mounted",
         "/m/absent, STORAGE, /m/absent is not mounted"
     })

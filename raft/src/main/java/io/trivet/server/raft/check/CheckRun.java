@@ -4,14 +4,14 @@ import com.google.common.collect.Comparators;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.Installation;
 import io.trivet.server.folder.CopyMarker;
-import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Corruption;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity.Check;
 import io.trivet.server.raft.peer.Integrity.Verdict;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.ContentDigest;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,7 +37,7 @@ final class CheckRun {
     private static final Duration POLL = Duration.ofMillis(200);
 
     /** How long to wait for a voter that responds, but has not applied the check's entry. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration VOTER_TIMEOUT = Duration.ofSeconds(5);
 
     /** The poll interval for late digests: a voter that is down or far behind may report its digest much later. */
     private static final Duration LATE_POLL = Duration.ofSeconds(5);
@@ -53,12 +53,12 @@ final class CheckRun {
     private final boolean scrubs;
     private final ContentDigest content;
     private final CheckPace pace;
-    private final Map<String, Check> told = new HashMap<>();
+    private final Map<String, Check> reported = new HashMap<>();
     private final Set<String> unreliable = new HashSet<>();
 
     private @Nullable ScrubPass pass;
     private String digest = "";
-    private @Nullable Deadline patience;
+    private @Nullable Deadline voterDeadline;
     private volatile Check state;
     private final AtomicLong workNanos = new AtomicLong();
 
@@ -97,8 +97,8 @@ final class CheckRun {
             }
             return compare(replica.voters().get());
         } catch (IOException | StoreException e) {
-            if (e instanceof DamagedException damage) {
-                replica.health().damaged(damage); // before the status shows the check as finished
+            if (e instanceof CorruptException corruption) {
+                replica.health().reportCorruption(corruption); // before the status shows the check as finished
             }
             state = new Check(index, scrubs, false, Loading.NONE, "", false, state.verdict());
             LOG.info("the check at index {} has ended without a result: {}", index, e.getMessage());
@@ -140,7 +140,7 @@ final class CheckRun {
                     digest,
                     CopyMarker.exists(replica.snapshots()),
                     state.verdict());
-            patience = Deadline.after(PATIENCE, replica.scheduler());
+            voterDeadline = Deadline.after(VOTER_TIMEOUT, replica.scheduler());
         }
         return Duration.ZERO;
     }
@@ -166,24 +166,24 @@ final class CheckRun {
         for (MemberView voter : voters) {
             Check theirs = voter.status().check();
             if (theirs.index() == index && !theirs.digest().isEmpty()) {
-                told.put(voter.member().id(), theirs);
+                reported.put(voter.member().id(), theirs);
                 if (voter.status().version().startsWith(UNRELIABLE_RELEASE)) {
                     unreliable.add(voter.member().id());
                 }
             }
         }
-        told.keySet()
+        reported.keySet()
                 .retainAll(voters.stream().map(voter -> voter.member().id()).toList());
         List<MemberView> missing = voters.stream()
-                .filter(voter -> !told.containsKey(voter.member().id())
+                .filter(voter -> !reported.containsKey(voter.member().id())
                         && voter.status().check().index() <= index)
                 .toList();
-        Comparison comparison = new Comparison(replica.self(), digest, voters.size(), told, unreliable);
+        Comparison comparison = new Comparison(replica.self(), digest, voters.size(), reported, unreliable);
         if (!comparison.outvotedBy().isEmpty()) {
             conclude(Verdict.DIFFERENT, state.isCopy());
             String detail = "at index " + index + " this node's replica differs from those of "
                     + String.join(" and ", comparison.outvotedBy());
-            replica.stop().accept(Damage.of(Damage.Kind.OUTVOTED, detail));
+            replica.stop().accept(Corruption.of(Corruption.Kind.OUTVOTED, detail));
             return null;
         } else if (state.isRunning() && missing.stream().anyMatch(this::isExpected)) {
             return POLL;
@@ -206,7 +206,7 @@ final class CheckRun {
         return theirs.index() == index
                 ? theirs.isReading()
                 : voter.status().role() != Role.UNREACHABLE
-                        && !Objects.requireNonNull(patience).hasPassed();
+                        && !Objects.requireNonNull(voterDeadline).hasPassed();
     }
 
     private void conclude(Verdict verdict, boolean isCopy) {

@@ -12,17 +12,17 @@ import java.util.Set;
  *
  * @param own the digest of that replica
  * @param voters the number of voters
- * @param told the checks that voters have reported, by their ids; includes this node if it votes
+ * @param reported the checks that voters have reported, by their ids; includes this node if it votes
  * @param self the id of this node
  * @param unreliable the ids of voters whose release can lose a part of its state in a restart
  */
-record Comparison(String self, String own, int voters, Map<String, Check> told, Set<String> unreliable) {
+record Comparison(String self, String own, int voters, Map<String, Check> reported, Set<String> unreliable) {
     Verdict verdict() {
-        if (told.keySet().stream().allMatch(self::equals)) {
+        if (reported.keySet().stream().allMatch(self::equals)) {
             return Verdict.UNKNOWN;
         }
         long equal = having(own).size();
-        return equal == told.size() || equal > voters / 2 ? Verdict.EQUAL : Verdict.DIFFERENT;
+        return equal == reported.size() || equal > voters / 2 ? Verdict.EQUAL : Verdict.DIFFERENT;
     }
 
     boolean isUnanimous() {
@@ -34,7 +34,7 @@ record Comparison(String self, String own, int voters, Map<String, Check> told, 
      * the log themselves since all were last equal, with a reliable release.
      */
     List<String> outvotedBy() {
-        return told.values().stream()
+        return reported.values().stream()
                 .map(Check::digest)
                 .filter(digest -> !digest.equals(own))
                 .map(this::having)
@@ -45,19 +45,19 @@ record Comparison(String self, String own, int voters, Map<String, Check> told, 
     }
 
     private boolean isWitness(String id) {
-        return !Objects.requireNonNull(told.get(id)).isCopy() && !unreliable.contains(id);
+        return !Objects.requireNonNull(reported.get(id)).isCopy() && !unreliable.contains(id);
     }
 
     /** The voters with another digest. */
     List<String> others() {
-        return told.keySet().stream()
+        return reported.keySet().stream()
                 .filter(id -> !having(own).contains(id))
                 .sorted()
                 .toList();
     }
 
     private List<String> having(String digest) {
-        return told.entrySet().stream()
+        return reported.entrySet().stream()
                 .filter(voter -> voter.getValue().digest().equals(digest))
                 .map(Map.Entry::getKey)
                 .sorted()

@@ -2,7 +2,7 @@ package io.trivet.server.raft.check;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
-import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Corruption;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity.Check;
 import io.trivet.server.raft.storage.DiskHealth;
@@ -41,7 +41,7 @@ public final class ReplicaCheck implements ChangeListener, AutoCloseable {
             StorageSpace space,
             Scrubber scrubber,
             Supplier<List<MemberView>> voters,
-            Consumer<Damage> stop) {}
+            Consumer<Corruption> stop) {}
 
     private final Replica replica;
     private final Store store;
@@ -108,7 +108,7 @@ public final class ReplicaCheck implements ChangeListener, AutoCloseable {
     }
 
     @Override
-    public boolean isAwaiting() {
+    public boolean wantsChanges() {
         return false;
     }
 

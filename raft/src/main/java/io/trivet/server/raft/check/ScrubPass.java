@@ -1,17 +1,17 @@
 package io.trivet.server.raft.check;
 
-import io.trivet.server.folder.Damage;
-import io.trivet.server.folder.Damage.Kind;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.folder.Corruption.Kind;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.log.DamagedLogException;
+import io.trivet.server.log.CorruptLogException;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.snapshot.StoredSnapshot;
 import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
@@ -41,13 +41,13 @@ final class ScrubPass {
 
     private record Step(Kind kind, long bytes, Reading reading) {}
 
-    private final DataFolder folder;
+    private final DataDirectory directory;
     private final List<Step> steps = new ArrayList<>();
     private Loading progress;
     private int unread;
 
-    ScrubPass(DataFolder folder, Store store, SegmentedLog log) {
-        this.folder = folder;
+    ScrubPass(DataDirectory directory, Store store, SegmentedLog log) {
+        this.directory = directory;
         steps.add(new Step(Kind.IDENTITY, 0, this::readIdentity));
         steps.add(new Step(Kind.VOTE, 0, this::readVote));
         log.files().forEach((file, bytes) -> steps.add(new Step(Kind.LOG, bytes, () -> log.scrub(file))));
@@ -59,17 +59,17 @@ final class ScrubPass {
     }
 
     private void readIdentity() throws IOException {
-        requireNone(folder.identityDamage());
+        requireNone(directory.identityCorruption());
     }
 
     private void readVote() throws IOException {
-        RaftMeta.Vote vote = RaftMeta.read(folder.raft());
-        requireNone(vote == null ? null : vote.damage());
+        RaftMeta.Vote vote = RaftMeta.read(directory.raft());
+        requireNone(vote == null ? null : vote.corruption());
     }
 
-    private static void requireNone(@Nullable String damage) {
-        if (damage != null) {
-            throw new DamagedException(damage, null);
+    private static void requireNone(@Nullable String corruption) {
+        if (corruption != null) {
+            throw new CorruptException(corruption, null);
         }
     }
 
@@ -92,14 +92,14 @@ final class ScrubPass {
     private void addFiles(StoredSnapshot snapshot) throws IOException {
         long index = snapshot.id().index();
         for (Part part : snapshot.manifest().parts()) {
-            if (!isSame(snapshot.file(part), folder.store().resolve(part.name()))) {
+            if (!isSame(snapshot.file(part), directory.store().resolve(part.name()))) {
                 steps.add(new Step(Kind.SNAPSHOT, part.bytes(), () -> whileNewest(index, () -> snapshot.scrub(part))));
             }
         }
     }
 
     private Path snapshots() {
-        return DataFiles.snapshots(folder.raft());
+        return DataFiles.snapshots(directory.raft());
     }
 
     private static boolean isSame(Path one, Path other) throws IOException {
@@ -144,14 +144,14 @@ final class ScrubPass {
      * Reads the next file, and returns its corruption. Returns null if the file is intact, or leaves a
      * {@linkplain #hasGaps gap}; the first gap is logged.
      */
-    @Nullable Damage step() {
+    @Nullable Corruption step() {
         Step step = steps.remove(steps.size() - 1);
         progress = progress.plus(step.bytes());
         try {
             step.reading().run();
         } catch (IOException | StoreException e) {
-            if (e instanceof DamagedException || e instanceof DamagedLogException || Disk.isUnreadable(e)) {
-                return Damage.of(step.kind(), e.getMessage());
+            if (e instanceof CorruptException || e instanceof CorruptLogException || Disk.isUnreadable(e)) {
+                return Corruption.of(step.kind(), e.getMessage());
             } else if (unread++ == 0 && !Thread.currentThread().isInterrupted()) { // else the node stops
                 LOG.warn("a file of the {} was not scrubbed: {}", step.kind().apiName(), e.getMessage());
             }

@@ -1,8 +1,8 @@
 package io.trivet.server.raft.check;
 
-import io.trivet.server.folder.Damage;
-import io.trivet.server.folder.DamageNote;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.folder.CorruptionNote;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.RaftStorage;
@@ -31,28 +31,28 @@ public final class Scrubber {
 
     private final Supplier<ScrubPass> passes;
     private final DiskHealth health;
-    private final DamageNote note;
+    private final CorruptionNote note;
 
     /**
      * The corruption that was found in files before this start, and not repaired. The first pass runs without pauses,
      * and either finds it again or shows that it is gone.
      */
-    private List<Damage> noted;
+    private List<Corruption> noted;
 
     private @Nullable ScrubPass pass;
     private volatile long finishedMillis;
 
-    public Scrubber(DataFolder folder, Store store, RaftStorage storage) throws IOException {
-        this.passes = () -> new ScrubPass(folder, store, storage.logFiles());
+    public Scrubber(DataDirectory directory, Store store, RaftStorage storage) throws IOException {
+        this.passes = () -> new ScrubPass(directory, store, storage.logFiles());
         this.health = storage.health();
-        this.note = folder.damage();
-        List<Damage> all = note.read().damages();
-        this.noted = all.stream().allMatch(damage -> damage.kind().isOfFile()) ? all : List.of();
+        this.note = directory.corruptionNote();
+        List<Corruption> all = note.read().corruptions();
+        this.noted = all.stream().allMatch(corruption -> corruption.kind().isOfFile()) ? all : List.of();
     }
 
     /** Reads the next files, and returns the delay until the next call. */
     public Duration step() {
-        if (health.damage() != null) {
+        if (health.corruption() != null) {
             return SHORTEST_PASS;
         }
         ScrubPass current = pass == null ? passes.get() : pass;
@@ -80,20 +80,20 @@ public final class Scrubber {
 
     /** Reads the next file of a pass. Returns false when the pass is over. */
     boolean step(ScrubPass of) {
-        if (of.isDone() || health.damage() != null || Thread.currentThread().isInterrupted()) {
+        if (of.isDone() || health.corruption() != null || Thread.currentThread().isInterrupted()) {
             return false;
         }
-        Damage found = of.step();
+        Corruption found = of.step();
         if (found != null) {
-            health.damaged(found);
+            health.reportCorruption(found);
         } else if (of.isDone() && !of.hasGaps()) {
             finishedMillis = System.currentTimeMillis();
-            forgetNoted();
+            clearNoted();
         }
         return true;
     }
 
-    private void forgetNoted() {
+    private void clearNoted() {
         try {
             if (!noted.isEmpty()) {
                 note.delete(noted);

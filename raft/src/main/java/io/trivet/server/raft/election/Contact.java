@@ -7,7 +7,7 @@ public enum Contact {
     /**
      * The node may be partitioned, and the others may serve without it. They may also have lost power: it cannot tell.
      */
-    CUT_OFF,
+    PARTITIONED,
     /** Too many voters' processes have exited for a leader to be elected. */
-    NO_MAJORITY
+    NO_QUORUM
 }

@@ -19,30 +19,30 @@ final class ContactCheck {
     private final Voter voter;
     private final AppliedProgress progress;
     private final Supplier<Deadline> deadlines;
-    private final Duration patience;
+    private final Duration applyTimeout;
 
     /**
      * @param deadlines the deadlines of a read round, so that a node which is only busy still reaches its leader
-     * @param patience how long a node that is behind may apply nothing
+     * @param applyTimeout how long a node that is behind may apply nothing
      */
     ContactCheck(
             RaftContext context,
             Voter voter,
             AppliedProgress progress,
             Supplier<Deadline> deadlines,
-            Duration patience) {
+            Duration applyTimeout) {
         this.context = context;
         this.voter = voter;
         this.progress = progress;
         this.deadlines = deadlines;
-        this.patience = patience;
+        this.applyTimeout = applyTimeout;
     }
 
     /** Blocks until the leader responds or times out, or for up to a second for each other voter. */
     Contact check() {
         Address leader = voter.leader();
         if (leader == null) {
-            return mayHaveMajority() ? Contact.CUT_OFF : Contact.NO_MAJORITY;
+            return mayHaveQuorum() ? Contact.PARTITIONED : Contact.NO_QUORUM;
         } else if (leader.equals(voter.self())) {
             return Contact.LEADER;
         }
@@ -50,8 +50,8 @@ final class ContactCheck {
                 .ask(leader, Question.STATUS, deadlines.get())
                 .exceptionally(failure -> MemberStatus.UNREACHABLE)
                 .join();
-        boolean isApplying = context.scheduler().nanoTime() - progress.advancedAt() <= patience.toNanos();
-        return follows(status, context.raftState().appliedIndex(), isApplying) ? Contact.LEADER : Contact.CUT_OFF;
+        boolean isApplying = context.scheduler().nanoTime() - progress.advancedAt() <= applyTimeout.toNanos();
+        return follows(status, context.raftState().appliedIndex(), isApplying) ? Contact.LEADER : Contact.PARTITIONED;
     }
 
     /**
@@ -62,13 +62,13 @@ final class ContactCheck {
         return leader.role() == Role.LEADER && (isApplying || applied >= leader.appliedIndex());
     }
 
-    private boolean mayHaveMajority() {
+    private boolean mayHaveQuorum() {
         String self = context.self();
         Member own = context.members().current().member(self);
         List<Address> others = context.members().otherVoters(self);
         int all = others.size() + (own == null || own.observer() ? 0 : 1);
         long running =
-                others.stream().filter(other -> !ProcessCheck.hasEnded(other)).count();
+                others.stream().filter(other -> !ProcessCheck.hasExited(other)).count();
         return running > all / 2;
     }
 }

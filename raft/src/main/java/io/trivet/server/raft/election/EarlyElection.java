@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EarlyElection {
     private static final long FIRST_PAUSE = Duration.ofMillis(10).toNanos();
-    private static final long LOOK_INTERVAL = Duration.ofMillis(20).toNanos();
+    private static final long POLL_INTERVAL = Duration.ofMillis(20).toNanos();
 
     /** Less than {@link SupportedCandidate#HOLD}, so that a voter that supports this node keeps supporting it. */
     private static final long MAX_PAUSE = Duration.ofMillis(50).toNanos();
@@ -40,7 +40,7 @@ final class EarlyElection {
     /** Whether the process of the leader of a term has exited. May block for a second. */
     @FunctionalInterface
     interface Check {
-        boolean hasEnded(Address leader, long term);
+        boolean hasExited(Address leader, long term);
     }
 
     /**
@@ -83,7 +83,7 @@ final class EarlyElection {
     void connectionLost() {
         Address leader = voter.leader();
         if (leader != null && !leader.equals(voter.self())) {
-            look(new MissingLeader(leader, voter.term(), scheduler.nanoTime()));
+            pollExit(new MissingLeader(leader, voter.term(), scheduler.nanoTime()));
         }
     }
 
@@ -91,13 +91,13 @@ final class EarlyElection {
      * Polls whether the leader's process has exited, until a leader sends something again. On a busy machine the kernel
      * closes the listening socket later than the connections.
      */
-    private void look(MissingLeader suspected) {
+    private void pollExit(MissingLeader suspected) {
         if (!isOpen(suspected)) {
             return;
-        } else if (check.hasEnded(Objects.requireNonNull(suspected.former()), suspected.term())) {
+        } else if (check.hasExited(Objects.requireNonNull(suspected.former()), suspected.term())) {
             begin(suspected);
         } else {
-            timer.after(LOOK_INTERVAL, () -> look(suspected));
+            timer.after(POLL_INTERVAL, () -> pollExit(suspected));
         }
     }
 
@@ -108,10 +108,10 @@ final class EarlyElection {
                 .filter(other -> !other.equals(missing.former()) && SupportedCandidate.precedes(other, voter.self()))
                 .filter(voter::connect)
                 .count();
-        timer.after(first * HEAD_START, () -> stand(missing, FIRST_PAUSE));
+        timer.after(first * HEAD_START, () -> campaign(missing, FIRST_PAUSE));
     }
 
-    private void stand(MissingLeader missing, long pause) {
+    private void campaign(MissingLeader missing, long pause) {
         if (!missing.equals(current) || !isOpen(missing)) {
             return;
         }
@@ -121,15 +121,15 @@ final class EarlyElection {
         if (last != null
                 && voters.all().contains(voter.self())
                 && !voter.receivesSnapshot()
-                && supported.mayStand(term)) {
+                && supported.mayCampaign(term)) {
             ask(missing, term, last, voters);
         }
-        timer.after(pause, () -> stand(missing, Math.min(pause * 3 / 2, MAX_PAUSE)));
+        timer.after(pause, () -> campaign(missing, Math.min(pause * 3 / 2, MAX_PAUSE)));
     }
 
     /** Whether there is still no leader, as far as this node knows. */
     private boolean isOpen(MissingLeader missing) {
-        return !voter.hearsLeader() && !isLeader() && scheduler.nanoTime() - missing.since() < limit;
+        return !voter.hasLeaderContact() && !isLeader() && scheduler.nanoTime() - missing.since() < limit;
     }
 
     private boolean isLeader() {
@@ -144,18 +144,18 @@ final class EarlyElection {
                         other,
                         term,
                         last,
-                        answer -> timer.after(0, () -> answered(missing, term, ballot, other, answer)));
+                        response -> timer.after(0, () -> onResponse(missing, term, ballot, other, response)));
             }
         }
     }
 
-    private void answered(MissingLeader missing, long term, Ballot ballot, Address other, PreVote.Response answer) {
+    private void onResponse(MissingLeader missing, long term, Ballot ballot, Address other, PreVote.Response response) {
         if (!missing.equals(current) || !isOpen(missing) || voter.term() != term) {
             return;
         }
-        if (answer.term() > term) {
-            voter.enterTermOf(other, term, answer.term());
-        } else if (answer.isGranted()) {
+        if (response.term() > term) {
+            voter.enterTermOf(other, term, response.term());
+        } else if (response.isGranted()) {
             ballot.granted().add(other);
             if (ballot.voters().areQuorum(ballot.granted()::contains) && supported.decide(term)) {
                 voter.elect(term);
@@ -186,7 +186,7 @@ final class EarlyElection {
             return (granted || (missing.former() != null && own.index() > 0))
                     && supported.supports(candidate, term, last, own);
         }
-        if (last.compareTo(own) < 0 && voter.leader() == null && !voter.hearsLeader()) {
+        if (last.compareTo(own) < 0 && voter.leader() == null && !voter.hasLeaderContact()) {
             timer.after(0, this::started); // the candidate cannot win, but this node can
         }
         return granted;

@@ -43,14 +43,14 @@ public final class Elections implements PreVoteRules, AutoCloseable {
         this.thread = context.scheduler().timer("trivet-election");
         this.election = new EarlyElection(
                 voter,
-                this::hasEnded,
+                this::hasExited,
                 new SupportedCandidate(voter.self(), context.scheduler()),
                 config.electionTimeout().toNanos(),
                 this::after,
                 context.scheduler());
         connection.onLost(() -> after(0, election::connectionLost));
         thread.every(INTERVAL, this::connect);
-        thread.every(INTERVAL, this::standWhileLeaving);
+        thread.every(INTERVAL, this::campaignWhileLeaving);
     }
 
     /** Called when this node starts to take part in Raft. */
@@ -72,26 +72,26 @@ public final class Elections implements PreVoteRules, AutoCloseable {
         }
     }
 
-    private boolean hasEnded(Address leader, long term) {
-        boolean ended = context.members().has(leader) && ProcessCheck.hasEnded(leader);
-        if (ended) {
-            context.leadership().leaderEnded(term);
+    private boolean hasExited(Address leader, long term) {
+        boolean exited = context.members().has(leader) && ProcessCheck.hasExited(leader);
+        if (exited) {
+            context.leadership().leaderExited(term);
         }
-        return ended;
+        return exited;
     }
 
     /** Connects to the other voters in advance, as followers exchange nothing until they ask for votes. */
     private void connect() {
-        if (voter.hearsLeader()) {
+        if (voter.hasLeaderContact()) {
             voter.voters().all().stream()
                     .filter(other -> !other.equals(voter.self()))
                     .forEach(voter::connect);
         }
     }
 
-    private void standWhileLeaving() {
+    private void campaignWhileLeaving() {
         if (leader() == null) {
-            voter.standWhileLeaving();
+            voter.campaignWhileLeaving();
         }
     }
 

@@ -24,7 +24,7 @@ final class ProcessCheck {
     private ProcessCheck() {}
 
     /** Whether a member's Raft address refuses connections. Blocks for less than a second, if the host's name is known. */
-    static boolean hasEnded(Address member) {
+    static boolean hasExited(Address member) {
         for (int i = 0; i < ATTEMPTS; i++) {
             try (Socket socket = new Socket(Proxy.NO_PROXY)) {
                 socket.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_MILLIS);

@@ -41,7 +41,7 @@ final class SupportedCandidate {
     }
 
     /** Whether this node supports no candidate yet, and may be a candidate itself. */
-    synchronized boolean mayStand(long inTerm) {
+    synchronized boolean mayCampaign(long inTerm) {
         if (inTerm != term) { // the election that has led to this term may still have a winner
             decide(null, inTerm);
         }
@@ -50,11 +50,11 @@ final class SupportedCandidate {
 
     /** An election begins, so this node supports no further candidate. Returns false if it supports one already. */
     synchronized boolean decide(long inTerm) {
-        boolean mayStand = mayStand(inTerm);
-        if (mayStand) {
+        boolean mayCampaign = mayCampaign(inTerm);
+        if (mayCampaign) {
             decide(null, inTerm);
         }
-        return mayStand;
+        return mayCampaign;
     }
 
     private void decide(@Nullable Address on, long inTerm) {
@@ -73,7 +73,7 @@ final class SupportedCandidate {
     synchronized boolean supports(Address other, long inTerm, EntryId last, EntryId own) {
         int longer = last.compareTo(own);
         boolean isSupported =
-                mayStand(inTerm) ? longer > 0 || (longer == 0 && precedes(other, self)) : other.equals(candidate);
+                mayCampaign(inTerm) ? longer > 0 || (longer == 0 && precedes(other, self)) : other.equals(candidate);
         if (isSupported) {
             decide(other, inTerm);
         }

@@ -1,6 +1,6 @@
 package io.trivet.server.raft.identity;
 
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
@@ -8,23 +8,23 @@ import io.trivet.statemachine.command.ByteWriter;
 /**
  * The identity that a node claims.
  *
- * @param formation the id of its {@link Formation}; empty until it is part of one
+ * @param incarnation the id of its {@link Incarnation}; empty until it is part of one
  * @param raft its address in the list of members; empty if a node before 0.8.0 does not list itself
  */
-public record Identity(String cluster, String formation, String id, String instance, String raft) {
+public record Identity(String cluster, String incarnation, String id, String instance, String raft) {
     private static final int VERSION = 1;
 
     public static Identity of(NodeIdentity node, String raft) {
-        Formation formation = node.formation();
+        Incarnation incarnation = node.incarnation();
         return new Identity(
-                node.clusterId(), formation == null ? "" : formation.id(), node.nodeId(), node.instance(), raft);
+                node.clusterId(), incarnation == null ? "" : incarnation.id(), node.nodeId(), node.instance(), raft);
     }
 
     public byte[] encode() {
         return new ByteWriter(1 << 8)
                 .unsignedByte(VERSION)
                 .text(cluster)
-                .text(formation)
+                .text(incarnation)
                 .text(id)
                 .text(instance)
                 .text(raft)

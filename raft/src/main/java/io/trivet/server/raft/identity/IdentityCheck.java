@@ -2,7 +2,7 @@ package io.trivet.server.raft.identity;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.transport.WrongPeerException;
 import io.trivet.statemachine.command.Member;
@@ -63,19 +63,20 @@ public final class IdentityCheck {
      */
     public boolean verify(Greeting sent, Identity found) {
         Identity own = own();
-        boolean isOfFormation = !own.formation().isEmpty() && own.formation().equals(found.formation());
+        boolean isOfIncarnation =
+                !own.incarnation().isEmpty() && own.incarnation().equals(found.incarnation());
         if (!own.cluster().equals(found.cluster())) {
             throw refused(sent, "this node belongs to another cluster, " + found.cluster());
         } else if (isReplaced(sent, found)) {
             throw mismatch(sent, "the address leads to " + found.id() + " with a data directory that was removed", "");
         } else if (!sent.isFor(found)) {
             String where = found.raft().isEmpty() ? "" : ", whose address is " + found.raft();
-            throw mismatch(sent, "the address leads to " + found.id() + where, isOfFormation ? found.id() : "");
+            throw mismatch(sent, "the address leads to " + found.id() + where, isOfIncarnation ? found.id() : "");
         }
-        if (isOfFormation) {
+        if (isOfIncarnation) {
             logged.values().removeIf(sent.raft()::equals);
         }
-        return isOfFormation;
+        return isOfIncarnation;
     }
 
     /**
@@ -124,11 +125,12 @@ public final class IdentityCheck {
 
     /** Whether a Raft message is intended for this node. Used for nodes before 0.8.0, which send no greeting. */
     public boolean accepts(String group, String from, String to) {
-        Formation formation = directory.get().formation();
+        Incarnation incarnation = directory.get().incarnation();
         if (!to.equals(config.self().raft().toString())) {
             logMisdirected(from, to);
             return false;
-        } else if (formation != null && !formation.groupId(config.clusterId()).equals(group)) {
+        } else if (incarnation != null
+                && !incarnation.groupId(config.clusterId()).equals(group)) {
             logMisdirected(from, to + " of another cluster");
             return false;
         }

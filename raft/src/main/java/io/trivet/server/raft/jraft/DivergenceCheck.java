@@ -61,7 +61,7 @@ public final class DivergenceCheck {
     private final Runnable collision;
     private final long termAtStart;
     private volatile long matchedTerm = NO_TERM;
-    private volatile boolean hasHeardLeader;
+    private volatile boolean hasSeenLeader;
 
     /**
      * @param conflict receives an applied index at which the leader has another term
@@ -79,7 +79,7 @@ public final class DivergenceCheck {
         if (request.getTerm() < log.currentTerm()) {
             return acceptsOfEarlierTerm(EntryChecksum.in(request, EntryChecksum.Of.COMMITTED));
         }
-        hasHeardLeader = true;
+        hasSeenLeader = true;
         EntryChecksum checksum = EntryChecksum.in(request, EntryChecksum.Of.PREVIOUS);
         boolean agrees = agrees(request, checksum);
         // Only a leader's first messages have a checksum, and it may be the second leader of its term.
@@ -134,7 +134,7 @@ public final class DivergenceCheck {
      * term.
      */
     private boolean acceptsOfEarlierTerm(@Nullable EntryChecksum committed) {
-        boolean returns = !hasHeardLeader && log.currentTerm() == termAtStart;
+        boolean returns = !hasSeenLeader && log.currentTerm() == termAtStart;
         return !returns
                 || committed == null
                 || (hasTerm(Long.MAX_VALUE, committed.index(), committed.term()) && hasWrites(committed));

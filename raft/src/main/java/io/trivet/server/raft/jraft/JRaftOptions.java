@@ -41,14 +41,14 @@ final class JRaftOptions {
             List<Address> firstVoters,
             StateMachine stateMachine,
             JRaftParts parts) {
-        Path folder = parts.folder();
+        Path directory = parts.directory();
         NodeOptions options = new NodeOptions();
         options.setInitialConf(
                 new Configuration(firstVoters.stream().map(PeerIds::of).toList()));
         options.setFsm(stateMachine);
-        options.setLogUri(DataFiles.log(folder).toString());
-        options.setRaftMetaUri(DataFiles.meta(folder).toString());
-        options.setSnapshotUri(DataFiles.snapshots(folder).toString());
+        options.setLogUri(DataFiles.log(directory).toString());
+        options.setRaftMetaUri(DataFiles.meta(directory).toString());
+        options.setSnapshotUri(DataFiles.snapshots(directory).toString());
         options.setElectionTimeoutMs(electionMillis(config));
         options.setSnapshotIntervalSecs(0); // SnapshotSchedule decides when
         options.setDisableCli(true);

@@ -12,7 +12,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.MemberNetwork;
-import io.trivet.server.raft.repair.MarkExchange;
+import io.trivet.server.raft.repair.PositionExchange;
 import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.transport.PeerConnections;
@@ -26,7 +26,7 @@ public final class JRaftParts extends DefaultJRaftServiceFactory implements Memb
     private final RaftStorage storage;
     private final RaftSnapshots snapshots;
     private final MemberNetwork network;
-    private final MarkExchange marks;
+    private final PositionExchange positions;
     private final CommitNotices notices;
 
     /**
@@ -37,17 +37,17 @@ public final class JRaftParts extends DefaultJRaftServiceFactory implements Memb
             RaftStorage storage,
             RaftSnapshots snapshots,
             MemberNetwork network,
-            MarkExchange marks,
+            PositionExchange positions,
             CommitNotices notices) {
         this.storage = storage;
         this.snapshots = snapshots;
         this.network = network;
-        this.marks = marks;
+        this.positions = positions;
         this.notices = notices;
     }
 
-    Path folder() {
-        return storage.folder();
+    Path directory() {
+        return storage.directory();
     }
 
     RpcServer server() {
@@ -88,12 +88,12 @@ public final class JRaftParts extends DefaultJRaftServiceFactory implements Memb
 
     @Override
     public @Nullable RaftEntry entry(long index) {
-        return storage.log().soundEntry(index);
+        return storage.log().intactEntry(index);
     }
 
     @Override
     public void acknowledged(Address member, AppendEntriesRequest entries, Consumer<AppendEntriesRequest> send) {
-        marks.acknowledged(member, entries.getTerm(), entries.getPrevLogIndex() + entries.getEntriesCount());
+        positions.acknowledged(member, entries.getTerm(), entries.getPrevLogIndex() + entries.getEntriesCount());
         notices.acknowledged(member, entries, send);
     }
 

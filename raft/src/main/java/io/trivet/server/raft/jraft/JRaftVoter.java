@@ -35,7 +35,7 @@ record JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderC
     }
 
     @Override
-    public boolean hearsLeader() {
+    public boolean hasLeaderContact() {
         return !connection.isLost();
     }
 
@@ -73,7 +73,7 @@ record JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderC
     }
 
     @Override
-    public void standWhileLeaving() {
+    public void campaignWhileLeaving() {
         Internals.resumeJointConfiguration(node);
     }
 
@@ -83,7 +83,7 @@ record JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderC
     }
 
     @Override
-    public void ask(Address other, long term, EntryId last, Consumer<PreVote.Response> answer) {
+    public void ask(Address other, long term, EntryId last, Consumer<PreVote.Response> onResponse) {
         RequestVoteRequest request = RequestVoteRequest.newBuilder()
                 .setPreVote(true)
                 .setGroupId(node.getGroupId())
@@ -97,7 +97,7 @@ record JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderC
             @Override
             public void run(Status status) {
                 if (status.isOk()) {
-                    answer.accept(new PreVote.Response(
+                    onResponse.accept(new PreVote.Response(
                             getResponse().getTerm(), getResponse().getGranted()));
                 }
             }

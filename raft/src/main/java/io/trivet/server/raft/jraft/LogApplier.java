@@ -124,14 +124,14 @@ public final class LogApplier extends StateMachineAdapter {
         }
     }
 
-    private void count(List<Entry> entries, List<@Nullable PendingProposal> proposals, long begun, long ended) {
+    private void count(List<Entry> entries, List<@Nullable PendingProposal> proposals, long begun, long finished) {
         if (!entries.isEmpty()) {
-            metrics.applied(entries.size(), ended - begun);
+            metrics.applied(entries.size(), finished - begun);
         }
         for (int i = 0; i < entries.size(); i++) {
             PendingProposal proposal = proposals.get(i);
             if (proposal != null) {
-                metrics.written(entries.get(i).index(), proposal.proposedAt(), begun, ended);
+                metrics.written(entries.get(i).index(), proposal.proposedAt(), begun, finished);
             }
         }
     }
@@ -152,9 +152,9 @@ public final class LogApplier extends StateMachineAdapter {
     private void halt(Iterator committed, List<@Nullable PendingProposal> proposals, Throwable failure) {
         halted = true;
         fatal.halt("the store cannot apply committed entries: " + failure.getMessage(), failure);
-        long takenBack = (long) proposals.size() + (committed.hasNext() ? 1 : 0);
+        long rolledBack = (long) proposals.size() + (committed.hasNext() ? 1 : 0);
         committed.setErrorAndRollback(
-                Math.max(1, takenBack), new Status(RaftError.ESTATEMACHINE, "%s", failure.getMessage()));
+                Math.max(1, rolledBack), new Status(RaftError.ESTATEMACHINE, "%s", failure.getMessage()));
         for (PendingProposal proposal : proposals) {
             if (proposal != null) {
                 proposal.lost("this node failed while it applied the write");

@@ -188,7 +188,7 @@ public final class AdminRouter {
         } else if (!context.leadership().isEstablished()) {
             throw FailureException.noLeader("this node does not lead");
         } else if (!store.accounts().allow(token, store.time())) {
-            throw FailureException.tokenEnded();
+            throw FailureException.tokenInvalidated();
         }
     }
 

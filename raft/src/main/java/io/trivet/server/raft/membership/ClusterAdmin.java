@@ -127,17 +127,17 @@ public final class ClusterAdmin {
     /**
      * Hands over if a voter with a higher priority is due. The leader has to call this with each status.
      *
-     * @param patience the election timeout
+     * @param timeout the election timeout
      */
-    public void placeLeader(ClusterStatus status, Duration patience) {
+    public void placeLeader(ClusterStatus status, Duration timeout) {
         MemberView chosen = context.placement().choose(status);
         if (chosen == null) {
             return;
         }
         Member to = chosen.member();
         LOG.info("{} is to lead, as it has the higher priority {}", to.id(), chosen.priority());
-        Deadline deadline = Deadline.after(patience.multipliedBy(4), context.scheduler());
-        transfer.offer(to.raft(), patience, deadline).whenComplete((hasBegun, failure) -> {
+        Deadline deadline = Deadline.after(timeout.multipliedBy(4), context.scheduler());
+        transfer.offer(to.raft(), timeout, deadline).whenComplete((hasBegun, failure) -> {
             if (failure != null || (hasBegun && !to.id().equals(leader()))) {
                 context.placement().failed(to.id());
                 String why = failure == null
@@ -149,7 +149,7 @@ public final class ClusterAdmin {
     }
 
     /** Hands over if no quorum can connect to this node. The leader has to call this with each status. */
-    public void leaveIfCutOff(LeaderAccess access, ClusterStatus status, Duration electionTimeout) {
+    public void leaveIfPartitioned(LeaderAccess access, ClusterStatus status, Duration electionTimeout) {
         Electorate electorate = voters.electorate(context.leadership().leadingTerm());
         MemberView to = electorate == null ? null : access.successor(status, electorate);
         if (to != null) {
@@ -161,13 +161,13 @@ public final class ClusterAdmin {
     /**
      * Transfers the leadership to another voter, if this node leads and there are other members.
      *
-     * @param patience how long the entries in flight may take before the transfer begins
+     * @param timeout how long the entries in flight may take before the transfer begins
      */
-    public CompletableFuture<Void> handOverLeadership(Duration patience, Deadline deadline) {
+    public CompletableFuture<Void> handOverLeadership(Duration timeout, Deadline deadline) {
         if (!isLeader() || members.list().size() < 2) {
             return CompletableFuture.completedFuture(null);
         }
-        return findSuccessor(deadline).thenCompose(to -> transfer.start(to, patience, deadline));
+        return findSuccessor(deadline).thenCompose(to -> transfer.start(to, timeout, deadline));
     }
 
     /**
@@ -175,11 +175,11 @@ public final class ClusterAdmin {
      *
      * @param to null for the best voter that responds
      */
-    public CompletableFuture<Void> abdicate(@Nullable Member to, Duration patience, Deadline deadline) {
+    public CompletableFuture<Void> abdicate(@Nullable Member to, Duration timeout, Deadline deadline) {
         long term = term();
         CompletableFuture<@Nullable Address> successor =
                 to == null ? findSuccessor(deadline) : CompletableFuture.completedFuture(to.raft());
-        return successor.thenCompose(peer -> transfer.force(peer, term, patience, deadline));
+        return successor.thenCompose(peer -> transfer.force(peer, term, timeout, deadline));
     }
 
     private CompletableFuture<@Nullable Address> findSuccessor(Deadline deadline) {

@@ -3,8 +3,8 @@ package io.trivet.server.raft.membership;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Newcomer;
@@ -39,7 +39,7 @@ public final class ClusterJoin {
      * no members.
      */
     public static Introduction newcomer(NodeConfig config, NodeIdentity identity) {
-        List<Member> members = identity.formation() != null || JoinRules.mayForm(config, identity)
+        List<Member> members = identity.incarnation() != null || JoinRules.mayForm(config, identity)
                 ? config.members().stream().map(Members::unjoined).toList()
                 : List.of();
         return new Introduction(identity, new Membership(0, members, List.of()), Level.OLDEST, false, 0);
@@ -54,18 +54,18 @@ public final class ClusterJoin {
     public static Members join(
             Scheduler scheduler,
             NodeConfig config,
-            DataFolder folder,
+            DataDirectory directory,
             Store store,
             PeerTransport transport,
             Consumer<String> waiting)
             throws IOException, InterruptedException {
-        NodeIdentity self = folder.identity();
-        JoinRules rules = new JoinRules(config, self, folder.root());
-        if (self.formation() == null) {
-            folder.update(await(scheduler, rules, transport, waiting));
+        NodeIdentity self = directory.identity();
+        JoinRules rules = new JoinRules(config, self, directory.root());
+        if (self.incarnation() == null) {
+            directory.update(await(scheduler, rules, transport, waiting));
         }
-        Formation formation = Objects.requireNonNull(folder.identity().formation());
-        Members members = new Members(store, formation, self.instance(), config);
+        Incarnation incarnation = Objects.requireNonNull(directory.identity().incarnation());
+        Members members = new Members(store, incarnation, self.instance(), config);
         rules.requireAddress(members.current());
         MemberCheck.compareLists(config, members);
         return members;

@@ -89,7 +89,7 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     /** Measures a member's lag when its own response arrives, as the slowest response may take half a second longer. */
     private CompletableFuture<MemberStatus> measure(Member member, Deadline deadline) {
         return status(member.raft(), deadline).thenApply(status -> {
-            behind.answered(member.id(), status);
+            behind.statusReceived(member.id(), status);
             return status;
         });
     }

@@ -36,7 +36,7 @@ public final class ClusterSpace {
             return "";
         }
         String here = own.shortage();
-        return here.isEmpty() ? others : told(self, here);
+        return here.isEmpty() ? others : describe(self, here);
     }
 
     /** See {@link OwnCondition#compactionFreesSpace}. */
@@ -55,7 +55,7 @@ public final class ClusterSpace {
                 .filter(view -> !view.member().id().equals(self) && !view.observer())
                 .filter(view ->
                         !view.status().shortage().isEmpty() && !view.status().waitsForSpace())
-                .map(view -> told(view.member().id(), view.status().shortage()))
+                .map(view -> describe(view.member().id(), view.status().shortage()))
                 .findFirst()
                 .orElse("");
         if (found.isEmpty() != others.isEmpty()) {
@@ -64,7 +64,7 @@ public final class ClusterSpace {
         others = found;
     }
 
-    private static String told(String member, String shortage) {
+    private static String describe(String member, String shortage) {
         return member + " has no space for more data: " + shortage;
     }
 }

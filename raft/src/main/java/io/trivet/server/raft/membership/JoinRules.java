@@ -6,8 +6,8 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.Fence;
-import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.IdentityRules;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Responses;
@@ -74,8 +74,8 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
     // ------------------------------------------------------------------ joining a cluster
 
     private Step join(NodeConfig.Member source, Introduction introduction) {
-        Formation formation = introduction.identity().formation();
-        if (formation == null) {
+        Incarnation incarnation = introduction.identity().incarnation();
+        if (incarnation == null) {
             return Step.waiting("waits for " + source.id());
         }
         Member known = introduction.member(self.nodeId());
@@ -87,11 +87,13 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         } else if (introduction.level() > Level.NEWEST) {
             throw Reason.OTHER_FORMAT.because("the cluster of " + source.id() + " has level " + introduction.level()
                     + ", this build understands up to " + Level.NEWEST + ": upgrade this node");
-        } else if (formation.members().stream().anyMatch(this::isThis)) {
-            return Step.done(self.admitted(formation), "");
+        } else if (incarnation.members().stream().anyMatch(this::isThis)) {
+            return Step.done(self.admitted(incarnation), "");
         } else if (isThis(known)) {
             return Step.done(
-                    self.admitted(formation, new Fence(introduction.membership().index(), introduction.term())), "");
+                    self.admitted(
+                            incarnation, new Fence(introduction.membership().index(), introduction.term())),
+                    "");
         } else if (!self.origin().equals(NodeIdentity.EMPTY)) {
             throw Reason.WRONG_RESTORE.because(source.id() + " is part of a running cluster " + config.clusterId()
                     + ", but this node was restored from a backup: stop all nodes and restore all of them from the same"
@@ -216,7 +218,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 ? ""
                 : " with " + names(others.received().keySet());
         return Step.done(
-                self.admitted(new Formation(freshId, members)), "forms the cluster " + config.clusterId() + with);
+                self.admitted(new Incarnation(freshId, members)), "forms the cluster " + config.clusterId() + with);
     }
 
     private String withoutCluster(Responses<NodeConfig.Member, Introduction> others) {

@@ -30,7 +30,7 @@ public final class LeaderAccess {
 
     private final Scheduler scheduler;
     private final String self;
-    private final Duration patience;
+    private final Duration timeout;
     private final RepeatFilter log = new RepeatFilter();
     private long term;
 
@@ -41,7 +41,7 @@ public final class LeaderAccess {
     public LeaderAccess(Scheduler scheduler, String self, Duration electionTimeout) {
         this.scheduler = scheduler;
         this.self = self;
-        this.patience = electionTimeout.multipliedBy(2).plus(AGE_OF_REPORT);
+        this.timeout = electionTimeout.multipliedBy(2).plus(AGE_OF_REPORT);
     }
 
     /** The leader has to call this with each status. Returns the voter to hand over to now, or null. The wait then begins again. */
@@ -51,16 +51,16 @@ public final class LeaderAccess {
                         electorate.others().containsValue(member.member().raft()))
                 .filter(member -> self.equals(member.status().leader()))
                 .toList();
-        List<String> cutOff = following.stream()
-                .filter(member -> member.status().candidacy().isCutOff())
+        List<String> partitioned = following.stream()
+                .filter(member -> member.status().candidacy().isPartitioned())
                 .map(member -> member.member().id())
                 .toList();
-        if (cutOff.isEmpty() || following.size() - cutOff.size() >= electorate.needed()) {
+        if (partitioned.isEmpty() || following.size() - partitioned.size() >= electorate.needed()) {
             due = null;
             return null;
         } else if (due == null || term != electorate.term()) {
             term = electorate.term();
-            due = Deadline.after(patience, scheduler);
+            due = Deadline.after(timeout, scheduler);
         }
         if (!due.hasPassed()) {
             return null;
@@ -68,7 +68,7 @@ public final class LeaderAccess {
         due = null;
         MemberView successor = Fitness.successor(
                 cluster, member -> following.contains(member) && reachesQuorum(member, following, electorate));
-        String line = String.join(" and ", cutOff) + " cannot connect to the leader of term " + term + ", " + self
+        String line = String.join(" and ", partitioned) + " cannot connect to the leader of term " + term + ", " + self
                 + (successor == null
                         ? ". It leads on, as no other voter reaches a quorum"
                         : ", so it hands over to " + successor.member().id());
@@ -83,11 +83,11 @@ public final class LeaderAccess {
      * this node does.
      */
     private boolean reachesQuorum(MemberView voter, List<MemberView> following, Electorate electorate) {
-        Candidacy said = voter.status().candidacy();
+        Candidacy reported = voter.status().candidacy();
         long others = following.stream()
                 .filter(other -> !other.equals(voter)
-                        && !said.unreachable().contains(other.member().id()))
+                        && !reported.unreachable().contains(other.member().id()))
                 .count();
-        return others + (said.isCutOff() ? 0 : 1) >= electorate.needed();
+        return others + (reported.isPartitioned() ? 0 : 1) >= electorate.needed();
     }
 }

@@ -41,9 +41,9 @@ public final class LeaderDrain {
             entriesInFlight++;
         }
         try {
-            return entry.get().whenComplete((outcome, failure) -> entryEnded());
+            return entry.get().whenComplete((outcome, failure) -> entryCompleted());
         } catch (RuntimeException | Error e) {
-            entryEnded();
+            entryCompleted();
             throw e;
         }
     }
@@ -53,7 +53,7 @@ public final class LeaderDrain {
         return entriesInFlight == 0;
     }
 
-    private void entryEnded() {
+    private void entryCompleted() {
         List<CompletableFuture<Void>> drained;
         synchronized (this) {
             if (--entriesInFlight > 0 || waiting.isEmpty()) {
@@ -68,17 +68,17 @@ public final class LeaderDrain {
     /**
      * Steps down once no entry is in flight. Entries are refused from now until the step has completed or failed.
      *
-     * @param patience how long to wait before the step begins anyway, as an entry may hang
+     * @param drainTimeout how long to wait before the step begins anyway, as an entry may hang
      * @param thread runs the step. This method must be called on it too, so that no write is refused while it does
      *     other work
      */
-    CompletableFuture<Void> stepDown(Duration patience, Executor thread, Supplier<CompletableFuture<Void>> step) {
+    CompletableFuture<Void> stepDown(Duration drainTimeout, Executor thread, Supplier<CompletableFuture<Void>> step) {
         CompletableFuture<Void> drained = refuseEntries();
-        return Deadline.after(patience, scheduler)
+        return Deadline.after(drainTimeout, scheduler)
                 .bound(drained, () -> FailureException.late("entries are still in flight"))
                 .exceptionally(late -> null)
                 .thenComposeAsync(ready -> step.get(), thread)
-                .whenComplete((done, failure) -> stepEnded());
+                .whenComplete((done, failure) -> stepCompleted());
     }
 
     /** Refuses new entries. The future completes when none is in flight any more. */
@@ -92,7 +92,7 @@ public final class LeaderDrain {
         return drained;
     }
 
-    private synchronized void stepEnded() {
+    private synchronized void stepCompleted() {
         pendingStepDowns--;
     }
 }

@@ -64,8 +64,8 @@ public final class LeaderPlacement {
     }
 
     /** The candidacy for this node's status. Takes no lock. */
-    Candidacy candidacy(boolean isCutOff) {
-        return new Candidacy(priority, unreachable, deferral, isCutOff);
+    Candidacy candidacy(boolean isPartitioned) {
+        return new Candidacy(priority, unreachable, deferral, isPartitioned);
     }
 
     /** Called when this node has asked all members for their status. */

@@ -46,7 +46,7 @@ public final class Leadership {
     private final LongConsumer leaderless;
     private final List<Runnable> successionListeners = new CopyOnWriteArrayList<>();
     private volatile ObjLongConsumer<Address> followed = (leader, inTerm) -> {};
-    private volatile long endedTerm;
+    private volatile long exitedTerm;
     /** Why there is no leader, or was none before the last; empty before the first. */
     private String loss = "";
 
@@ -116,8 +116,8 @@ public final class Leadership {
             LOG.info("{} became leader of term {}", self, newTerm);
             return;
         }
-        long heard = connection.heardAt();
-        long lostAt = heard == 0 || (stoppedAt != 0 && stoppedAt - heard > 0) ? stoppedAt : heard;
+        long lastContact = connection.lastContactAt();
+        long lostAt = lastContact == 0 || (stoppedAt != 0 && stoppedAt - lastContact > 0) ? stoppedAt : lastContact;
         long nanos = scheduler.nanoTime() - lostAt;
         leaderless.accept(nanos);
         LOG.info(
@@ -129,8 +129,8 @@ public final class Leadership {
     }
 
     /** Records that the process of a term's leader has exited. May be called by any thread. */
-    public void leaderEnded(long ofTerm) {
-        endedTerm = ofTerm;
+    public void leaderExited(long ofTerm) {
+        exitedTerm = ofTerm;
     }
 
     public void stopped(End end, String why) {
@@ -160,7 +160,7 @@ public final class Leadership {
     }
 
     public void leaderGone(@Nullable Address leader, long oldTerm, String why) {
-        String reason = oldTerm == endedTerm ? "the leader's process has ended" : why;
+        String reason = oldTerm == exitedTerm ? "the leader's process has ended" : why;
         loss = "it no longer follows " + name(leader) + ": " + reason;
         LOG.info("{} no longer follows {} of term {}: {}", self, name(leader), oldTerm, reason);
     }

@@ -42,21 +42,21 @@ final class LeadershipTransfer {
      * Starts a transfer.
      *
      * @param to the member to take over, or null for the one with the longest log
-     * @param patience how long the entries in flight may take before the transfer begins
+     * @param drainTimeout how long the entries in flight may take before the transfer begins
      * @return completes when another member leads; fails with {@link Failure.Unavailable} when the transfer did not
      *     begin or was given up, and {@link Failure.Unknown} at the deadline
      */
-    CompletableFuture<Void> start(@Nullable Address to, Duration patience, Deadline deadline) {
-        return start(to, patience, deadline, () -> await(node.transferLeadership(to), deadline));
+    CompletableFuture<Void> start(@Nullable Address to, Duration drainTimeout, Deadline deadline) {
+        return start(to, drainTimeout, deadline, () -> await(node.transferLeadership(to), deadline));
     }
 
     /**
      * Like {@link #start}, for a transfer that can wait. It fails if an entry is still in flight, whose outcome would
      * be unknown. While JRaft is busy, it completes with false.
      */
-    CompletableFuture<Boolean> offer(Address to, Duration patience, Deadline deadline) {
+    CompletableFuture<Boolean> offer(Address to, Duration drainTimeout, Deadline deadline) {
         AtomicBoolean hasBegun = new AtomicBoolean();
-        return start(to, patience, deadline, () -> {
+        return start(to, drainTimeout, deadline, () -> {
                     if (!drain.isDrained()) {
                         throw FailureException.unavailable(Cause.TRANSFER_FAILED, "writes in flight take too long");
                     }
@@ -73,8 +73,8 @@ final class LeadershipTransfer {
      *
      * @param term the term that this node leads
      */
-    CompletableFuture<Void> force(@Nullable Address to, long term, Duration patience, Deadline deadline) {
-        return start(to, patience, deadline, () -> {
+    CompletableFuture<Void> force(@Nullable Address to, long term, Duration drainTimeout, Deadline deadline) {
+        return start(to, drainTimeout, deadline, () -> {
             RaftNode.TransferRefusal refusal = node.transferLeadership(to);
             boolean isChanging = refusal != null && refusal.isBusy() && node.isLeader();
             return isChanging && to != null ? elect(to, term) : await(refusal, deadline);
@@ -82,12 +82,12 @@ final class LeadershipTransfer {
     }
 
     private CompletableFuture<Void> start(
-            @Nullable Address to, Duration patience, Deadline deadline, Supplier<CompletableFuture<Void>> step) {
+            @Nullable Address to, Duration drainTimeout, Deadline deadline, Supplier<CompletableFuture<Void>> step) {
         if (node.self().equals(to)) {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> transfer = CompletableFuture.completedFuture(null)
-                .thenComposeAsync(onThread -> drain.stepDown(patience, thread, step), thread);
+                .thenComposeAsync(onThread -> drain.stepDown(drainTimeout, thread, step), thread);
         return deadline.bound(transfer, LeadershipTransfer::late); // the thread may be blocked for longer
     }
 
@@ -117,7 +117,7 @@ final class LeadershipTransfer {
     }
 
     /** Whether there are connections to a quorum, without which no member can take over. */
-    private boolean hasMajority() {
+    private boolean hasQuorum() {
         return node.voters().areQuorum(voter -> voter.equals(node.self()) || node.isConnected(voter));
     }
 
@@ -130,7 +130,7 @@ final class LeadershipTransfer {
                     Cause.TRANSFER_FAILED, "the member did not take over in time; this node leads on"));
         } else if (leader != null) {
             done.complete(null);
-        } else if (hasMajority()) {
+        } else if (hasQuorum()) {
             alone[0] = 0;
         } else if (++alone[0] > MAX_POLLS_ALONE) {
             done.completeExceptionally(

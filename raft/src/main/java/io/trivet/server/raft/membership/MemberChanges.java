@@ -81,10 +81,10 @@ public final class MemberChanges {
         long there = now.members().stream()
                 .filter(member -> member.observer() == observers)
                 .count();
-        int most = observers ? Settings.MAX_OBSERVERS : Settings.MAX_MEMBERS;
-        if (there >= most) {
+        int max = observers ? Settings.MAX_OBSERVERS : Settings.MAX_MEMBERS;
+        if (there >= max) {
             throw MemberRefusal.TOO_MANY_MEMBERS.because(
-                    "a cluster has at most " + most + (observers ? " observers" : " members that vote"));
+                    "a cluster has at most " + max + (observers ? " observers" : " members that vote"));
         }
     }
 

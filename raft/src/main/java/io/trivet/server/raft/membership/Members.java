@@ -2,7 +2,7 @@ package io.trivet.server.raft.membership;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Members implements Leadership.NodeIds {
     private final Store store;
-    private final Formation formation;
+    private final Incarnation incarnation;
     private final String instance;
     private final Membership first;
     private volatile Addressed last;
@@ -26,22 +26,22 @@ public final class Members implements Leadership.NodeIds {
     private volatile boolean hasData;
 
     /** @param instance identifies this node's data directory */
-    public Members(Store store, Formation formation, String instance, NodeConfig config) {
+    public Members(Store store, Incarnation incarnation, String instance, NodeConfig config) {
         this.store = store;
-        this.formation = formation;
+        this.incarnation = incarnation;
         this.instance = instance;
         this.first = new Membership(
                 0,
-                formation.hasFounder(instance)
-                        ? formation.members()
+                incarnation.hasFounder(instance)
+                        ? incarnation.members()
                         : config.members().stream().map(Members::unjoined).toList(),
                 List.of());
         this.last = Addressed.of(first);
     }
 
     /** The cluster incarnation: how the cluster was formed. */
-    public Formation formation() {
-        return formation;
+    public Incarnation incarnation() {
+        return incarnation;
     }
 
     /** Identifies this node's data directory. */
@@ -54,9 +54,9 @@ public final class Members implements Leadership.NodeIds {
      * count.
      */
     public Membership current() {
-        boolean isOfFormation = store.appliedTerm() >= formation.firstTerm();
+        boolean isOfIncarnation = store.appliedTerm() >= incarnation.firstTerm();
         Membership stored = store.membership();
-        return isOfFormation && stored.index() > 0 ? stored : first;
+        return isOfIncarnation && stored.index() > 0 ? stored : first;
     }
 
     /**
@@ -148,8 +148,8 @@ public final class Members implements Leadership.NodeIds {
 
     /** The voters while the log has none: those that formed the cluster, if this node was one of them. A takeover has a log. */
     public List<Address> firstVoters() {
-        return formation.takeover() == null && formation.hasFounder(instance)
-                ? formation.members().stream().map(Members::raft).toList()
+        return incarnation.takeover() == null && incarnation.hasFounder(instance)
+                ? incarnation.members().stream().map(Members::raft).toList()
                 : List.of();
     }
 

@@ -1,7 +1,7 @@
 package io.trivet.server.raft.membership;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Corruption;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.Integrity;
@@ -82,7 +82,7 @@ public final class OwnStatus implements OwnCondition {
     }
 
     /** @param repaired the last repair of this node; null without one */
-    public void tell(Supplier<Integrity.Check> checked, @Nullable Repair repaired) {
+    public void reportIntegrity(Supplier<Integrity.Check> checked, @Nullable Repair repaired) {
         check = checked;
         lastRepair = repaired;
     }
@@ -98,7 +98,7 @@ public final class OwnStatus implements OwnCondition {
 
     private MemberStatus status(Map<String, Duration> known) {
         String hang = storage.health().hang();
-        Damage damage = storage.health().damage();
+        Corruption corruption = storage.health().corruption();
         return new MemberStatus(
                 role(),
                 leadership.term(),
@@ -114,15 +114,15 @@ public final class OwnStatus implements OwnCondition {
                 shortage(),
                 snapshots.loading(),
                 known,
-                hang.isEmpty() && damage != null ? MemberStatus.DAMAGED + damage.detail() : hang,
+                hang.isEmpty() && corruption != null ? MemberStatus.CORRUPT + corruption.detail() : hang,
                 storage.health().syncTime(),
-                new Integrity(check.get(), damage != null, lastRepair),
-                placement.candidacy(isCutOff()),
+                new Integrity(check.get(), corruption != null, lastRepair),
+                placement.candidacy(isPartitioned()),
                 !hang.isEmpty());
     }
 
     /** Whether this node has a leader, and cannot connect to it. */
-    public boolean isCutOff() {
+    public boolean isPartitioned() {
         Address leader = raftState.leader();
         return leader != null && transport.isAbsent(leader);
     }

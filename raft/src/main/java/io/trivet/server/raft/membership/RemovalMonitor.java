@@ -2,7 +2,7 @@ package io.trivet.server.raft.membership;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.Introduction;
@@ -32,12 +32,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class RemovalMonitor implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalMonitor.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int MAX_RUNS_WITHOUT_LEADER = 3;
 
     private final RaftContext context;
     private final Members members;
-    private final DataFolder folder;
+    private final DataDirectory directory;
     private final Executor thread;
     private final FatalErrorHandler fatal;
     private final AtomicBoolean reported = new AtomicBoolean();
@@ -45,14 +45,14 @@ public final class RemovalMonitor implements Runnable {
     private RepeatFilter log = new RepeatFilter();
 
     /**
-     * @param folder where the removal is recorded
+     * @param directory where the removal is recorded
      * @param thread may write to the disk
      * @param fatal stops the node afterwards
      */
-    public RemovalMonitor(RaftContext context, DataFolder folder, Executor thread, FatalErrorHandler fatal) {
+    public RemovalMonitor(RaftContext context, DataDirectory directory, Executor thread, FatalErrorHandler fatal) {
         this.context = context;
         this.members = context.members();
-        this.folder = folder;
+        this.directory = directory;
         this.thread = thread;
         this.fatal = fatal;
     }
@@ -96,10 +96,10 @@ public final class RemovalMonitor implements Runnable {
     }
 
     private void askOthers() {
-        Predicate<Introduction> isProof = other -> other.provesRemoval(members.formation(), members.instance());
+        Predicate<Introduction> isProof = other -> other.provesRemoval(members.incarnation(), members.instance());
         Responses.until(
                         members.others(context.self()),
-                        Deadline.after(PATIENCE, context.scheduler()),
+                        Deadline.after(TIMEOUT, context.scheduler()),
                         (member, by) -> context.transport().ask(member, Question.INTRODUCTION, by),
                         isProof)
                 .thenAccept(found -> {
@@ -111,11 +111,11 @@ public final class RemovalMonitor implements Runnable {
 
     private void reportRemoved() {
         if (reported.compareAndSet(false, true)) {
-            thread.execute(this::end);
+            thread.execute(this::exit);
         }
     }
 
-    private void end() {
+    private void exit() {
         if (noteRemoved()) {
             Membership known = members.current();
             fatal.removed(context.self() + " was removed from the cluster, whose members are "
@@ -131,10 +131,11 @@ public final class RemovalMonitor implements Runnable {
      */
     private boolean noteRemoved() {
         try {
-            return folder.leave(
-                    folder.identity().with(State.REMOVED, folder.identity().origin()));
+            return directory.leave(directory
+                    .identity()
+                    .with(State.REMOVED, directory.identity().origin()));
         } catch (IOException e) {
-            LOG.error("cannot note in {} that the node was removed", folder.root(), e);
+            LOG.error("cannot note in {} that the node was removed", directory.root(), e);
             return true;
         }
     }

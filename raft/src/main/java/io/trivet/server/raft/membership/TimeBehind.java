@@ -24,7 +24,7 @@ public final class TimeBehind {
      * A member's lag begins to grow once its next status is missing for this long. Otherwise it would rise and fall
      * with each poll. The leader polls twice a second, and waits half a second for the response.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration GRACE = Duration.ofSeconds(1);
 
     private record Measured(long at, Duration behind) {}
 
@@ -64,8 +64,8 @@ public final class TimeBehind {
     }
 
     /** Measures another member by the status that has just arrived from it, if this node leads. */
-    synchronized void answered(String member, MemberStatus status) {
-        forgetEarlierTerm();
+    synchronized void statusReceived(String member, MemberStatus status) {
+        clearEarlierTerm();
         if (!leadership.isEstablished() || status.role() == Role.UNREACHABLE) {
             return;
         }
@@ -88,22 +88,22 @@ public final class TimeBehind {
 
     /** The lag by node id: of this node, and on the leader of the others. A member is missing if its lag is unknown. */
     public synchronized Map<String, Duration> known() {
-        forgetEarlierTerm();
+        clearEarlierTerm();
         long now = scheduler.nanoTime();
         Map<String, Duration> known = new HashMap<>();
         others.forEach((member, last) -> {
             Duration silent = Duration.ofNanos(now - last.at());
-            known.put(member, silent.compareTo(PATIENCE) > 0 ? last.behind().plus(silent) : last.behind());
+            known.put(member, silent.compareTo(GRACE) > 0 ? last.behind().plus(silent) : last.behind());
         });
         Duration own = staleness.get();
         if (own != null) {
-            boolean keepsUp = knowsLeader.getAsBoolean() && own.compareTo(probeInterval.plus(PATIENCE)) <= 0;
+            boolean keepsUp = knowsLeader.getAsBoolean() && own.compareTo(probeInterval.plus(GRACE)) <= 0;
             known.put(self, keepsUp ? Duration.ZERO : own);
         }
         return known;
     }
 
-    private void forgetEarlierTerm() {
+    private void clearEarlierTerm() {
         long term = leadership.leadingTerm();
         if (term != measuredTerm) {
             measuredTerm = term;

@@ -230,10 +230,10 @@ public final class VoterReconciler implements Runnable {
     }
 
     private void begin(CompletableFuture<Void> next) {
-        step = next.whenCompleteAsync(this::ended, thread);
+        step = next.whenCompleteAsync(this::stepCompleted, thread);
     }
 
-    private void ended(@Nullable Void done, @Nullable Throwable failure) {
+    private void stepCompleted(@Nullable Void done, @Nullable Throwable failure) {
         newVoter = null;
         countVoters();
         if (failure != null) {

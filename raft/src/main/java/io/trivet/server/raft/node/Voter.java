@@ -12,7 +12,7 @@ public interface Voter {
     @Nullable Address leader();
 
     /** Whether a leader has sent something since the connection from the last one was closed. Never waits. */
-    boolean hearsLeader();
+    boolean hasLeaderContact();
 
     /** Whether the leader was sending a snapshot: then the voters known here may be outdated. Never waits. */
     boolean receivesSnapshot();
@@ -32,7 +32,7 @@ public interface Voter {
      * Lets this node ask for votes although its log ends with its removal, unless it has applied that. The remaining voters may lack the
      * entry. They then need this node's vote, which it refuses to a shorter log (Ongaro's dissertation, 4.2.2).
      */
-    void standWhileLeaving();
+    void campaignWhileLeaving();
 
     /** Whether there is a connection to another voter; if not, begins to open one. */
     boolean connect(Address other);
@@ -40,9 +40,9 @@ public interface Voter {
     /**
      * Asks another voter whether it would vote for this node in the term after this one.
      *
-     * @param answer receives the response, if there is one, on any thread
+     * @param onResponse receives the response, if there is one, on any thread
      */
-    void ask(Address other, long term, EntryId last, Consumer<PreVote.Response> answer);
+    void ask(Address other, long term, EntryId last, Consumer<PreVote.Response> onResponse);
 
     /** Begins an election if this node is still a follower in that term. */
     void elect(long term);

@@ -17,10 +17,10 @@ public record Voters(List<Address> current, List<Address> old) {
 
     /** During a change, a quorum needs more than half of each set. */
     public boolean areQuorum(Predicate<Address> some) {
-        return isMost(current, some) && (old.isEmpty() || isMost(old, some));
+        return isQuorumOf(current, some) && (old.isEmpty() || isQuorumOf(old, some));
     }
 
-    private static boolean isMost(List<Address> voters, Predicate<Address> some) {
+    private static boolean isQuorumOf(List<Address> voters, Predicate<Address> some) {
         return voters.stream().filter(some).count() > voters.size() / 2;
     }
 }

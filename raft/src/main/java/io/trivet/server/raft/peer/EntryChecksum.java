@@ -32,7 +32,7 @@ public record EntryChecksum(long index, long term, long checksum) {
      * How many of Raft's own entries are skipped at most. They look the same from any leader, whereas entries with
      * writes carry the leader's clock.
      */
-    private static final int MAX_PASSED = 16;
+    private static final int MAX_SKIPPED = 16;
 
     /**
      * The checksum of the last entry with writes, up to an index; null when there is none nearby.
@@ -40,7 +40,7 @@ public record EntryChecksum(long index, long term, long checksum) {
      * @param log returns null for an entry that it does not have
      */
     static @Nullable EntryChecksum upTo(long index, LongFunction<@Nullable RaftEntry> log) {
-        for (long at = index; at > Math.max(0, index - MAX_PASSED); at--) {
+        for (long at = index; at > Math.max(0, index - MAX_SKIPPED); at--) {
             RaftEntry entry = log.apply(at);
             if (entry != null && entry.proposal() != null && entry.checksum() != null) {
                 return new EntryChecksum(at, entry.id().term(), entry.checksum());

@@ -25,10 +25,10 @@ final class GetFileProcessor extends GetFileRequestProcessor {
         if (!maySend.test(request)) {
             return RaftGuards.refusal("this node's copy of the file cannot be used");
         }
-        Message answer = super.processRequest(request, done);
-        return answer instanceof GetFileResponse part && part.getData().size() > request.getCount()
+        Message response = super.processRequest(request, done);
+        return response instanceof GetFileResponse part && part.getData().size() > request.getCount()
                 ? shortened(part, (int) request.getCount())
-                : answer;
+                : response;
     }
 
     private static GetFileResponse shortened(GetFileResponse part, int bytes) {

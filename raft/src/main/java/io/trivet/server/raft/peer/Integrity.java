@@ -1,6 +1,6 @@
 package io.trivet.server.raft.peer;
 
-import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Corruption;
 import io.trivet.server.folder.Repair;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * What a member knows about the integrity of its data.
  *
  * @param check the last check that it has started
- * @param isDamaged whether it has found corruption that is not repaired yet
+ * @param isCorrupt whether it has found corruption that is not repaired yet
  * @param lastRepair null if it never needed one
  */
 public record Integrity(
-        Check check, boolean isDamaged, @Nullable Repair lastRepair) {
+        Check check, boolean isCorrupt, @Nullable Repair lastRepair) {
     /** How a replica compares with those of the voters. The names are sent to other members. */
     public enum Verdict {
         /** No other voter has reported its digest. */
@@ -62,12 +62,12 @@ public record Integrity(
         out.writeUTF(check.digest());
         out.writeBoolean(check.isCopy());
         out.writeUTF(check.verdict().name());
-        out.writeBoolean(isDamaged);
+        out.writeBoolean(isCorrupt);
         out.writeBoolean(lastRepair != null);
         if (lastRepair != null) {
-            out.writeUTF(lastRepair.damage().kind().name());
-            out.writeUTF(lastRepair.damage().detail());
-            out.writeLong(lastRepair.damage().found().toEpochMilli());
+            out.writeUTF(lastRepair.corruption().kind().name());
+            out.writeUTF(lastRepair.corruption().detail());
+            out.writeLong(lastRepair.corruption().found().toEpochMilli());
             out.writeLong(lastRepair.repaired().toEpochMilli());
             out.writeUTF(lastRepair.action());
             out.writeUTF(lastRepair.aside());
@@ -87,8 +87,8 @@ public record Integrity(
     }
 
     private static Repair readRepair(DataInputStream in) throws IOException {
-        Damage damage = new Damage(
-                PeerCodec.pick(Damage.Kind.class, in.readUTF()), in.readUTF(), Instant.ofEpochMilli(in.readLong()));
-        return new Repair(damage, Instant.ofEpochMilli(in.readLong()), in.readUTF(), in.readUTF());
+        Corruption corruption = new Corruption(
+                PeerCodec.pick(Corruption.Kind.class, in.readUTF()), in.readUTF(), Instant.ofEpochMilli(in.readLong()));
+        return new Repair(corruption, Instant.ofEpochMilli(in.readLong()), in.readUTF(), in.readUTF());
     }
 }

@@ -1,6 +1,6 @@
 package io.trivet.server.raft.peer;
 
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -33,7 +33,7 @@ public record Introduction(
     }
 
     /** Whether a quorum of a cluster incarnation has confirmed that it removed an instance. */
-    public boolean provesRemoval(Formation of, String instance) {
+    public boolean provesRemoval(Incarnation of, String instance) {
         return confirmed && identity.isOf(of) && hasRemoved(instance);
     }
 

@@ -154,8 +154,8 @@ public final class JRaftRpcClient implements RpcClient {
                 ? entries
                 : null;
         PeerConnection connection = connection(endpoint);
-        ask(connection, first == null ? request : withChecksums(first), timeoutMillis, (answer, failure) -> {
-            boolean isAccepted = answer instanceof AppendEntriesResponse response && response.getSuccess();
+        ask(connection, first == null ? request : withChecksums(first), timeoutMillis, (reply, failure) -> {
+            boolean isAccepted = reply instanceof AppendEntriesResponse response && response.getSuccess();
             if (isAccepted && first != null && first.hasData()) { // a heartbeat may name no entry
                 acceptedIn.merge(endpoint, first.getTerm(), Math::max);
             }
@@ -164,12 +164,12 @@ public final class JRaftRpcClient implements RpcClient {
                         .acknowledged(
                                 PeerIds.address(endpoint),
                                 sent,
-                                notice -> connection.tell(MessageCodec.encode(notice)));
+                                notice -> connection.sendOneWay(MessageCodec.encode(notice)));
             }
             // After any other response, JRaft may read much of its log to let a member catch up, or wait for the node's
             // lock.
             boolean quick = few && isAccepted;
-            Threads.execute(quick ? Runnable::run : callback.executor(), () -> callback.complete(answer, failure));
+            Threads.execute(quick ? Runnable::run : callback.executor(), () -> callback.complete(reply, failure));
         });
     }
 
@@ -203,14 +203,14 @@ public final class JRaftRpcClient implements RpcClient {
                         new RemotingException(Objects.requireNonNull(failure).getMessage()));
                 return;
             }
-            Object answer;
+            Object reply;
             try {
-                answer = MessageCodec.decode(message);
+                reply = MessageCodec.decode(message);
             } catch (IOException e) {
                 callback.accept(null, new RemotingException("cannot read a response of " + connection, e));
                 return;
             }
-            callback.accept(answer, null);
+            callback.accept(reply, null);
         });
     }
 

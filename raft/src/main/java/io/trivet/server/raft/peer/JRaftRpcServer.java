@@ -145,16 +145,17 @@ final class JRaftRpcServer implements RpcServer {
         private final Caller caller = new Caller(scheduler, identities);
 
         @Override
-        public void received(Message message, Consumer<Message> answer) {
+        public void received(Message message, Consumer<Message> respond) {
             Object request;
             try {
                 request = MessageCodec.decode(message);
                 if (request instanceof PeerRequest asked && MemberHandshake.isGreeting(asked)) {
-                    answer.accept(MessageCodec.encode(caller.greets(Greeting.decode(asked.body()))));
+                    respond.accept(MessageCodec.encode(caller.greets(Greeting.decode(asked.body()))));
                     return;
                 }
             } catch (IOException | StoreException e) {
-                answer.accept(refusal(RaftError.EREQUEST, "this node cannot read what it is asked: " + e.getMessage()));
+                respond.accept(
+                        refusal(RaftError.EREQUEST, "this node cannot read what it is asked: " + e.getMessage()));
                 return;
             }
             if (request instanceof AppendEntriesRequest entries) {
@@ -163,20 +164,20 @@ final class JRaftRpcServer implements RpcServer {
                 caller.addresses(vote.getGroupId(), vote.getServerId(), vote.getPeerId());
             }
             if (caller.isMisdirected()) {
-                answer.accept(
+                respond.accept(
                         request instanceof PeerRequest
                                 ? MessageCodec.encode(PeerResponse.failed(FailureException.noLeader(MISDIRECTED)))
                                 : refusal(RaftError.ENOENT, MISDIRECTED));
             } else {
-                serve(request, answer);
+                serve(request, respond);
             }
         }
 
-        private void serve(Object request, Consumer<Message> answer) {
+        private void serve(Object request, Consumer<Message> respond) {
             leader.received(connection, request);
             if (recipient.isRefused(request, mayHaveData)) {
                 String why = "this node gives data only to nodes that it knows as members";
-                answer.accept(
+                respond.accept(
                         request instanceof PeerRequest
                                 ? MessageCodec.encode(PeerResponse.refused(why))
                                 : refusal(RaftError.EPERM, why));
@@ -185,13 +186,13 @@ final class JRaftRpcServer implements RpcServer {
                         .thenCompose(handler)
                         .exceptionally(failure -> PeerResponse.failed(Threads.unwrap(failure)))
                         .thenAccept(response -> {
-                            answer.accept(MessageCodec.encode(response));
+                            respond.accept(MessageCodec.encode(response));
                             if (asked.kind() == PeerRequest.Kind.READ_INDEX) {
                                 caller.askedAsFollower(response.result() == PeerResponse.Result.OK);
                             }
                         });
             } else {
-                process(request, answer);
+                process(request, respond);
             }
         }
 
@@ -206,13 +207,13 @@ final class JRaftRpcServer implements RpcServer {
         }
     }
 
-    private void process(Object request, Consumer<Message> answer) {
+    private void process(Object request, Consumer<Message> respond) {
         RpcProcessor<Object> processor = processors.get(request.getClass().getName());
         if (processor == null || hasLeftRaft) {
-            answer.accept(refusal(RaftError.EAGAIN, "this node is starting"));
+            respond.accept(refusal(RaftError.EAGAIN, "this node is starting"));
             return;
         }
-        processor.executor().execute(() -> processor.handleRequest(new Answering(answer), request));
+        processor.executor().execute(() -> processor.handleRequest(new Responder(respond), request));
     }
 
     private static Message refusal(RaftError error, String why) {
@@ -253,10 +254,10 @@ final class JRaftRpcServer implements RpcServer {
         throw new UnsupportedOperationException("no processor here keeps anything for a connection");
     }
 
-    private record Answering(Consumer<Message> answer) implements RpcContext {
+    private record Responder(Consumer<Message> respond) implements RpcContext {
         @Override
         public void sendResponse(Object response) {
-            answer.accept(MessageCodec.encode(response));
+            respond.accept(MessageCodec.encode(response));
         }
 
         @Override

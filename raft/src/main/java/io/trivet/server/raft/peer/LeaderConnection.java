@@ -19,7 +19,7 @@ public final class LeaderConnection {
     private volatile Runnable lost = () -> {};
     private volatile @Nullable Inbound current;
     private volatile boolean receivesSnapshot;
-    private volatile long heardAt;
+    private volatile long lastContactAt;
 
     public LeaderConnection(Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -41,13 +41,13 @@ public final class LeaderConnection {
     }
 
     /** When this node last received entries or a heartbeat, by {@link Scheduler#nanoTime}; 0 if never. */
-    public long heardAt() {
-        return heardAt;
+    public long lastContactAt() {
+        return lastContactAt;
     }
 
     void received(Inbound on, Object request) {
         if (request instanceof AppendEntriesRequest entries) {
-            heardAt = scheduler.nanoTime();
+            lastContactAt = scheduler.nanoTime();
             if (receivesSnapshot && entries.getEntriesCount() > 0) {
                 receivesSnapshot = false;
             }

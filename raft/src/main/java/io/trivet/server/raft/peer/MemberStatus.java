@@ -55,7 +55,7 @@ public record MemberStatus(
      * The prefix of a {@link #fault} that is not a hanging disk. The text must never change: members before 0.9.0 match
      * it in place of {@link #hangs}.
      */
-    public static final String DAMAGED = "its data is damaged: ";
+    public static final String CORRUPT = "its data is damaged: ";
 
     /** The status of a member that receives no snapshot, and reports nothing about its disk or its lag. */
     public MemberStatus(
@@ -138,13 +138,13 @@ public record MemberStatus(
     }
 
     /** Whether it has found corruption that is not repaired yet. */
-    public boolean isDamaged() {
-        return integrity != null && integrity.isDamaged();
+    public boolean isCorrupt() {
+        return integrity != null && integrity.isCorrupt();
     }
 
     /** Whether it is corrupt, or differs from another replica while no quorum has its digest. */
     public boolean isSuspect() {
-        return isDamaged() || check().verdict() == Integrity.Verdict.DIFFERENT;
+        return isCorrupt() || check().verdict() == Integrity.Verdict.DIFFERENT;
     }
 
     /** The member's last check; {@link Integrity.Check#NONE} if it reports none. */
@@ -183,9 +183,9 @@ public record MemberStatus(
      * @param priority its {@code raft.leader_priority}
      * @param unreachable the ids of the members that did not respond when it last asked for their status
      * @param deferral why it leads although a voter has a higher priority; empty otherwise
-     * @param isCutOff whether it cannot connect to the leader that it follows; always false for a build before 0.9.0
+     * @param isPartitioned whether it cannot connect to the leader that it follows; always false for a build before 0.9.0
      */
-    public record Candidacy(int priority, List<String> unreachable, String deferral, boolean isCutOff) {
+    public record Candidacy(int priority, List<String> unreachable, String deferral, boolean isPartitioned) {
         /** The default, also for a build before 0.7.0, which sends no candidacy. */
         public static final Candidacy DEFAULT =
                 new Candidacy(NodeConfig.Raft.DEFAULT_LEADER_PRIORITY, List.of(), "", false);
@@ -197,7 +197,7 @@ public record MemberStatus(
                 out.writeUTF(member);
             }
             out.writeUTF(deferral);
-            out.writeBoolean(isCutOff);
+            out.writeBoolean(isPartitioned);
         }
 
         static Candidacy read(DataInputStream in) throws IOException {

@@ -118,7 +118,7 @@ public final class PeerTransport {
             return CompletableFuture.failedFuture(
                     FailureException.unavailable(Cause.OVERLOADED, "too many requests wait for a connection to " + to));
         }
-        return send(peer, kind, body, deadline).whenComplete((answer, failure) -> unconnected.release());
+        return send(peer, kind, body, deadline).whenComplete((reply, failure) -> unconnected.release());
     }
 
     private Peer peer(Address at) {
@@ -131,32 +131,32 @@ public final class PeerTransport {
     /** Asks for a part of a snapshot as JRaft does, for a node whose Raft does not run. */
     public CompletableFuture<com.google.protobuf.Message> getFile(
             Address from, GetFileRequest request, Duration timeout) {
-        CompletableFuture<Message> answer = new CompletableFuture<>();
+        CompletableFuture<Message> reply = new CompletableFuture<>();
         peer(from).connection.ask(MessageCodec.encode(request), timeout, (message, failure) -> {
             if (message == null) {
-                answer.completeExceptionally(Objects.requireNonNull(failure));
+                reply.completeExceptionally(Objects.requireNonNull(failure));
             } else {
-                answer.complete(message);
+                reply.complete(message);
             }
         });
-        return answer.thenApply(message -> (com.google.protobuf.Message) MessageCodec.decodeAnswer(message));
+        return reply.thenApply(message -> (com.google.protobuf.Message) MessageCodec.decodeResponse(message));
     }
 
     private CompletableFuture<PeerResponse> send(Peer peer, PeerRequest.Kind kind, byte[] body, Deadline deadline) {
         PeerRequest request = new PeerRequest(
                 kind, kind.isBeforeAdmission() ? clusterId : group, Math.max(1, deadline.remainingMillis()), body);
-        CompletableFuture<PeerResponse> answer = new CompletableFuture<>();
+        CompletableFuture<PeerResponse> reply = new CompletableFuture<>();
         peer.connection.ask(MessageCodec.encode(request), deadline, (message, failure) -> {
             peer.setTrouble(failure == null ? "" : String.valueOf(failure.getMessage()));
             if (failure instanceof UnsentException) {
                 peer.isAbsent = true;
             }
             if (failure instanceof WrongPeerException && kind == PeerRequest.Kind.PRESENCE) {
-                answer.completeExceptionally(failure);
+                reply.completeExceptionally(failure);
                 return;
             }
             try {
-                PeerResponse response = answered(message, failure);
+                PeerResponse response = toResponse(message, failure);
                 boolean isForeign = response.result() == PeerResponse.Result.REFUSED
                         && response.reason().isEmpty();
                 if (isForeign) { // it belongs to another cluster, or cannot read the request
@@ -166,15 +166,15 @@ public final class PeerTransport {
                 if (peer.isAbsent != isAbsent && !kind.isBeforeAdmission()) { // any node responds to those
                     peer.isAbsent = isAbsent;
                 }
-                answer.complete(response.orThrow());
+                reply.complete(response.orThrow());
             } catch (RuntimeException | Error e) {
-                answer.completeExceptionally(e);
+                reply.completeExceptionally(e);
             }
         });
-        return answer;
+        return reply;
     }
 
-    private static PeerResponse answered(@Nullable Message message, @Nullable Throwable failure) {
+    private static PeerResponse toResponse(@Nullable Message message, @Nullable Throwable failure) {
         if (failure instanceof UnsentException) {
             throw FailureException.noLeader(String.valueOf(failure.getMessage()));
         }
@@ -182,7 +182,7 @@ public final class PeerTransport {
             throw FailureException.unknown(
                     String.valueOf(Objects.requireNonNull(failure).getMessage()));
         }
-        if (!(MessageCodec.decodeAnswer(message) instanceof PeerResponse response)) {
+        if (!(MessageCodec.decodeResponse(message) instanceof PeerResponse response)) {
             throw FailureException.unknown("a member sent an unexpected response");
         }
         return response;

@@ -49,9 +49,9 @@ final class VoteRequestProcessor extends RequestVoteRequestProcessor {
                 || (candidate.parse(request.getServerId()) && !guards.votes().test(PeerIds.address(candidate)))) {
             return RequestVoteResponse.newBuilder().setTerm(0).setGranted(false).build();
         }
-        Message answer = super.processRequest0(node, request, done);
-        if (!(answer instanceof RequestVoteResponse vote)) {
-            return answer;
+        Message response = super.processRequest0(node, request, done);
+        if (!(response instanceof RequestVoteResponse vote)) {
+            return response;
         }
         EntryId last = new EntryId(request.getLastLogIndex(), request.getLastLogTerm());
         if (!request.getPreVote()) {

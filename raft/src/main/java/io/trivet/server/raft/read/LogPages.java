@@ -3,8 +3,8 @@ package io.trivet.server.raft.read;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Damage;
-import io.trivet.server.log.DamagedLogException;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.log.CorruptLogException;
 import io.trivet.server.log.RecordSource;
 import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.raft.read.LogPage.Previous;
@@ -53,11 +53,11 @@ public final class LogPages {
     private final LongSupplier raftApplied;
     private final long firstTerm;
     private final BooleanSupplier stopped;
-    private final Consumer<Damage> damaged;
+    private final Consumer<Corruption> onCorruption;
 
     /**
      * @param raftApplied how far Raft has applied the log, including its own entries
-     * @param firstTerm the first term of the node's {@link io.trivet.server.folder.Formation}
+     * @param firstTerm the first term of the node's {@link io.trivet.server.folder.Incarnation}
      * @param stopped whether this node must not serve reads any more
      */
     public LogPages(
@@ -66,13 +66,13 @@ public final class LogPages {
             LongSupplier raftApplied,
             long firstTerm,
             BooleanSupplier stopped,
-            Consumer<Damage> damaged) {
+            Consumer<Corruption> onCorruption) {
         this.log = log;
         this.store = store;
         this.raftApplied = raftApplied;
         this.firstTerm = firstTerm;
         this.stopped = stopped;
-        this.damaged = damaged;
+        this.onCorruption = onCorruption;
         remember(raftApplied.getAsLong(), store.state());
     }
 
@@ -181,7 +181,7 @@ public final class LogPages {
         } catch (ClosedChannelException e) {
             throw FailureException.stopping();
         } catch (IOException e) {
-            throw e instanceof DamagedLogException || Disk.isUnreadable(e)
+            throw e instanceof CorruptLogException || Disk.isUnreadable(e)
                     ? corrupt(Disk.reason(e))
                     : unreadable(Disk.reason(e));
         }
@@ -189,7 +189,7 @@ public final class LogPages {
 
     private FailureException corrupt(String reason) {
         FailureException failure = unreadable(reason);
-        damaged.accept(Damage.of(Damage.Kind.LOG, failure.failure().detail()));
+        onCorruption.accept(Corruption.of(Corruption.Kind.LOG, failure.failure().detail()));
         return failure;
     }
 

@@ -41,19 +41,19 @@ final class QuorumRound {
 
     private final Scheduler scheduler;
     private final PeerTransport transport;
-    private final Duration patience;
+    private final Duration nearestTimeout;
     private final Supplier<Deadline> deadlines;
     private volatile @Nullable Nearest nearest;
     private volatile long racedAt;
 
     /**
-     * @param patience how much longer than in the last round the nearest voters may take, before all are asked
+     * @param nearestTimeout how much longer than in the last round the nearest voters may take, before all are asked
      * @param deadlines supplies the deadline of a round that asks all voters, as in {@link FollowerRound}
      */
-    QuorumRound(Scheduler scheduler, PeerTransport transport, Duration patience, Supplier<Deadline> deadlines) {
+    QuorumRound(Scheduler scheduler, PeerTransport transport, Duration nearestTimeout, Supplier<Deadline> deadlines) {
         this.scheduler = scheduler;
         this.transport = transport;
-        this.patience = patience;
+        this.nearestTimeout = nearestTimeout;
         this.deadlines = deadlines;
     }
 
@@ -65,7 +65,7 @@ final class QuorumRound {
         } else if (known == null || scheduler.nanoTime() - racedAt >= RACE_INTERVAL_NANOS) {
             return askAll(tally);
         }
-        return ask(known.voters(), tally, Deadline.after(patience.plusNanos(known.roundTripNanos()), scheduler))
+        return ask(known.voters(), tally, Deadline.after(nearestTimeout.plusNanos(known.roundTripNanos()), scheduler))
                 .thenCompose(isConfirmed -> isConfirmed ? CompletableFuture.completedFuture(true) : askAll(tally));
     }
 
@@ -76,8 +76,8 @@ final class QuorumRound {
 
     private CompletableFuture<Boolean> ask(Collection<Address> voters, Tally tally, Deadline deadline) {
         long askedAt = scheduler.nanoTime();
-        CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        CompletableFuture<Boolean> noted = ended.thenApply(isConfirmed -> {
+        CompletableFuture<Boolean> completed = new CompletableFuture<>();
+        CompletableFuture<Boolean> noted = completed.thenApply(isConfirmed -> {
             long took = scheduler.nanoTime() - askedAt;
             nearest = isConfirmed && took < MAX_ROUND_TRIP_NANOS ? new Nearest(tally.first(), took) : null;
             return isConfirmed;
@@ -89,7 +89,7 @@ final class QuorumRound {
                     tally.add(confirmation);
                 }
                 if (pending.decrementAndGet() == 0 || tally.isQuorum()) {
-                    ended.complete(tally.isQuorum());
+                    completed.complete(tally.isQuorum());
                 }
             });
         }

@@ -130,9 +130,9 @@ final class ReadBarrier {
             waiting = new ArrayList<>();
         }
         long startedAt = scheduler.nanoTime();
-        AtomicBoolean ended = new AtomicBoolean();
+        AtomicBoolean completed = new AtomicBoolean();
         Consumer<Result> done = result -> {
-            if (ended.compareAndSet(false, true)) {
+            if (completed.compareAndSet(false, true)) {
                 finish(result, startedAt, served);
             }
         };

@@ -11,14 +11,14 @@ import java.util.concurrent.TimeUnit;
 final class ReadMetrics {
     private final Timer confirmed;
     private final Timer failed;
-    private final Counter answeredAtOnce;
-    private final Counter answeredByRound;
+    private final Counter servedAtOnce;
+    private final Counter servedByRound;
 
     ReadMetrics(Metrics metrics) {
         confirmed = round(metrics, "confirmed");
         failed = round(metrics, "failed");
-        answeredAtOnce = questions(metrics, "none");
-        answeredByRound = questions(metrics, "round");
+        servedAtOnce = questions(metrics, "none");
+        servedByRound = questions(metrics, "round");
     }
 
     private static Timer round(Metrics metrics, String result) {
@@ -47,6 +47,6 @@ final class ReadMetrics {
 
     /** @param atOnce whether the request itself confirmed the leadership, so that no round was needed */
     void asked(boolean atOnce) {
-        (atOnce ? answeredAtOnce : answeredByRound).increment();
+        (atOnce ? servedAtOnce : servedByRound).increment();
     }
 }

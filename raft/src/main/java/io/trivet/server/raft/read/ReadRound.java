@@ -24,13 +24,13 @@ final class ReadRound implements ReadBarrier.Round {
     private final Follower followerRound;
     private final ReadBarrier.Round leaderRound;
     private final BooleanSupplier stopped;
-    private final long patienceNanos;
+    private final long leaderTimeoutNanos;
     private volatile long leaderSeenAt;
     private volatile CompletableFuture<Result> running = new CompletableFuture<>();
 
     /**
      * @param stopped whether this node must not serve reads any more
-     * @param patience how long reads wait for an election before they fail for lack of a leader
+     * @param leaderTimeout how long reads wait for an election before they fail for lack of a leader
      */
     ReadRound(
             Scheduler scheduler,
@@ -39,14 +39,14 @@ final class ReadRound implements ReadBarrier.Round {
             Follower followerRound,
             ReadBarrier.Round leaderRound,
             BooleanSupplier stopped,
-            Duration patience) {
+            Duration leaderTimeout) {
         this.scheduler = scheduler;
         this.node = node;
         this.raftState = raftState;
         this.followerRound = followerRound;
         this.leaderRound = leaderRound;
         this.stopped = stopped;
-        this.patienceNanos = patience.toNanos();
+        this.leaderTimeoutNanos = leaderTimeout.toNanos();
         this.leaderSeenAt = scheduler.nanoTime();
     }
 
@@ -80,6 +80,6 @@ final class ReadRound implements ReadBarrier.Round {
     }
 
     private Result withoutLeader() {
-        return scheduler.nanoTime() - leaderSeenAt < patienceNanos ? Result.RETRY : Result.NO_LEADER;
+        return scheduler.nanoTime() - leaderSeenAt < leaderTimeoutNanos ? Result.RETRY : Result.NO_LEADER;
     }
 }

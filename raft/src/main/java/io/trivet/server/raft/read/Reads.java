@@ -33,7 +33,7 @@ public final class Reads {
     /**
      * The slack for the nearest voters: far more than the jitter of a round trip, and far less than a read's timeout.
      */
-    private static final Duration VOTER_PATIENCE = Duration.ofMillis(20);
+    private static final Duration NEAREST_VOTER_TIMEOUT = Duration.ofMillis(20);
 
     private final RaftNode node;
     private final CachedRaftState raftState;
@@ -82,7 +82,7 @@ public final class Reads {
                 store::appliedIndex,
                 matchesLeader,
                 deadlines);
-        QuorumRound quorum = new QuorumRound(scheduler, context.transport(), VOTER_PATIENCE, deadlines);
+        QuorumRound quorum = new QuorumRound(scheduler, context.transport(), NEAREST_VOTER_TIMEOUT, deadlines);
         LeaderRound leaderRound = new LeaderRound(confirmations, quorum, progress.indexes(), deadlines);
         indexes = new ReadIndexes(scheduler, confirmations, quorum, timer::soon, this.metrics::asked);
         ReadRound round = new ReadRound(

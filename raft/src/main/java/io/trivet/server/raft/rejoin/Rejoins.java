@@ -120,7 +120,7 @@ public final class Rejoins {
     }
 
     /** Records that an instance is alive, as it has sent a request. Each follower does so at its freshness probe. */
-    public void heard(String instance) {
+    public void recordContact(String instance) {
         sightings.remove(instance);
     }
 

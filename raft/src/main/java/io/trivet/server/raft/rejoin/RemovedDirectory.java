@@ -4,8 +4,8 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.raft.membership.Members;
@@ -39,7 +39,7 @@ public final class RemovedDirectory {
     public static void moveAsideIfAdded(
             Scheduler scheduler,
             NodeConfig config,
-            DataFolder folder,
+            DataDirectory directory,
             PeerTransport transport,
             Consumer<String> waiting)
             throws IOException, InterruptedException {
@@ -48,7 +48,7 @@ public final class RemovedDirectory {
                 .map(NodeConfig.Member::raft)
                 .toList();
         Optional<Introduction> quorum = ask(scheduler, transport, others);
-        if (quorum.isEmpty() && folder.identity().state() == State.REMOVED && !others.isEmpty()) {
+        if (quorum.isEmpty() && directory.identity().state() == State.REMOVED && !others.isEmpty()) {
             String doing = "waits for a quorum: it was removed from the cluster, and asks whether it was added again";
             LOG.info("{} {}", config.nodeId(), doing);
             waiting.accept(doing);
@@ -57,8 +57,9 @@ public final class RemovedDirectory {
                 quorum = ask(scheduler, transport, others);
             }
         }
-        if (quorum.isPresent() && isAddedAgain(folder.identity(), config.self().raft(), quorum.get())) {
-            Path aside = folder.renew();
+        if (quorum.isPresent()
+                && isAddedAgain(directory.identity(), config.self().raft(), quorum.get())) {
+            Path aside = directory.renew();
             LOG.warn(
                     "{} was removed and added again, so it starts empty; its old data is in {}, which you may delete",
                     config.nodeId(),
@@ -86,7 +87,7 @@ public final class RemovedDirectory {
      * some writes.
      */
     public static boolean isAddedAgain(NodeIdentity self, Address raft, Introduction other) {
-        Formation own = self.formation();
+        Incarnation own = self.incarnation();
         boolean isRemoved = switch (self.state()) {
             case REMOVED -> true;
             case MEMBER -> own != null && other.provesRemoval(own, self.instance());

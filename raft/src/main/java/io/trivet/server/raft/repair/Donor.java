@@ -47,30 +47,31 @@ public final class Donor {
             RaftStorage storage,
             RaftSnapshots snapshots,
             Store store,
-            MarkExchange marks,
+            PositionExchange positions,
             Fence fence) {
         return new Donor(
-                instance -> report(context, storage, store, marks.of(instance), fence),
+                instance -> report(context, storage, store, positions.of(instance), fence),
                 storage.logFiles(),
                 snapshots::offer);
     }
 
     /** The donor of a node that is repairing itself. */
-    static Donor of(String id, Remains remains) {
+    static Donor of(String id, SalvagedData salvaged) {
         DonorReport report = new DonorReport(
                 id,
                 State.IN_REPAIR,
                 0,
                 EntryId.NONE,
                 EntryId.NONE,
-                remains.promises().committedIndex(),
+                salvaged.hardState().committedIndex(),
                 List.of(),
-                Mark.NONE);
-        return new Donor(instance -> report, remains.log(), () -> null);
+                AcknowledgedPosition.NONE);
+        return new Donor(instance -> report, salvaged.log(), () -> null);
     }
 
     /** Builds the report. The term must be read last, so that it is no lower than that of any entry in the report. */
-    private static DonorReport report(RaftContext context, RaftStorage storage, Store store, Mark mark, Fence fence) {
+    private static DonorReport report(
+            RaftContext context, RaftStorage storage, Store store, AcknowledgedPosition acknowledged, Fence fence) {
         MemberStatus own = context.status().get();
         RaftLog log = context.node().log();
         long applied = store.appliedIndex();
@@ -87,11 +88,11 @@ public final class Donor {
                 isInLog ? appliedId : EntryId.NONE,
                 Math.max(own.committedIndex(), own.appliedIndex()),
                 voters,
-                mark);
+                acknowledged);
     }
 
     /** @param kind a kind for which {@link Kind#isOfRepair} holds */
-    public PeerResponse answer(Kind kind, byte[] body) {
+    public PeerResponse respond(Kind kind, byte[] body) {
         try {
             return PeerResponse.ok(
                     switch (kind) {

@@ -16,7 +16,7 @@ import java.util.List;
  * @param applied the last entry that its store has applied
  * @param committedIndex the index up to which it knows its entries to be committed
  * @param voters the voters of its log's last configuration, including the old ones during a change
- * @param mark the position that it knows the asking member to have acknowledged
+ * @param acknowledged the position that it knows the asking member to have acknowledged
  */
 public record DonorReport(
         String id,
@@ -26,7 +26,7 @@ public record DonorReport(
         EntryId applied,
         long committedIndex,
         List<Address> voters,
-        Mark mark) {
+        AcknowledgedPosition acknowledged) {
     private static final int VERSION = 1;
 
     /** The donor's condition. The names are sent to other members. */
@@ -57,7 +57,7 @@ public record DonorReport(
                 .counter(applied.term())
                 .counter(committedIndex)
                 .list(voters, (voter, to) -> to.text(voter.toString()));
-        mark.write(out);
+        acknowledged.write(out);
         return out.toBytes();
     }
 
@@ -72,6 +72,6 @@ public record DonorReport(
                 new EntryId(in.counter(), in.counter()),
                 in.counter(),
                 in.list(Integer.BYTES, voter -> Address.parse(voter.text())),
-                Mark.read(in));
+                AcknowledgedPosition.read(in));
     }
 }

@@ -4,7 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerTransport;
@@ -31,13 +31,18 @@ final class Donors {
     private final Set<Address> known = new LinkedHashSet<>();
 
     /** Begins with the members of the configuration and of the last run, and learns of others from them. */
-    Donors(Scheduler scheduler, NodeConfig config, DataFolder folder, PeerTransport transport, KnownMembers members) {
+    Donors(
+            Scheduler scheduler,
+            NodeConfig config,
+            DataDirectory directory,
+            PeerTransport transport,
+            KnownMembers members) {
         this.scheduler = scheduler;
         this.transport = transport;
         this.self = config.self().raft();
         this.report = new Question<>(
                 Kind.REPORT_FOR_REPAIR,
-                folder.identity().instance().getBytes(StandardCharsets.UTF_8),
+                directory.identity().instance().getBytes(StandardCharsets.UTF_8),
                 DonorReport::decode);
         known.addAll(members.all());
     }

@@ -1,16 +1,16 @@
 package io.trivet.server.raft.repair;
 
-import io.trivet.server.folder.Damage;
-import io.trivet.server.folder.Damage.Kind;
-import io.trivet.server.folder.DamageNote;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.folder.Corruption.Kind;
+import io.trivet.server.folder.CorruptionNote;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.log.DamagedLogException;
+import io.trivet.server.log.CorruptLogException;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.snapshot.StoredSnapshot;
 import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.RaftMeta;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.Shortage;
 import java.io.IOException;
@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param applied the last index that the node is known to have applied
  */
 public record Inspection(
-        List<Damage> corrupt,
-        DamageNote.Content noted,
+        List<Corruption> corrupt,
+        CorruptionNote.Content noted,
         long snapshotIndex,
         @Nullable Log log,
         @Nullable Long term,
@@ -43,26 +43,26 @@ public record Inspection(
     public record Log(long first, long last) {}
 
     /** All corruption of the data, starting with what an earlier run has recorded. */
-    public List<Damage> damages() {
-        return Stream.concat(noted.damages().stream(), found().stream()).toList();
+    public List<Corruption> corruptions() {
+        return Stream.concat(noted.corruptions().stream(), found().stream()).toList();
     }
 
     /** The corruption that the files show now, alone or because they contradict each other. */
-    public List<Damage> found() {
-        List<Damage> found = new ArrayList<>(corrupt);
+    public List<Corruption> found() {
+        List<Corruption> found = new ArrayList<>(corrupt);
         if (log == null) {
             return found;
         }
         if (log.first() > snapshotIndex + 1) {
-            found.add(Damage.of(Kind.SNAPSHOT, "the snapshot before index " + log.first() + " is gone"));
+            found.add(Corruption.of(Kind.SNAPSHOT, "the snapshot before index " + log.first() + " is gone"));
         }
         long last = Math.max(log.last(), snapshotIndex);
         if (term == null && last > 0 && !hasCorruptVote()) { // the vote is stored before any entry
-            found.add(Damage.of(Kind.VOTE, "raft/meta/raft_meta is gone; the node has forgotten its vote"));
+            found.add(Corruption.of(Kind.VOTE, "raft/meta/raft_meta is gone; the node has forgotten its vote"));
         }
         String proof = proofOfLoss(last);
         if (proof != null) {
-            found.add(Damage.of(
+            found.add(Corruption.of(
                     Kind.FORGOTTEN, "the raft log has lost entries: it ends at index " + last + ", but " + proof));
         }
         return found;
@@ -80,7 +80,7 @@ public record Inspection(
     }
 
     private boolean hasCorruptVote() {
-        return corrupt.stream().anyMatch(damage -> damage.kind() == Kind.VOTE);
+        return corrupt.stream().anyMatch(corruption -> corruption.kind() == Kind.VOTE);
     }
 
     /** The node's position; {@link Position#UNKNOWN} if a file that it depends on is missing or corrupt. */
@@ -98,38 +98,38 @@ public record Inspection(
     /**
      * @throws IOException when a file cannot be read for a reason other than corruption. The node does not start then
      */
-    public static Inspection of(DataFolder folder) throws IOException {
-        List<Damage> corrupt = new ArrayList<>();
-        String identity = folder.identityDamage();
+    public static Inspection of(DataDirectory directory) throws IOException {
+        List<Corruption> corrupt = new ArrayList<>();
+        String identity = directory.identityCorruption();
         if (identity != null) {
-            corrupt.add(Damage.of(Kind.IDENTITY, identity));
+            corrupt.add(Corruption.of(Kind.IDENTITY, identity));
         }
-        long snapshot = Shortage.outlast(() -> readSnapshot(DataFiles.snapshots(folder.raft()), corrupt));
-        Log log = Shortage.outlast(() -> readLog(folder, corrupt)).orElse(null);
-        Long term = readTerm(folder.raft(), corrupt);
+        long snapshot = Shortage.retry(() -> readSnapshot(DataFiles.snapshots(directory.raft()), corrupt));
+        Log log = Shortage.retry(() -> readLog(directory, corrupt)).orElse(null);
+        Long term = readTerm(directory.raft(), corrupt);
         return new Inspection(
                 corrupt,
-                folder.damage().read(),
+                directory.corruptionNote().read(),
                 snapshot,
                 log,
                 term,
-                AppliedFile.read(folder.raft()).index());
+                AppliedFile.read(directory.raft()).index());
     }
 
-    private static long readSnapshot(Path snapshots, List<Damage> corrupt) throws IOException {
+    private static long readSnapshot(Path snapshots, List<Corruption> corrupt) throws IOException {
         long index = DataFiles.newestSnapshot(snapshots);
         try {
             StoredSnapshot.newestIn(snapshots);
-        } catch (DamagedException e) {
-            corrupt.add(Damage.of(Kind.SNAPSHOT, e.getMessage()));
+        } catch (CorruptException e) {
+            corrupt.add(Corruption.of(Kind.SNAPSHOT, e.getMessage()));
         }
         return index;
     }
 
-    private static Optional<Log> readLog(DataFolder folder, List<Damage> corrupt) throws IOException {
-        Path files = DataFiles.log(folder.raft());
-        if (folder.hasLostLog()) {
-            corrupt.add(Damage.of(Kind.LOG, "the raft log in " + files + " is gone"));
+    private static Optional<Log> readLog(DataDirectory directory, List<Corruption> corrupt) throws IOException {
+        Path files = DataFiles.log(directory.raft());
+        if (directory.hasLostLog()) {
+            corrupt.add(Corruption.of(Kind.LOG, "the raft log in " + files + " is gone"));
             return Optional.empty();
         } else if (!Disk.exists(files)) {
             return Optional.of(new Log(1, 0));
@@ -137,23 +137,23 @@ public record Inspection(
         try (SegmentedLog log = SegmentedLog.forReading(files)) {
             return Optional.of(new Log(log.firstIndex(), log.lastIndex()));
         } catch (IOException e) {
-            if (!(e instanceof DamagedLogException || Disk.isUnreadable(e))) {
+            if (!(e instanceof CorruptLogException || Disk.isUnreadable(e))) {
                 throw e;
             }
-            corrupt.add(Damage.of(Kind.LOG, "the raft log cannot be opened: " + Disk.reason(e)));
+            corrupt.add(Corruption.of(Kind.LOG, "the raft log cannot be opened: " + Disk.reason(e)));
             return Optional.empty();
         }
     }
 
-    private static @Nullable Long readTerm(Path raft, List<Damage> corrupt) throws IOException {
+    private static @Nullable Long readTerm(Path raft, List<Corruption> corrupt) throws IOException {
         try {
             RaftMeta.Vote vote = RaftMeta.read(raft);
-            if (vote != null && vote.damage() != null) {
-                corrupt.add(Damage.of(Kind.VOTE, vote.damage()));
+            if (vote != null && vote.corruption() != null) {
+                corrupt.add(Corruption.of(Kind.VOTE, vote.corruption()));
             }
             return vote == null ? null : vote.term();
-        } catch (DamagedException e) {
-            corrupt.add(Damage.of(Kind.VOTE, e.getMessage()));
+        } catch (CorruptException e) {
+            corrupt.add(Corruption.of(Kind.VOTE, e.getMessage()));
             return null;
         }
     }

@@ -2,8 +2,8 @@ package io.trivet.server.raft.repair;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.folder.Incarnation;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,13 +17,14 @@ import java.util.stream.Stream;
  */
 public record KnownMembers(List<Address> all, List<Address> ofLastRun) {
     /** Reads the members. The lists are empty for a node that is not part of a cluster yet. */
-    public static KnownMembers of(NodeConfig config, DataFolder folder) throws IOException {
-        Formation formation = folder.identity().formation();
-        if (formation == null) {
+    public static KnownMembers of(NodeConfig config, DataDirectory directory) throws IOException {
+        Incarnation incarnation = directory.identity().incarnation();
+        if (incarnation == null) {
             return new KnownMembers(List.of(), List.of());
         }
-        List<Address> noted = MarksFile.read(folder.raft(), formation.id()).members();
-        Stream<Address> founders = formation.members().stream().map(founder -> Address.parse(founder.raft()));
+        List<Address> noted =
+                PositionsFile.read(directory.raft(), incarnation.id()).members();
+        Stream<Address> founders = incarnation.members().stream().map(founder -> Address.parse(founder.raft()));
         List<Address> all = Stream.concat(
                         noted.isEmpty() ? founders : noted.stream(),
                         config.members().stream().map(NodeConfig.Member::raft))

@@ -5,11 +5,11 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.CopyMarker;
-import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.DataFolder;
 import io.trivet.server.folder.Repair;
-import io.trivet.server.folder.RepairFolder;
+import io.trivet.server.folder.RepairDirectory;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.PeerTransport;
@@ -46,12 +46,12 @@ public final class Rebuild implements Closeable {
 
     private final Scheduler scheduler;
     private final NodeConfig config;
-    private final DataFolder folder;
-    private final RepairFolder repair;
-    private final Damage damage;
-    private final Remains remains;
+    private final DataDirectory dataDirectory;
+    private final RepairDirectory repair;
+    private final Corruption corruption;
+    private final SalvagedData salvaged;
     private final Donors donors;
-    private final NewRaftDirectory directory;
+    private final NewRaftDirectory newDirectory;
     private final Path snapshots;
     private final SnapshotCopy copy;
     private final RepairSpace space;
@@ -63,7 +63,7 @@ public final class Rebuild implements Closeable {
     private String receivedFrom = "";
     private String sender = "";
     private String waitsFor = "";
-    private int stepsInVain;
+    private int failedSteps;
 
     /**
      * The first plan that the reports of all voters have proved. It stays safe, whereas later plans may always be ahead
@@ -86,29 +86,29 @@ public final class Rebuild implements Closeable {
     public Rebuild(
             Scheduler scheduler,
             NodeConfig config,
-            DataFolder folder,
+            DataDirectory dataDirectory,
             PeerTransport transport,
             Inspection files,
             KnownMembers known)
             throws IOException {
         this.scheduler = scheduler;
         this.config = config;
-        this.folder = folder;
-        this.repair = new RepairFolder(folder);
-        this.damage = files.damages().get(0);
-        this.donors = new Donors(scheduler, config, folder, transport, known);
-        this.directory = new NewRaftDirectory(repair.part());
-        this.snapshots = directory.snapshots();
+        this.dataDirectory = dataDirectory;
+        this.repair = new RepairDirectory(dataDirectory);
+        this.corruption = files.corruptions().get(0);
+        this.donors = new Donors(scheduler, config, dataDirectory, transport, known);
+        this.newDirectory = new NewRaftDirectory(repair.part());
+        this.snapshots = newDirectory.snapshots();
         this.copy = new SnapshotCopy(scheduler, config.limits(), transport, snapshots);
-        this.remains = Remains.of(folder.raft(), files);
-        this.own = remains.snapshot();
+        this.salvaged = SalvagedData.of(dataDirectory.raft(), files);
+        this.own = salvaged.snapshot();
         this.space = new RepairSpace(
-                repair, config.limits(), donors, remains.promises().committedIndex());
+                repair, config.limits(), donors, salvaged.hardState().committedIndex());
     }
 
     /** Serves the salvaged log to other members that are repairing themselves too. */
     public Donor donor() {
-        return Donor.of(config.nodeId(), remains);
+        return Donor.of(config.nodeId(), salvaged);
     }
 
     public Loading loading() {
@@ -129,7 +129,7 @@ public final class Rebuild implements Closeable {
             return prepared == null ? null : commitOrMakeSpace(prepared, reports);
         } catch (NotYetException e) {
             waitsFor = String.valueOf(e.getMessage());
-            stepsInVain++;
+            failedSteps++;
             return null;
         }
     }
@@ -138,7 +138,7 @@ public final class Rebuild implements Closeable {
             throws IOException, NotYetException {
         String shortage = space.shortage(complete.base(), reports);
         if (shortage.isEmpty()) {
-            return repair.commit(damage, complete.action());
+            return repair.commit(corruption, complete.action());
         }
         makeSpace(reports, own != null && own.equals(complete.base()), shortage);
         return null;
@@ -163,14 +163,14 @@ public final class Rebuild implements Closeable {
             throws IOException, InterruptedException, NotYetException {
         for (RepairPlan plan : plans(reports)) {
             LogCopy log = new LogCopy(
-                    sources(plan, reports), plan.last(), remains.promises().applied());
+                    sources(plan, reports), plan.last(), salvaged.hardState().applied());
             for (StoredSnapshot base :
                     Stream.of(own, received).filter(Objects::nonNull).toList()) {
-                if (log.write(directory, base.id())) {
+                if (log.write(newDirectory, base.id())) {
                     return new Prepared(complete(plan, base, log), base);
                 }
             }
-            if (log.write(directory, EntryId.NONE)) {
+            if (log.write(newDirectory, EntryId.NONE)) {
                 return new Prepared(complete(plan, null, log), null);
             }
         }
@@ -180,7 +180,7 @@ public final class Rebuild implements Closeable {
 
     private List<RepairPlan> plans(Map<Address, DonorReport> reports) throws NotYetException {
         List<RepairPlan> plans =
-                RepairPlan.make(remains.promises(), reports, config.self().raft());
+                RepairPlan.make(salvaged.hardState(), reports, config.self().raft());
         if (proved == null && !plans.get(0).keepsVote()) {
             proved = plans.get(0);
         }
@@ -196,8 +196,8 @@ public final class Rebuild implements Closeable {
     private List<LogCopy.Source> sources(RepairPlan plan, Map<Address, DonorReport> reports) {
         List<LogCopy.Source> sources = new ArrayList<>(List.of(new LogCopy.Source(
                 config.nodeId(),
-                from -> remains.log().read(from, BATCH_BYTES),
-                remains.promises().committedIndex())));
+                from -> salvaged.log().read(from, BATCH_BYTES),
+                salvaged.hardState().committedIndex())));
         reports.entrySet().stream()
                 .sorted(Comparator.comparing(report -> report.getValue().runs())) // it may be far behind
                 .forEach(report -> sources.add(
@@ -206,12 +206,12 @@ public final class Rebuild implements Closeable {
                                 report.getValue().id(),
                                 from -> donors.readLog(report.getKey(), from),
                                 report.getValue().committedIndex())));
-        Collections.rotate(sources, -stepsInVain);
+        Collections.rotate(sources, -failedSteps);
         return sources;
     }
 
     /** The intact members. The last sender of a snapshot comes first, as it has the files that have already arrived. */
-    private List<Address> sound(Map<Address, DonorReport> reports) {
+    private List<Address> intact(Map<Address, DonorReport> reports) {
         Comparator<DonorReport> preferred = Comparator.comparing(
                         (DonorReport report) -> report.id().equals(sender))
                 .thenComparingLong(DonorReport::committedIndex);
@@ -225,14 +225,14 @@ public final class Rebuild implements Closeable {
     /** Returns when a newer snapshot has arrived, or a part of one. */
     private void receiveSnapshot(Map<Address, DonorReport> reports)
             throws IOException, InterruptedException, NotYetException {
-        List<Address> sound = sound(reports);
-        for (Address member : sound) {
+        List<Address> intact = intact(reports);
+        for (Address member : intact) {
             if (receiveFrom(member, reports)) {
                 return;
             }
         }
         throw new NotYetException(
-                sound.isEmpty()
+                intact.isEmpty()
                         ? "for a sound member: the others are down, damaged, or older than 0.6.0"
                         : "for a member that has the entries that it lacks");
     }
@@ -252,7 +252,7 @@ public final class Rebuild implements Closeable {
                 received = next;
                 receivedFrom = report.id();
             }
-        } catch (SnapshotCopy.BrokenOffException e) {
+        } catch (SnapshotCopy.AbortedException e) {
             LOG.debug("the copy goes on with the next offer", e);
             if (!expected.hasPassed()) {
                 return false;
@@ -268,7 +268,7 @@ public final class Rebuild implements Closeable {
         if (deleted == null) {
             throw new NotYetException("for space: " + shortage);
         }
-        own = own != null && deleted.startsWith(own.folder()) ? null : own;
+        own = own != null && deleted.startsWith(own.directory()) ? null : own;
         LOG.warn("deleted {}, as the disk has no space for both it and the repaired data", deleted);
     }
 
@@ -278,17 +278,17 @@ public final class Rebuild implements Closeable {
         if (!isReceived) {
             received = null;
             Disk.deleteTree(snapshots);
-            Disk.makeFolders(snapshots);
+            Disk.makeDirectories(snapshots);
         }
         if (base != null && !isReceived) {
             base.linkInto(snapshots);
-            if (CopyMarker.exists(DataFiles.snapshots(folder.raft()))) {
+            if (CopyMarker.exists(DataFiles.snapshots(dataDirectory.raft()))) {
                 CopyMarker.add(snapshots, base.id().index());
             }
         }
         writeMeta(plan, base == null ? 0 : base.id().term());
-        if (folder.identityDamage() != null) {
-            folder.update(folder.identity());
+        if (dataDirectory.identityCorruption() != null) {
+            dataDirectory.update(dataDirectory.identity());
         }
         if (isReceived) {
             return "copied the data of " + receivedFrom;
@@ -301,12 +301,13 @@ public final class Rebuild implements Closeable {
 
     private void writeMeta(RepairPlan plan, long snapshotTerm) throws IOException {
         RaftMeta.Vote vote =
-                plan.hardState(remains.promises(), snapshotTerm, config.self().raft());
-        MarksFile.read(
-                        folder.raft(),
-                        Objects.requireNonNull(folder.identity().formation()).id())
+                plan.hardState(salvaged.hardState(), snapshotTerm, config.self().raft());
+        PositionsFile.read(
+                        dataDirectory.raft(),
+                        Objects.requireNonNull(dataDirectory.identity().incarnation())
+                                .id())
                 .write(repair.part());
-        directory.finish(vote.term(), vote.candidate(), plan.applied());
+        newDirectory.finish(vote.term(), vote.candidate(), plan.applied());
     }
 
     /** Deletes the new directory, as the node continues with its old data. */
@@ -316,6 +317,6 @@ public final class Rebuild implements Closeable {
 
     @Override
     public void close() throws IOException {
-        remains.close();
+        salvaged.close();
     }
 }

@@ -33,20 +33,22 @@ public record RepairPlan(EntryId last, @Nullable Address source, EntryId applied
      * @param reports the reports of the other members, all made after this node's last message in Raft
      * @throws NotYetException when they do not prove what this node may have voted for or acknowledged
      */
-    public static List<RepairPlan> make(Promises own, Map<Address, DonorReport> reports, Address self)
+    public static List<RepairPlan> make(HardState own, Map<Address, DonorReport> reports, Address self)
             throws NotYetException {
-        Mark mark = reports.values().stream().map(DonorReport::mark).reduce(Mark.NONE, Mark::and);
+        AcknowledgedPosition acknowledged = reports.values().stream()
+                .map(DonorReport::acknowledged)
+                .reduce(AcknowledgedPosition.NONE, AcknowledgedPosition::merge);
         Map.Entry<Address, DonorReport> best = reports.entrySet().stream()
                 .filter(report -> report.getValue().runs())
                 .max(Comparator.comparing(report -> report.getValue().last()))
                 .orElse(null);
         RaftMeta.Vote vote = own.vote();
         EntryId last = own.last();
-        if (vote != null && last != null && !mark.exceeds(new Position(vote.term(), last.index()))) {
+        if (vote != null && last != null && !acknowledged.exceeds(new Position(vote.term(), last.index()))) {
             RepairPlan same = new RepairPlan(last, null, own.applied(), vote.term(), true);
             return best == null || best.getValue().last().compareTo(last) <= 0
                     ? List.of(same)
-                    : List.of(same, following(best, own, mark, vote.term(), true));
+                    : List.of(same, following(best, own, acknowledged, vote.term(), true));
         } else if (best == null) {
             throw new NotYetException("for the other voters, as it may have forgotten what it promised them");
         }
@@ -60,7 +62,7 @@ public record RepairPlan(EntryId last, @Nullable Address source, EntryId applied
         long term = reports.values().stream()
                 .mapToLong(DonorReport::term)
                 .reduce(vote == null ? 0 : vote.term(), Math::max);
-        return List.of(following(best, own, mark, term, false));
+        return List.of(following(best, own, acknowledged, term, false));
     }
 
     /**
@@ -68,7 +70,7 @@ public record RepairPlan(EntryId last, @Nullable Address source, EntryId applied
      *
      * @param snapshotTerm the term of the new directory's snapshot; 0 without one
      */
-    public RaftMeta.Vote hardState(Promises own, long snapshotTerm, Address self) {
+    public RaftMeta.Vote hardState(HardState own, long snapshotTerm, Address self) {
         long newTerm = Math.max(term, Math.max(last.term(), snapshotTerm));
         RaftMeta.Vote vote = own.vote();
         return new RaftMeta.Vote(
@@ -98,17 +100,22 @@ public record RepairPlan(EntryId last, @Nullable Address source, EntryId applied
     }
 
     private static RepairPlan following(
-            Map.Entry<Address, DonorReport> best, Promises own, Mark mark, long term, boolean keepsVote)
+            Map.Entry<Address, DonorReport> best,
+            HardState own,
+            AcknowledgedPosition acknowledged,
+            long term,
+            boolean keepsVote)
             throws NotYetException {
         DonorReport source = best.getValue();
         long lastIndex = source.last().index();
-        long committed = Math.max(own.committedIndex(), mark.applied());
+        long committed = Math.max(own.committedIndex(), acknowledged.applied());
         if (lastIndex < committed) {
             throw new NotYetException("for a member that has index " + committed + ", which it had applied");
         }
         // A leader may have sent this node entries that it never synced itself. That acknowledged position does not
         // hold in a later term.
-        long least = mark.exceeds(new Position(term, lastIndex)) ? Math.max(term, mark.term()) + 1 : term;
+        long least =
+                acknowledged.exceeds(new Position(term, lastIndex)) ? Math.max(term, acknowledged.term()) + 1 : term;
         EntryId applied = source.applied().index() > own.applied().index() ? source.applied() : own.applied();
         return new RepairPlan(source.last(), best.getKey(), applied, least, keepsVote);
     }

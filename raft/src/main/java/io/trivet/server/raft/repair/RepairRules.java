@@ -4,7 +4,7 @@ import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
-import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Corruption;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Repair;
 import java.nio.file.Path;
@@ -22,9 +22,9 @@ import java.util.List;
 public record RepairRules(NodeIdentity identity, NodeConfig.Storage settings, Path root, boolean isAlone) {
     public enum Decision {
         /** Nothing is wrong, or the node is no member yet. */
-        GO_ON,
+        CONTINUE,
         /** Repairs are off. Checksums keep the node from using the corrupt file. */
-        GO_ON_UNREPAIRED,
+        CONTINUE_UNREPAIRED,
         REPAIR
     }
 
@@ -32,20 +32,22 @@ public record RepairRules(NodeIdentity identity, NodeConfig.Storage settings, Pa
      * @param history the node's earlier repairs. A repair counts even if the clock was set back since
      * @throws Refusal when the node must stay down
      */
-    public Decision decide(List<Damage> damages, List<Repair> history, Instant now) {
-        if (identity.formation() != null) {
-            damages.stream().filter(damage -> !damage.kind().isOfFile()).forEach(this::requireRepairable);
+    public Decision decide(List<Corruption> corruptions, List<Repair> history, Instant now) {
+        if (identity.incarnation() != null) {
+            corruptions.stream()
+                    .filter(corruption -> !corruption.kind().isOfFile())
+                    .forEach(this::requireRepairable);
         }
-        if (damages.isEmpty() || identity.state() != NodeIdentity.State.MEMBER) {
-            return Decision.GO_ON;
+        if (corruptions.isEmpty() || identity.state() != NodeIdentity.State.MEMBER) {
+            return Decision.CONTINUE;
         } else if (!settings.repairs()) {
-            return Decision.GO_ON_UNREPAIRED;
+            return Decision.CONTINUE_UNREPAIRED;
         }
         long recent = history.stream()
                 .filter(repair -> Duration.between(repair.repaired(), now).abs().toDays() == 0)
                 .count();
         if (recent >= settings.maxRepairsPerDay()) {
-            throw Reason.NOT_REPAIRED.because(damages.get(0).detail() + ". " + identity.nodeId()
+            throw Reason.NOT_REPAIRED.because(corruptions.get(0).detail() + ". " + identity.nodeId()
                     + " stays down, as it has repaired itself " + recent
                     + " times within 24 hours (storage.max_repairs_per_day): its disk is bad, or its memory. Check both. Then "
                     + replacement());
@@ -57,24 +59,24 @@ public record RepairRules(NodeIdentity identity, NodeConfig.Storage settings, Pa
      * Refuses to start if a corruption that no checksum shows cannot be repaired, as the node would pass for intact. A
      * refused start leaves the evidence for the next one.
      */
-    private void requireRepairable(Damage damage) {
+    private void requireRepairable(Corruption corruption) {
         if (isAlone) {
-            throw Reason.NOT_REPAIRED.because(damage.detail() + ". " + identity.nodeId()
+            throw Reason.NOT_REPAIRED.because(corruption.detail() + ". " + identity.nodeId()
                     + " cannot repair itself without another member, and stays down. To go on, " + salvage());
         } else if (identity.state() == NodeIdentity.State.TAKING_OVER) {
-            throw notDuringTakeover(damage);
+            throw notDuringTakeover(corruption);
         } else if (!settings.repairs()) {
-            throw Reason.NOT_REPAIRED.because(repairIsOff(damage));
+            throw Reason.NOT_REPAIRED.because(repairIsOff(corruption));
         }
     }
 
-    public Refusal notDuringTakeover(Damage damage) {
-        return Reason.NOT_REPAIRED.because(damage.detail() + ". " + identity.nodeId()
+    public Refusal notDuringTakeover(Corruption corruption) {
+        return Reason.NOT_REPAIRED.because(corruption.detail() + ". " + identity.nodeId()
                 + " cannot repair itself in the middle of a takeover" + advice());
     }
 
-    public String repairIsOff(Damage damage) {
-        return damage.detail() + ". storage.repair is off: turn it on, or " + replacement();
+    public String repairIsOff(Corruption corruption) {
+        return corruption.detail() + ". storage.repair is off: turn it on, or " + replacement();
     }
 
     public String advice() {

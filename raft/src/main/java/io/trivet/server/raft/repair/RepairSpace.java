@@ -3,7 +3,7 @@ package io.trivet.server.raft.repair;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.RepairFolder;
+import io.trivet.server.folder.RepairDirectory;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.snapshot.StoredSnapshot;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when a repair lacks space, and when it may delete old data for it. Used by one thread, which it blocks. */
 final class RepairSpace {
-    private final RepairFolder repair;
+    private final RepairDirectory repair;
     private final NodeConfig.Limits limits;
     private final Donors donors;
     private final long ownCommitted;
@@ -26,7 +26,7 @@ final class RepairSpace {
     private long committedBefore;
 
     /** @param ownCommitted the index up to which this node knows its entries to be committed */
-    RepairSpace(RepairFolder repair, NodeConfig.Limits limits, Donors donors, long ownCommitted) {
+    RepairSpace(RepairDirectory repair, NodeConfig.Limits limits, Donors donors, long ownCommitted) {
         this.repair = repair;
         this.limits = limits;
         this.donors = donors;
@@ -48,7 +48,7 @@ final class RepairSpace {
     }
 
     /**
-     * Like {@link RepairFolder#makeSpace}, but only while the others are a quorum without this node, and have what was
+     * Like {@link RepairDirectory#makeSpace}, but only while the others are a quorum without this node, and have what was
      * committed a moment ago.
      *
      * @return what was deleted; null when nothing was

@@ -1,8 +1,8 @@
 package io.trivet.server.raft.repair;
 
-import io.trivet.server.folder.Damage;
-import io.trivet.server.folder.Damage.Kind;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.folder.Corruption.Kind;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.folder.RepairHistory;
 import io.trivet.server.raft.storage.RaftMeta;
@@ -17,23 +17,24 @@ public final class SecondCopies {
     private SecondCopies() {}
 
     /** Returns null, and changes nothing, when there is other corruption, or both copies of the vote are lost. */
-    public static @Nullable Repair repair(DataFolder folder, List<Damage> damages) throws IOException {
-        if (!damages.stream().allMatch(damage -> damage.kind() == Kind.IDENTITY || damage.kind() == Kind.VOTE)) {
+    public static @Nullable Repair repair(DataDirectory directory, List<Corruption> corruptions) throws IOException {
+        if (!corruptions.stream()
+                .allMatch(corruption -> corruption.kind() == Kind.IDENTITY || corruption.kind() == Kind.VOTE)) {
             return null;
         }
-        RaftMeta.Vote vote = Remains.vote(folder.raft());
+        RaftMeta.Vote vote = SalvagedData.vote(directory.raft());
         if (vote == null) {
             return null;
         }
-        RaftMeta.write(folder.raft(), vote.term(), vote.candidate());
-        folder.update(folder.identity());
+        RaftMeta.write(directory.raft(), vote.term(), vote.candidate());
+        directory.update(directory.identity());
         Repair repair = new Repair(
-                damages.get(0),
+                corruptions.get(0),
                 Instant.now().truncatedTo(ChronoUnit.MILLIS),
                 "wrote the file anew from its second copy",
                 "");
-        RepairHistory.add(folder.raft(), folder.raft(), repair);
-        folder.damage().delete(folder.damage().read().damages());
+        RepairHistory.add(directory.raft(), directory.raft(), repair);
+        directory.corruptionNote().delete(directory.corruptionNote().read().corruptions());
         return repair;
     }
 }

@@ -83,10 +83,10 @@ final class LeaderSnapshot {
     /** The bytes of the checkpoint's manifest. */
     byte[] manifest() throws RemotingException, InterruptedException {
         ByteString bytes = ByteString.EMPTY;
-        for (boolean ended = false; !ended; ) {
+        for (boolean isEof = false; !isEof; ) {
             GetFileResponse part = next(CheckpointManifest.FILE_NAME, bytes.size());
             bytes = bytes.concat(part.getData());
-            ended = part.getEof();
+            isEof = part.getEof();
         }
         return bytes.toByteArray();
     }
@@ -100,14 +100,14 @@ final class LeaderSnapshot {
      */
     void append(String name, Path file, Progress progress) throws IOException, RemotingException, InterruptedException {
         try (FileChannel out = Disk.createFile(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            boolean ended = false;
-            while (!ended) {
+            boolean isEof = false;
+            while (!isEof) {
                 GetFileResponse part = next(name, out.size());
                 for (ByteBuffer bytes = part.getData().asReadOnlyByteBuffer(); bytes.hasRemaining(); ) {
                     out.write(bytes);
                 }
                 progress.arrived(part.getData().size());
-                ended = part.getEof();
+                isEof = part.getEof();
             }
             out.force(true);
         }
@@ -135,11 +135,11 @@ final class LeaderSnapshot {
                 .setReadPartly(true)
                 .build();
         try {
-            Message answer = sender.send(request, TIMEOUT_MILLIS).get();
-            if (answer instanceof GetFileResponse part) {
+            Message response = sender.send(request, TIMEOUT_MILLIS).get();
+            if (response instanceof GetFileResponse part) {
                 return part;
             }
-            throw new RemotingException(((ErrorResponse) answer).getErrorMsg());
+            throw new RemotingException(((ErrorResponse) response).getErrorMsg());
         } catch (ExecutionException e) {
             throw new RemotingException(e.getCause());
         }

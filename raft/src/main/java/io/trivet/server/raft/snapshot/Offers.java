@@ -2,12 +2,12 @@ package io.trivet.server.raft.snapshot;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
-import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Corruption;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,8 +53,8 @@ public final class Offers {
         try {
             offer.verify(request.getFilename());
             return true;
-        } catch (DamagedException e) {
-            health.damaged(Damage.of(Damage.Kind.SNAPSHOT, e.getMessage()));
+        } catch (CorruptException e) {
+            health.reportCorruption(Corruption.of(Corruption.Kind.SNAPSHOT, e.getMessage()));
         } catch (IOException | StoreException e) {
             if (byReaderId.containsKey(request.getReaderId())) { // otherwise it was deleted meanwhile
                 LOG.error("cannot send the snapshot in {}: {}", offer.snapshot.getPath(), e.getMessage());

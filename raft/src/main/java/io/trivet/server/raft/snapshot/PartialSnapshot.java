@@ -9,7 +9,7 @@ import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.snapshot.DownloadGate.NoSpaceException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
@@ -38,16 +38,16 @@ final class PartialSnapshot {
     private static final long LOG_INTERVAL = Duration.ofSeconds(10).toNanos();
 
     private final Scheduler scheduler;
-    private final Path folder;
+    private final Path directory;
     private final DownloadGate gate;
     private volatile Loading loading = Loading.NONE;
     private int missingFiles;
     private long loggedAt; // 0 until something has arrived
 
-    /** @param folder on the file system of the snapshots; need not exist */
-    PartialSnapshot(Scheduler scheduler, Path folder, DownloadGate gate) {
+    /** @param directory on the file system of the snapshots; need not exist */
+    PartialSnapshot(Scheduler scheduler, Path directory, DownloadGate gate) {
         this.scheduler = scheduler;
-        this.folder = folder;
+        this.directory = directory;
         this.gate = gate;
     }
 
@@ -71,22 +71,22 @@ final class PartialSnapshot {
      * @return the directory of the complete snapshot, which has no name yet
      * @throws NoSpaceException when the rest does not fit on the disk
      * @throws RemotingException when the leader does not send the rest
-     * @throws DamagedException when what it sends is corrupt
+     * @throws CorruptException when what it sends is corrupt
      */
     Path receive(LeaderSnapshot leader, SnapshotMeta meta, OwnSnapshot own)
             throws IOException, RemotingException, InterruptedException {
-        SnapshotChecksum.verify(meta, folder);
+        SnapshotChecksum.verify(meta, directory);
         byte[] manifestBytes = leader.manifest();
-        CheckpointManifest manifest = CheckpointManifest.decode(manifestBytes, folder);
+        CheckpointManifest manifest = CheckpointManifest.decode(manifestBytes, directory);
         loading = new Loading(0, manifest.partBytes());
         missingFiles = manifest.parts().size();
         try {
-            Disk.makeFolders(folder);
+            Disk.makeDirectories(directory);
             loading = loading.plus(retain(manifest));
             List<Part> missing = missing(manifest, own);
             missingFiles = missing.size();
             gate.requireSpace(loading, missingFiles);
-            Disk.replace(folder.resolve(CheckpointManifest.FILE_NAME), manifestBytes);
+            Disk.replace(directory.resolve(CheckpointManifest.FILE_NAME), manifestBytes);
             for (Part part : missing) {
                 receive(part, leader);
                 missingFiles--;
@@ -120,7 +120,7 @@ final class PartialSnapshot {
         Set<Path> wanted = manifest.parts().stream().map(this::file).collect(Collectors.toSet());
         wanted.addAll(wanted.stream().map(PartialSnapshot::unfinished).toList());
         long bytes = 0;
-        for (Path file : Disk.list(folder)) {
+        for (Path file : Disk.list(directory)) {
             if (wanted.contains(file)) {
                 bytes += Files.size(file);
             } else if (!file.endsWith(CheckpointManifest.FILE_NAME)) {
@@ -135,13 +135,13 @@ final class PartialSnapshot {
      * its beginning, which makes the leader verify its own copy. If it arrived in several attempts, its beginning may
      * also have been lost in a power failure.
      *
-     * @throws DamagedException when it is wrong again
+     * @throws CorruptException when it is wrong again
      */
     private void receive(Part part, LeaderSnapshot leader) throws IOException, RemotingException, InterruptedException {
         Path begun = unfinished(file(part));
         try {
             receiveVerified(part, leader, begun);
-        } catch (DamagedException e) {
+        } catch (CorruptException e) {
             LOG.debug("{} is asked for again", part.name(), e);
             receiveVerified(part, leader, begun);
         }
@@ -153,7 +153,7 @@ final class PartialSnapshot {
         leader.append(part.name(), file, this::arrived);
         try {
             part.verify(file);
-        } catch (DamagedException e) {
+        } catch (CorruptException e) {
             loading = loading.plus(-Files.size(file));
             Files.delete(file);
             throw e;
@@ -176,18 +176,18 @@ final class PartialSnapshot {
      * Makes what has arrived the unnamed snapshot, and syncs it: the previous snapshot is deleted as soon as this one has its name.
      */
     private Path finish(SnapshotMeta meta, CheckpointManifest manifest) throws IOException {
-        Path snapshots = Disk.parent(folder);
+        Path snapshots = Disk.parent(directory);
         Path unnamed = DataFiles.unnamedSnapshot(snapshots);
         Path checkpoint = DataFiles.checkpoint(unnamed);
         CopyMarker.add(snapshots, manifest.index());
         Disk.deleteTree(unnamed);
-        Disk.makeFolders(checkpoint);
+        Disk.makeDirectories(checkpoint);
         for (Part part : manifest.parts()) {
             Files.move(file(part), checkpoint.resolve(part.name()));
         }
-        Files.move(folder.resolve(CheckpointManifest.FILE_NAME), checkpoint.resolve(CheckpointManifest.FILE_NAME));
-        Disk.syncFolder(checkpoint);
-        Disk.deleteTree(folder);
+        Files.move(directory.resolve(CheckpointManifest.FILE_NAME), checkpoint.resolve(CheckpointManifest.FILE_NAME));
+        Disk.syncDirectory(checkpoint);
+        Disk.deleteTree(directory);
         StoredSnapshot.describe(unnamed, meta, manifest);
         loggedAt = 0;
         return unnamed;
@@ -195,21 +195,21 @@ final class PartialSnapshot {
 
     /** Deletes everything if the snapshot is not newer than an index. */
     void discardUpTo(long index) throws IOException {
-        if (Files.exists(folder) && index() <= index) {
-            Disk.deleteTree(folder);
+        if (Files.exists(directory) && index() <= index) {
+            Disk.deleteTree(directory);
         }
     }
 
     private long index() {
         try {
-            return CheckpointManifest.read(folder).index();
+            return CheckpointManifest.read(directory).index();
         } catch (StoreException e) {
             return 0; // of no use without a manifest
         }
     }
 
     private Path file(Part part) {
-        return folder.resolve(part.sha256() + "." + part.name());
+        return directory.resolve(part.sha256() + "." + part.name());
     }
 
     private static Path unfinished(Path file) {

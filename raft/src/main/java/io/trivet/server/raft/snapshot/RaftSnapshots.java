@@ -21,7 +21,7 @@ public final class RaftSnapshots {
     private final Snapshots own;
     private final DownloadGate gate;
     private final PartialSnapshot partial;
-    private volatile @Nullable SnapshotFolders folders;
+    private volatile @Nullable SnapshotDirectories directories;
 
     /** @param version the version of this software, written into snapshots */
     public RaftSnapshots(Scheduler scheduler, RaftStorage storage, Store store, String version, Metrics metrics) {
@@ -29,13 +29,14 @@ public final class RaftSnapshots {
         this.space = storage.space();
         this.own = new Snapshots(scheduler, store, version, storage.health(), metrics);
         this.gate = new DownloadGate(space::downloadShortage, store::appliedIndex);
-        this.partial = new PartialSnapshot(scheduler, DataFiles.download(DataFiles.snapshots(storage.folder())), gate);
+        this.partial =
+                new PartialSnapshot(scheduler, DataFiles.download(DataFiles.snapshots(storage.directory())), gate);
     }
 
     /** Opens the snapshot storage. Called by JRaft as it starts. */
     public SnapshotStorage open(NodeOptions options) {
-        SnapshotFolders opened = new SnapshotFolders(scheduler, options, partial, own, space.reclaimer());
-        folders = opened;
+        SnapshotDirectories opened = new SnapshotDirectories(scheduler, options, partial, own, space.reclaimer());
+        directories = opened;
         return opened;
     }
 
@@ -45,7 +46,7 @@ public final class RaftSnapshots {
 
     /** Lets a member copy the newest snapshot for a minute. Returns its URI, as a leader sends it; null without a snapshot. */
     public @Nullable String offer() throws IOException {
-        try (SnapshotReader newest = Objects.requireNonNull(folders).open()) {
+        try (SnapshotReader newest = Objects.requireNonNull(directories).open()) {
             return newest == null ? null : newest.generateURIForCopy();
         }
     }

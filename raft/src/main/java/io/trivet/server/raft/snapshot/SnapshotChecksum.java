@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.google.protobuf.UnknownFieldSet;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,7 @@ final class SnapshotChecksum {
                 .build();
     }
 
-    /** @throws DamagedException when the snapshot has a checksum, and that differs */
+    /** @throws CorruptException when the snapshot has a checksum, and that differs */
     static void verify(SnapshotReader snapshot) {
         verify(snapshot.load(), Path.of(snapshot.getPath()));
     }
@@ -42,7 +42,7 @@ final class SnapshotChecksum {
     /** @param snapshot its directory, for the message */
     static void verify(@Nullable SnapshotMeta meta, Path snapshot) {
         if (meta != null && !meta.getUnknownFields().asMap().isEmpty() && !meta.equals(addTo(meta))) {
-            throw new DamagedException(
+            throw new CorruptException(
                     "the file " + snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE)
                             + " is damaged: its checksum differs",
                     null);

@@ -11,7 +11,7 @@ import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.storage.InodeMonitor;
 import io.trivet.server.raft.storage.LogDisk;
 import io.trivet.server.raft.storage.StorageSpace;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotCopy {
     /** The copy was aborted, and may resume with another offer. */
-    public static final class BrokenOffException extends Exception {
-        BrokenOffException(Exception cause) {
+    public static final class AbortedException extends Exception {
+        AbortedException(Exception cause) {
             super(cause);
         }
     }
@@ -41,7 +41,7 @@ public final class SnapshotCopy {
         this.scheduler = scheduler;
         this.transport = transport;
         this.snapshots = snapshots;
-        LogDisk disk = new LogDisk.OfFolder(snapshots);
+        LogDisk disk = new LogDisk.OfDirectory(snapshots);
         InodeMonitor inodes = new InodeMonitor(scheduler, disk);
         this.gate = new DownloadGate(
                 (loading, files) -> StorageSpace.downloadShortage(loading, files, 0, limits, disk, inodes.refresh()),
@@ -64,10 +64,10 @@ public final class SnapshotCopy {
      * @param uri as in {@link RaftSnapshots#offer}
      * @param last the one that was received before; it is returned if the member's is no newer
      * @return null when there is a {@link #shortage}
-     * @throws BrokenOffException when the member does not send the rest, or sends corrupt files
+     * @throws AbortedException when the member does not send the rest, or sends corrupt files
      */
     public @Nullable StoredSnapshot receive(Address member, String uri, @Nullable StoredSnapshot last)
-            throws IOException, BrokenOffException, InterruptedException {
+            throws IOException, AbortedException, InterruptedException {
         LeaderSnapshot offered = new LeaderSnapshot(
                 scheduler, uri, (request, timeout) -> transport.getFile(member, request, Duration.ofMillis(timeout)));
         Path before = DataFiles.snapshot(snapshots, DataFiles.newestSnapshot(snapshots));
@@ -84,8 +84,8 @@ public final class SnapshotCopy {
             return StoredSnapshot.newestIn(snapshots);
         } catch (DownloadGate.NoSpaceException e) {
             return null;
-        } catch (RemotingException | DamagedException e) {
-            throw new BrokenOffException(e);
+        } catch (RemotingException | CorruptException e) {
+            throw new AbortedException(e);
         } finally {
             partial.pause();
         }

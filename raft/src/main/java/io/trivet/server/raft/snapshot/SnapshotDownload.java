@@ -8,7 +8,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.raft.snapshot.DownloadGate.NoSpaceException;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,27 +34,28 @@ final class SnapshotDownload extends SnapshotCopier {
      * The minimum duration of an attempt that finds no space, or corruption. The leader starts the next one with its
      * next heartbeat.
      */
-    private static final Duration SHORTEST_IN_VAIN = Duration.ofSeconds(1);
+    private static final Duration MIN_FAILED_ATTEMPT = Duration.ofSeconds(1);
 
     private final Scheduler scheduler;
     private final LeaderSnapshot leader;
     private final PartialSnapshot partial;
-    private final SnapshotFolders folders;
+    private final SnapshotDirectories directories;
     private final AtomicReference<CountDownLatch> waiting = new AtomicReference<>(new CountDownLatch(1));
-    private volatile boolean ended;
+    private volatile boolean isDone;
     private volatile @Nullable SnapshotReader reader;
 
-    SnapshotDownload(Scheduler scheduler, LeaderSnapshot leader, PartialSnapshot partial, SnapshotFolders folders) {
+    SnapshotDownload(
+            Scheduler scheduler, LeaderSnapshot leader, PartialSnapshot partial, SnapshotDirectories directories) {
         this.scheduler = scheduler;
         this.leader = leader;
         this.partial = partial;
-        this.folders = folders;
+        this.directories = directories;
     }
 
     @Override
     public void start() {
         CompletableFuture<Void> mayRetry = new CompletableFuture<>();
-        scheduler.at(scheduler.nanoTime() + SHORTEST_IN_VAIN.toNanos(), () -> mayRetry.complete(null));
+        scheduler.at(scheduler.nanoTime() + MIN_FAILED_ATTEMPT.toNanos(), () -> mayRetry.complete(null));
         Threads.named("trivet-snapshot-copy").newThread(() -> run(mayRetry)).start();
     }
 
@@ -74,7 +75,7 @@ final class SnapshotDownload extends SnapshotCopier {
     public void join() throws InterruptedException {
         CountDownLatch own = new CountDownLatch(1);
         waiting.getAndSet(own).countDown();
-        if (!ended) {
+        if (!isDone) {
             own.await();
         }
     }
@@ -93,7 +94,7 @@ final class SnapshotDownload extends SnapshotCopier {
             receive();
         } catch (RemotingException | InterruptedException e) {
             setError(RaftError.ECANCELED, "the copy was interrupted: %s", e.getMessage());
-        } catch (DamagedException e) { // a leader of 0.5.0 or older sends it anyway
+        } catch (CorruptException e) { // a leader of 0.5.0 or older sends it anyway
             LOG.error("the leader sends a damaged snapshot, so have another member lead: {}", e.getMessage());
             setError(RaftError.ECANCELED, "the snapshot is damaged: %s", e.getMessage());
             mayRetry.join();
@@ -101,30 +102,30 @@ final class SnapshotDownload extends SnapshotCopier {
             setError(RaftError.EBUSY, "%s", e.getMessage());
             mayRetry.join();
         } catch (IOException e) {
-            endNode();
+            haltNode();
             LOG.error("cannot write the snapshot that the leader sends: {}", Disk.reason(e));
         } catch (RuntimeException | Error e) {
-            endNode();
+            haltNode();
             LOG.error("cannot use the snapshot that the leader sends", e);
         } finally {
             partial.pause();
-            ended = true;
+            isDone = true;
             waiting.getAndSet(new CountDownLatch(0)).countDown();
         }
     }
 
     /** Makes JRaft halt the node. Otherwise the leader would resend the snapshot forever. */
-    private void endNode() {
+    private void haltNode() {
         setError(RaftError.EIO, "the snapshot cannot be written");
     }
 
     private void receive() throws IOException, RemotingException, InterruptedException {
         SnapshotMeta meta = leader.meta();
-        partial.receive(leader, meta, folders.own());
-        folders.nameReceived();
-        if (folders.getLastSnapshotIndex() != meta.getLastIncludedIndex()) { // JRaft would load the one before
+        partial.receive(leader, meta, directories.own());
+        directories.nameReceived();
+        if (directories.getLastSnapshotIndex() != meta.getLastIncludedIndex()) { // JRaft would load the one before
             throw new IOException("its directory cannot be renamed");
         }
-        reader = folders.open();
+        reader = directories.open();
     }
 }

@@ -111,7 +111,7 @@ public final class SnapshotSchedule implements Runnable {
         running = true;
         lastStart = now;
         mergedAtStart = space.mergedTables();
-        snapshots.flushAndThen(() -> take.accept(this::ended));
+        snapshots.flushAndThen(() -> take.accept(this::completed));
     }
 
     /**
@@ -130,7 +130,7 @@ public final class SnapshotSchedule implements Runnable {
         catchingUp = false;
     }
 
-    private void ended(Status status) {
+    private void completed(Status status) {
         if (!status.isOk()) {
             retryAt = scheduler.nanoTime() + PAUSE_AFTER_FAILURE.toNanos();
             if (status.getCode() != Snapshots.LOGGED

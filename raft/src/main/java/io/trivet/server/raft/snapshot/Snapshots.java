@@ -7,14 +7,14 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Corruption;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.KnownDigests;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
@@ -116,13 +116,13 @@ public final class Snapshots {
     }
 
     public void save(SnapshotWriter writer, Closure done) {
-        Path folder = Path.of(writer.getPath(), DataFiles.STORE);
+        Path directory = Path.of(writer.getPath(), DataFiles.STORE);
         long begun = scheduler.nanoTime();
         long applied = store.appliedIndex();
         health.apply().start();
         try {
-            store.checkpoint(folder);
-            background.execute(() -> finish(writer, folder, applied, begun, done));
+            store.checkpoint(directory);
+            background.execute(() -> finish(writer, directory, applied, begun, done));
         } catch (RuntimeException | Error e) { // JRaft waits for the closure, also after a failure
             done.run(failed(e));
         } finally {
@@ -139,15 +139,15 @@ public final class Snapshots {
         background.shutdownNow().forEach(Runnable::run); // JRaft waits for each of them to complete or fail
     }
 
-    private void finish(SnapshotWriter writer, Path folder, long applied, long begun, Closure done) {
+    private void finish(SnapshotWriter writer, Path directory, long applied, long begun, Closure done) {
         if (stopping) {
             done.run(failed(new IOException("the node is stopping")));
             return;
         }
         try {
-            CheckpointManifest manifest = CheckpointManifest.write(folder, version, Instant.now(), digests);
+            CheckpointManifest manifest = CheckpointManifest.write(directory, version, Instant.now(), digests);
             manifest.requireIndex(applied);
-            addFiles(writer, folder);
+            addFiles(writer, directory);
             lastRevision = manifest.revision();
             lastIndex = manifest.index();
             saved.record(scheduler.nanoTime() - begun, TimeUnit.NANOSECONDS);
@@ -159,8 +159,8 @@ public final class Snapshots {
     }
 
     /** Registers the files of a checkpoint with JRaft. The checkpoint must be in its place. */
-    static void addFiles(SnapshotWriter writer, Path folder) throws IOException {
-        for (Path file : Disk.list(folder)) {
+    static void addFiles(SnapshotWriter writer, Path directory) throws IOException {
+        for (Path file : Disk.list(directory)) {
             if (!writer.addFile(DataFiles.STORE + "/" + file.getFileName())) {
                 throw new IOException("the snapshot already has a file " + file.getFileName());
             }
@@ -177,8 +177,8 @@ public final class Snapshots {
         } else {
             LOG.error("could not save a snapshot: {}", cause.getMessage(), unforeseen(cause));
             failures.increment();
-            if (cause instanceof DamagedException damage) {
-                health.damaged(damage);
+            if (cause instanceof CorruptException corruption) {
+                health.reportCorruption(corruption);
             }
         }
         return new Status(LOGGED, "could not save a snapshot: %s", cause.getMessage());
@@ -196,17 +196,17 @@ public final class Snapshots {
      * @return false when the snapshot cannot be used; the node then halts
      */
     public boolean load(SnapshotReader reader) {
-        Path folder = Path.of(reader.getPath(), DataFiles.STORE);
+        Path directory = Path.of(reader.getPath(), DataFiles.STORE);
         long begun = scheduler.nanoTime();
         try {
-            CheckpointManifest manifest = verified(reader, folder);
+            CheckpointManifest manifest = verified(reader, directory);
             long index = manifest.index();
             if (store.appliedIndex() < index) {
-                store.replaceWith(folder);
+                store.replaceWith(directory);
                 installed.record(scheduler.nanoTime() - begun, TimeUnit.NANOSECONDS);
                 LOG.info("loaded the snapshot at index {}, revision {}", index, store.revision());
             }
-            digests.learn(folder, manifest);
+            digests.learn(directory, manifest);
             lastRevision = manifest.revision();
             lastIndex = index;
             if (started) {
@@ -214,23 +214,23 @@ public final class Snapshots {
             }
             return true;
         } catch (RuntimeException | Error e) {
-            LOG.error("cannot load the snapshot in {}: {}", folder, e.getMessage(), unforeseen(e));
+            LOG.error("cannot load the snapshot in {}: {}", directory, e.getMessage(), unforeseen(e));
             return false;
         }
     }
 
     /** The manifest of a snapshot. The files are verified only if it is needed, and not if they were just verified as they arrived. */
-    private CheckpointManifest verified(SnapshotReader reader, Path folder) {
+    private CheckpointManifest verified(SnapshotReader reader, Path directory) {
         try {
             SnapshotChecksum.verify(reader);
-            CheckpointManifest manifest = CheckpointManifest.read(folder);
+            CheckpointManifest manifest = CheckpointManifest.read(directory);
             if (store.appliedIndex() < manifest.index() && !started) {
-                CheckpointManifest.verify(folder);
+                CheckpointManifest.verify(directory);
             }
             return manifest;
         } catch (StoreException e) {
-            if (e instanceof DamagedException) {
-                health.damaged(Damage.of(Damage.Kind.SNAPSHOT, e.getMessage()));
+            if (e instanceof CorruptException) {
+                health.reportCorruption(Corruption.of(Corruption.Kind.SNAPSHOT, e.getMessage()));
             }
             throw new StoreException("it is damaged on this node's disk: " + e.getMessage(), e);
         }

@@ -12,7 +12,7 @@ import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.UncachedStream;
 import io.trivet.statemachine.storage.ImmutableFiles;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the last entry that it covers
  */
-public record StoredSnapshot(Path folder, EntryId id, CheckpointManifest manifest) {
+public record StoredSnapshot(Path directory, EntryId id, CheckpointManifest manifest) {
     private static final byte[] TYPE = "jraft.LocalSnapshotPbMeta".getBytes(StandardCharsets.US_ASCII);
 
     /**
@@ -41,23 +41,23 @@ public record StoredSnapshot(Path folder, EntryId id, CheckpointManifest manifes
      *
      * @param snapshots a node's {@code raft/snapshot}; need not exist
      * @return null when there is none
-     * @throws DamagedException when the metadata is corrupt, or a file is missing or truncated
+     * @throws CorruptException when the metadata is corrupt, or a file is missing or truncated
      */
     public static @Nullable StoredSnapshot newestIn(Path snapshots) throws IOException {
         long index = DataFiles.newestSnapshot(snapshots);
-        Path folder = DataFiles.snapshot(snapshots, index);
+        Path directory = DataFiles.snapshot(snapshots, index);
         try {
-            return index == 0 ? null : read(folder, index);
+            return index == 0 ? null : read(directory, index);
         } catch (IOException e) {
-            throw orDamaged(folder, e);
+            throw orCorrupt(directory, e);
         }
     }
 
-    private static StoredSnapshot read(Path folder, long index) throws IOException {
-        Path checkpoint = DataFiles.checkpoint(folder);
+    private static StoredSnapshot read(Path directory, long index) throws IOException {
+        Path checkpoint = DataFiles.checkpoint(directory);
         CheckpointManifest manifest = CheckpointManifest.decode(
                 UncachedStream.readAll(checkpoint.resolve(CheckpointManifest.FILE_NAME)), checkpoint);
-        Path file = folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
+        Path file = directory.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
         LocalSnapshotPbMeta table = decode(UncachedStream.readAll(file));
         if (table == null
                 || table.getMeta().getLastIncludedIndex() != index
@@ -65,15 +65,15 @@ public record StoredSnapshot(Path folder, EntryId id, CheckpointManifest manifes
                         .equals(table.getFilesList().stream()
                                 .map(LocalSnapshotPbMeta.File::getName)
                                 .collect(Collectors.toSet()))) {
-            throw new DamagedException("the file " + file + " is damaged", null);
+            throw new CorruptException("the file " + file + " is damaged", null);
         }
-        SnapshotChecksum.verify(table.getMeta(), folder);
+        SnapshotChecksum.verify(table.getMeta(), directory);
         for (Part part : manifest.parts()) {
             if (Files.size(checkpoint.resolve(part.name())) != part.bytes()) {
                 part.verify(checkpoint.resolve(part.name()));
             }
         }
-        return new StoredSnapshot(folder, new EntryId(index, table.getMeta().getLastIncludedTerm()), manifest);
+        return new StoredSnapshot(directory, new EntryId(index, table.getMeta().getLastIncludedTerm()), manifest);
     }
 
     /**
@@ -110,11 +110,11 @@ public record StoredSnapshot(Path folder, EntryId id, CheckpointManifest manifes
                 .collect(Collectors.toSet());
     }
 
-    private static IOException orDamaged(Path folder, IOException e) {
+    private static IOException orCorrupt(Path directory, IOException e) {
         if (e instanceof NoSuchFileException) {
-            throw new DamagedException("the snapshot lacks its file " + e.getMessage(), e);
+            throw new CorruptException("the snapshot lacks its file " + e.getMessage(), e);
         } else if (Disk.isUnreadable(e)) {
-            throw new DamagedException("the snapshot in " + folder + " cannot be read: " + Disk.reason(e), e);
+            throw new CorruptException("the snapshot in " + directory + " cannot be read: " + Disk.reason(e), e);
         }
         return e;
     }
@@ -139,26 +139,27 @@ public record StoredSnapshot(Path folder, EntryId id, CheckpointManifest manifes
     }
 
     public Path file(Part part) {
-        return DataFiles.checkpoint(folder).resolve(part.name());
+        return DataFiles.checkpoint(directory).resolve(part.name());
     }
 
     /**
      * Reads one of its files from the disk.
      *
-     * @throws DamagedException when it is corrupt or missing
+     * @throws CorruptException when it is corrupt or missing
      */
     public void scrub(Part part) throws IOException {
         try {
             part.scrub(file(part));
         } catch (IOException e) {
-            throw orDamaged(folder, e);
+            throw orCorrupt(directory, e);
         }
     }
 
     /** Puts the same snapshot into another directory of snapshots, by hard links. Nothing is synced. */
     public void linkInto(Path snapshots) throws IOException {
         Path copy = Files.createDirectories(DataFiles.snapshot(snapshots, id.index()));
-        ImmutableFiles.copyDatabase(DataFiles.checkpoint(folder), DataFiles.checkpoint(copy));
-        Files.copy(folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE), copy.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE));
+        ImmutableFiles.copyDatabase(DataFiles.checkpoint(directory), DataFiles.checkpoint(copy));
+        Files.copy(
+                directory.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE), copy.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE));
     }
 }

@@ -1,9 +1,9 @@
 package io.trivet.server.raft.storage;
 
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Corruption;
 import io.trivet.server.log.RecordSource;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.disk.Shortage;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether this node's disk hangs, is slow, or has corrupted a file. Thread-safe; only {@link #damaged} and
+ * Whether this node's disk hangs, is slow, or has corrupted a file. Thread-safe; only {@link #reportCorruption} and
  * {@link #reread} wait for the disk.
  */
 public final class DiskHealth {
@@ -48,9 +48,9 @@ public final class DiskHealth {
     private final Set<Stopwatch> rereads = ConcurrentHashMap.newKeySet();
     private final AtomicLongArray syncNanos = new AtomicLongArray(SYNCS);
     private final AtomicLong syncs = new AtomicLong();
-    private final AtomicReference<@Nullable Damage> damage = new AtomicReference<>();
+    private final AtomicReference<@Nullable Corruption> corruption = new AtomicReference<>();
 
-    private volatile Consumer<Damage> listener = found -> {};
+    private volatile Consumer<Corruption> listener = found -> {};
 
     public DiskHealth(Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -86,7 +86,7 @@ public final class DiskHealth {
         waiting.start();
         rereads.add(waiting);
         try {
-            return Shortage.outlast(() -> Optional.ofNullable(records.read(index)))
+            return Shortage.retry(() -> Optional.ofNullable(records.read(index)))
                     .orElse(null);
         } finally {
             rereads.remove(waiting);
@@ -121,28 +121,28 @@ public final class DiskHealth {
     }
 
     /** Reports a corrupt file of the store. */
-    public void damaged(DamagedException found) {
-        damaged(Damage.of(Damage.Kind.STORE, found.getMessage()));
+    public void reportCorruption(CorruptException found) {
+        reportCorruption(Corruption.of(Corruption.Kind.STORE, found.getMessage()));
     }
 
     /** Reports a corrupt file that was found before any request needed it. */
-    public void damaged(Damage found) {
-        if (damage.get() == null) {
+    public void reportCorruption(Corruption found) {
+        if (corruption.get() == null) {
             listener.accept(found); // before the node may exit for it
         }
-        if (damage.compareAndSet(null, found)) {
+        if (corruption.compareAndSet(null, found)) {
             LOG.error("this node's data is damaged: {}", found.detail());
         }
     }
 
     /** @param noted runs on the thread that finds the first corruption, which has just read the disk */
-    public void whenDamaged(Consumer<Damage> noted) {
+    public void onCorruption(Consumer<Corruption> noted) {
         listener = noted;
     }
 
     /** The first corruption that was found; null if there is none. */
-    public @Nullable Damage damage() {
-        return damage.get();
+    public @Nullable Corruption corruption() {
+        return corruption.get();
     }
 
     /** What hangs, as a phrase to follow a node's name and a colon; empty when nothing does. */

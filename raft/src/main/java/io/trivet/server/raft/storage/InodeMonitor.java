@@ -18,7 +18,7 @@ public final class InodeMonitor {
     /** The interval while so many inodes are free that no program could use them up in that time. */
     private static final Duration LONG_INTERVAL = Duration.ofSeconds(10);
 
-    private static final long MOST_IN_LONG_INTERVAL = 1_000_000;
+    private static final long MAX_IN_LONG_INTERVAL = 1_000_000;
 
     private final Scheduler scheduler;
     private final LogDisk disk;
@@ -41,7 +41,7 @@ public final class InodeMonitor {
     public Inodes refresh() {
         if (scheduler.nanoTime() - dueAt >= 0) {
             last = count();
-            dueAt = scheduler.nanoTime() + (last.free() > MOST_IN_LONG_INTERVAL ? LONG_INTERVAL : INTERVAL).toNanos();
+            dueAt = scheduler.nanoTime() + (last.free() > MAX_IN_LONG_INTERVAL ? LONG_INTERVAL : INTERVAL).toNanos();
         }
         return last;
     }

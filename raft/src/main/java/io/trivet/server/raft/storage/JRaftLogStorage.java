@@ -8,8 +8,8 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.folder.Damage;
-import io.trivet.server.log.DamagedLogException;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.log.CorruptLogException;
 import io.trivet.server.log.LogRecord;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.node.RaftEntry;
@@ -51,7 +51,7 @@ public final class JRaftLogStorage implements LogStorage {
     private static final long CUT_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Scheduler scheduler;
-    private final Path folder;
+    private final Path directory;
     private final WriteMetrics metrics;
     private final CommitIndexAdvancer commit;
     private @Nullable SegmentedLog log;
@@ -76,11 +76,11 @@ public final class JRaftLogStorage implements LogStorage {
 
     /** @param commit is notified of the entries that are on disk */
     public JRaftLogStorage(
-            Scheduler scheduler, Path folder, WriteMetrics metrics, CommitIndexAdvancer commit, DiskHealth health) {
+            Scheduler scheduler, Path directory, WriteMetrics metrics, CommitIndexAdvancer commit, DiskHealth health) {
         this.health = health;
         this.writing = health.log();
         this.scheduler = scheduler;
-        this.folder = folder;
+        this.directory = directory;
         this.metrics = metrics;
         this.commit = commit;
     }
@@ -89,7 +89,7 @@ public final class JRaftLogStorage implements LogStorage {
     public boolean init(LogStorageOptions options) {
         SortedMap<Long, LogEntry> configurations = new TreeMap<>();
         try {
-            log = SegmentedLog.open(folder, (index, kind, data) -> {
+            log = SegmentedLog.open(directory, (index, kind, data) -> {
                 configurations.tailMap(index).clear();
                 if (kind == EntryType.ENTRY_TYPE_CONFIGURATION_VALUE) {
                     byte[] bytes = new byte[data.remaining()];
@@ -261,7 +261,7 @@ public final class JRaftLogStorage implements LogStorage {
     }
 
     /** The entry at an index; null if there is none, or it cannot be read. */
-    public @Nullable RaftEntry soundEntry(long index) {
+    public @Nullable RaftEntry intactEntry(long index) {
         LogEntry entry = getEntry(index);
         return entry instanceof Unreadable ? null : EntryCodec.view(entry);
     }
@@ -285,8 +285,9 @@ public final class JRaftLogStorage implements LogStorage {
             return entry;
         } catch (IOException e) {
             LOG.error("cannot read index {} of the raft log: {}", index, Disk.reason(e));
-            if (e instanceof DamagedLogException || Disk.isUnreadable(e)) {
-                health.damaged(Damage.of(Damage.Kind.LOG, "the raft log cannot be read: " + Disk.reason(e)));
+            if (e instanceof CorruptLogException || Disk.isUnreadable(e)) {
+                health.reportCorruption(
+                        Corruption.of(Corruption.Kind.LOG, "the raft log cannot be read: " + Disk.reason(e)));
             }
             return new Unreadable(index);
         }

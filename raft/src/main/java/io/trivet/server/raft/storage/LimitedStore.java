@@ -2,8 +2,8 @@ package io.trivet.server.raft.storage;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.DataFolder;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.disk.StoreDisk;
 import io.trivet.statemachine.storage.StoreOptions;
@@ -24,16 +24,17 @@ public record LimitedStore(Store store, StorageSpace space) implements AutoClose
     }
 
     /** Opens the store. Fails like {@link Store#open}. */
-    public static LimitedStore open(Scheduler scheduler, NodeConfig config, DataFolder folder, StoreOptions options) {
-        return open(scheduler, config, folder, options, new LogDisk.OfFolder(folder.root()));
+    public static LimitedStore open(
+            Scheduler scheduler, NodeConfig config, DataDirectory directory, StoreOptions options) {
+        return open(scheduler, config, directory, options, new LogDisk.OfDirectory(directory.root()));
     }
 
     static LimitedStore open(
-            Scheduler scheduler, NodeConfig config, DataFolder folder, StoreOptions options, LogDisk disk) {
+            Scheduler scheduler, NodeConfig config, DataDirectory directory, StoreOptions options, LogDisk disk) {
         InodeMonitor inodes = new InodeMonitor(scheduler, disk);
         inodes.refresh();
-        Store store = Store.open(folder.store(), config.clusterId(), options, new Left(disk, inodes));
-        Path snapshots = DataFiles.snapshots(folder.raft());
+        Store store = Store.open(directory.store(), config.clusterId(), options, new Left(disk, inodes));
+        Path snapshots = DataFiles.snapshots(directory.raft());
         LimitedStore opened =
                 new LimitedStore(store, new StorageSpace(scheduler, config.limits(), store, snapshots, disk, inodes));
         try {

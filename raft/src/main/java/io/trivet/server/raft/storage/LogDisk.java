@@ -15,20 +15,20 @@ public interface LogDisk {
     Inodes inodes() throws IOException;
 
     /** The disk that holds a directory. */
-    record OfFolder(Path folder) implements LogDisk {
+    record OfDirectory(Path directory) implements LogDisk {
         @Override
         public long totalBytes() {
-            return folder.toFile().getTotalSpace();
+            return directory.toFile().getTotalSpace();
         }
 
         @Override
         public long freeBytes() {
-            return folder.toFile().getUsableSpace();
+            return directory.toFile().getUsableSpace();
         }
 
         @Override
         public Inodes inodes() throws IOException {
-            return Inodes.of(folder);
+            return Inodes.of(directory);
         }
     }
 }

@@ -20,7 +20,7 @@ public final class NewRaftDirectory {
     public NewRaftDirectory(Path raft) throws IOException {
         this.raft = raft;
         for (Path directory : DataFiles.directories(raft)) {
-            Disk.makeFolders(directory);
+            Disk.makeDirectories(directory);
         }
     }
 
@@ -32,7 +32,7 @@ public final class NewRaftDirectory {
     public SegmentedLog newLog(long snapshotIndex) throws IOException {
         Path directory = DataFiles.log(raft);
         Disk.deleteTree(directory);
-        Disk.makeFolders(directory);
+        Disk.makeDirectories(directory);
         SegmentedLog log = SegmentedLog.open(directory, (index, kind, data) -> {});
         try {
             if (snapshotIndex > 0) {

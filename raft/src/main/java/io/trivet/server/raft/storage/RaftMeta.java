@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.trivet.server.folder.CopyMarker;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.SmallFile;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -69,10 +69,10 @@ public final class RaftMeta implements RaftMetaStorage {
      * The content of the file.
      *
      * @param candidate as JRaft names a peer
-     * @param damage what is wrong with the file, although one copy is intact; null when nothing is
+     * @param corruption what is wrong with the file, although one copy is intact; null when nothing is
      */
     public record Vote(
-            long term, String candidate, @Nullable String damage) {}
+            long term, String candidate, @Nullable String corruption) {}
 
     /**
      * Consulted before each vote is stored, with JRaft's lock held. JRaft neither sends nor counts a vote that was not
@@ -96,12 +96,12 @@ public final class RaftMeta implements RaftMetaStorage {
      * Reads the file from the disk.
      *
      * @return null when there is no file
-     * @throws DamagedException when both copies are corrupt
+     * @throws CorruptException when both copies are corrupt
      */
     public static @Nullable Vote read(Path raft) throws IOException {
         SmallFile<Vote> file = SmallFile.read(DataFiles.vote(raft), RaftMeta::decode);
         if (file.corruption() != null) {
-            throw new DamagedException(file.problem(), file.corruption());
+            throw new CorruptException(file.problem(), file.corruption());
         }
         return file.content();
     }
@@ -178,7 +178,7 @@ public final class RaftMeta implements RaftMetaStorage {
         votedFor = new PeerId();
         votedFor.parse(vote.candidate());
         term.set(vote.term());
-        if (vote.damage() == null && Files.size(file) < SECOND_COPY) {
+        if (vote.corruption() == null && Files.size(file) < SECOND_COPY) {
             upgrade(vote);
         }
     }
@@ -190,7 +190,7 @@ public final class RaftMeta implements RaftMetaStorage {
     private void upgrade(Vote vote) {
         try {
             Path snapshots = DataFiles.snapshots(raft);
-            Disk.makeFolders(snapshots);
+            Disk.makeDirectories(snapshots);
             CopyMarker.add(snapshots, 0);
             Disk.sync(snapshots);
             Disk.replace(file, encodeBoth(vote.term(), vote.candidate()));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A node's log, and its term and vote. Also watches the disk, and the space that is left. JRaft opens the files when its node starts.
  */
 public final class RaftStorage implements LogState, AutoCloseable {
-    private final Path folder;
+    private final Path directory;
     private final Store store;
     private final WriteMetrics metrics;
     private final DiskHealth health;
@@ -29,17 +29,17 @@ public final class RaftStorage implements LogState, AutoCloseable {
     /**
      * Opens no file yet.
      *
-     * @param folder the node's {@code raft} directory
+     * @param directory the node's {@code raft} directory
      */
     public RaftStorage(
-            Scheduler scheduler, StorageSpace space, Path folder, Store store, DiskHealth health, Metrics metrics) {
-        this.folder = folder;
+            Scheduler scheduler, StorageSpace space, Path directory, Store store, DiskHealth health, Metrics metrics) {
+        this.directory = directory;
         this.store = store;
         this.metrics = new WriteMetrics(metrics);
         this.health = health;
         this.space = space;
-        this.log = new JRaftLogStorage(scheduler, DataFiles.log(folder), this.metrics, commitIndexAdvancer, health);
-        this.meta = new RaftMeta(folder, health.vote(), this::isNew);
+        this.log = new JRaftLogStorage(scheduler, DataFiles.log(directory), this.metrics, commitIndexAdvancer, health);
+        this.meta = new RaftMeta(directory, health.vote(), this::isNew);
     }
 
     /** Whether this node has never had an entry: none is in the log, the store or a snapshot. */
@@ -47,7 +47,7 @@ public final class RaftStorage implements LogState, AutoCloseable {
         try {
             return log.isNew()
                     && store.appliedIndex() == 0
-                    && DataFiles.newestSnapshot(DataFiles.snapshots(folder)) == 0;
+                    && DataFiles.newestSnapshot(DataFiles.snapshots(directory)) == 0;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -59,8 +59,8 @@ public final class RaftStorage implements LogState, AutoCloseable {
         commitIndexAdvancer.started(running::raiseCommitIndex);
     }
 
-    public Path folder() {
-        return folder;
+    public Path directory() {
+        return directory;
     }
 
     public JRaftLogStorage log() {

@@ -4,11 +4,11 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.DownloadFolder;
+import io.trivet.server.folder.DownloadDirectory;
 import io.trivet.server.folder.Inodes;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.StoreFigures;
 import java.io.IOException;
@@ -37,7 +37,7 @@ public final class StorageSpace implements AutoCloseable {
      * Caps the reserve for compactions. One may rewrite all of a small store, but hardly more than 700 MiB of a large
      * one.
      */
-    private static final long MOST_FOR_COMPACTION = 1L << 30;
+    private static final long MAX_FOR_COMPACTION = 1L << 30;
 
     /** Hysteresis: a shortage is over only once 1/MARGIN of the limit is spare, so that it does not flap. */
     private static final int MARGIN = 16;
@@ -46,7 +46,7 @@ public final class StorageSpace implements AutoCloseable {
     private static final int PART_OF_FREE = 4;
 
     /** A smaller history is not compacted: that would free hardly any space, and fail watches that want to resume. */
-    private static final long SHORT_PAST = 8 << 20;
+    private static final long MIN_HISTORY_BYTES = 8 << 20;
 
     /** The interval between checks. A disk that is filled as fast as it writes must not be full before the next one. */
     private static final Duration INTERVAL = Duration.ofMillis(200);
@@ -54,7 +54,7 @@ public final class StorageSpace implements AutoCloseable {
     /** The interval while so much space is free that no disk could fill it in that time. */
     private static final Duration LONG_INTERVAL = Duration.ofSeconds(1);
 
-    private static final long MOST_IN_LONG_INTERVAL = 8L << 30;
+    private static final long MAX_IN_LONG_INTERVAL = 8L << 30;
 
     private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(1);
 
@@ -81,7 +81,7 @@ public final class StorageSpace implements AutoCloseable {
     private boolean closed; // guarded by this
 
     /**
-     * Knows of no shortage before the first {@link #look}.
+     * Knows of no shortage before the first {@link #check}.
      *
      * @param snapshots the directory of the snapshots
      */
@@ -101,36 +101,36 @@ public final class StorageSpace implements AutoCloseable {
 
     /** Checks the disk and the store now, and periodically until closed. */
     void monitor() {
-        timer.repeat(look(), this::lookUnlessClosed);
+        timer.repeat(check(), this::checkUnlessClosed);
     }
 
-    private synchronized Duration lookUnlessClosed() {
-        return closed ? INTERVAL : look();
+    private synchronized Duration checkUnlessClosed() {
+        return closed ? INTERVAL : check();
     }
 
     /**
      * Starts to reclaim the store's space, more aggressively the less is free.
      *
-     * @param damaged receives any corruption that is found meanwhile
+     * @param onCorruption receives any corruption that is found meanwhile
      */
-    public void startReclaiming(Consumer<DamagedException> damaged) {
+    public void startReclaiming(Consumer<CorruptException> onCorruption) {
         repeat(
                 () -> {
                     reclaim();
                     return false;
                 },
-                damaged);
-        repeat(this::collectGarbage, damaged);
-        repeat(this::mergeTables, damaged);
+                onCorruption);
+        repeat(this::collectGarbage, onCorruption);
+        repeat(this::mergeTables, onCorruption);
     }
 
     /** @param step returns whether there may be more to do */
-    private void repeat(BooleanSupplier step, Consumer<DamagedException> damaged) {
+    private void repeat(BooleanSupplier step, Consumer<CorruptException> onCorruption) {
         reclaimer.repeat(RECLAIM_INTERVAL, () -> {
             try {
                 return step.getAsBoolean() ? COLLECT_PAUSE : RECLAIM_INTERVAL;
-            } catch (DamagedException e) {
-                damaged.accept(e);
+            } catch (CorruptException e) {
+                onCorruption.accept(e);
                 return RECLAIM_INTERVAL;
             }
         });
@@ -176,7 +176,7 @@ public final class StorageSpace implements AutoCloseable {
 
     /** Whether compaction would free space. */
     public boolean compactionFreesSpace() {
-        return store.isPastLongerThan(Math.min(SHORT_PAST, limits.maxStoreBytes() / MARGIN));
+        return store.isHistoryLargerThan(Math.min(MIN_HISTORY_BYTES, limits.maxStoreBytes() / MARGIN));
     }
 
     /** How much of the disk this node may still use. */
@@ -187,11 +187,11 @@ public final class StorageSpace implements AutoCloseable {
     /** How much has to stay free beside a store of some size. */
     private static long reserveBeside(long storeBytes, Limits limits, LogDisk disk) {
         long configured = Math.min(limits.minFreeDiskBytes(), disk.totalBytes() / PART_OF_DISK);
-        return Math.max(configured, Math.min(storeBytes + storeBytes / 2, MOST_FOR_COMPACTION));
+        return Math.max(configured, Math.min(storeBytes + storeBytes / 2, MAX_FOR_COMPACTION));
     }
 
     /** Checks the disk and the store, and returns the delay until the next check. One thread at a time. */
-    public Duration look() {
+    public Duration check() {
         Inodes files = inodes.refresh();
         StoreFigures figures = store.figures();
         long taken = figures.tableBytes();
@@ -199,7 +199,7 @@ public final class StorageSpace implements AutoCloseable {
         long kept = reserveBeside(taken, limits, disk);
         store.limitCompactions(() -> forCompactions(figures, kept));
         long free = freeBytes();
-        long most = limits.maxStoreBytes();
+        long max = limits.maxStoreBytes();
         boolean wasShort = !shortage.isEmpty();
         long needed = wasShort ? kept + kept / MARGIN : kept;
         long neededInodes = files.reserve() + (wasShort ? files.reserve() / MARGIN : 0);
@@ -210,11 +210,11 @@ public final class StorageSpace implements AutoCloseable {
         } else if (files.free() < neededInodes) {
             found = "its disk has " + files.free() + " inodes left, and " + neededInodes
                     + " must stay free; delete other files";
-        } else if (taken > most - (wasShort ? most / MARGIN : 0)) {
-            found = "its store takes " + mebibytes(taken) + " of " + mebibytes(most)
+        } else if (taken > max - (wasShort ? max / MARGIN : 0)) {
+            found = "its store takes " + mebibytes(taken) + " of " + mebibytes(max)
                     + " (limits.max_store); delete keys, or raise the limit";
         }
-        tight = !found.isEmpty() || free < kept + kept / 4 || taken > most - most / MARGIN;
+        tight = !found.isEmpty() || free < kept + kept / 4 || taken > max - max / MARGIN;
         reserve = kept;
         shortage = found;
         if (!wasShort && !found.isEmpty()) {
@@ -223,7 +223,7 @@ public final class StorageSpace implements AutoCloseable {
             LOG.info("this node has space for more data again");
         }
         store.throttleWrites(found.isEmpty());
-        boolean isAmple = Math.min(free - needed, most - taken) > MOST_IN_LONG_INTERVAL;
+        boolean isAmple = Math.min(free - needed, max - taken) > MAX_IN_LONG_INTERVAL;
         return isAmple ? LONG_INTERVAL : INTERVAL;
     }
 
@@ -252,7 +252,7 @@ public final class StorageSpace implements AutoCloseable {
         long bytes = loading.totalBytes() - loading.loadedBytes();
         long free = disk.freeBytes();
         long kept = Math.max(
-                reserveBeside(Math.max(storeBytes, loading.totalBytes()), limits, disk), DownloadFolder.START_BYTES);
+                reserveBeside(Math.max(storeBytes, loading.totalBytes()), limits, disk), DownloadDirectory.START_BYTES);
         long needed = kept + kept / MARGIN;
         if (free - bytes < needed) {
             return "the leader's snapshot needs " + mebibytes(bytes + (1 << 20) - 1) + " more, but its disk has "
@@ -270,8 +270,8 @@ public final class StorageSpace implements AutoCloseable {
      * Why a repaired node would soon have a {@link #shortage}, and what to do about it; empty when it would not. Its new store shares the
      * files of its snapshot, and grows by about as much as its log has after that.
      */
-    public static String repairShortage(Path folder, long snapshotBytes, long logBytes, Limits limits) {
-        LogDisk disk = new LogDisk.OfFolder(folder);
+    public static String repairShortage(Path directory, long snapshotBytes, long logBytes, Limits limits) {
+        LogDisk disk = new LogDisk.OfDirectory(directory);
         long free = disk.freeBytes();
         long kept = reserveBeside(snapshotBytes + logBytes, limits, disk);
         return free - logBytes >= kept

@@ -16,7 +16,7 @@ public final class WriteMetrics {
     /** How many appends are remembered. That is enough, as a leader applies what it appended a moment ago. */
     private static final int REMEMBERED = 256;
 
-    private record Append(long firstIndex, long lastIndex, long begun, long ended) {}
+    private record Append(long firstIndex, long lastIndex, long begun, long finished) {}
 
     private final Timer queued;
     private final Timer appended;
@@ -51,14 +51,14 @@ public final class WriteMetrics {
      * Records that the log has synced entries.
      *
      * @param begun when the append began, by {@link Scheduler#nanoTime}
-     * @param ended when they were on disk
+     * @param finished when they were on disk
      */
-    void appended(long firstIndex, int entries, long begun, long ended) {
-        log.record(ended - begun, TimeUnit.NANOSECONDS);
-        etcdsLog.record(ended - begun, TimeUnit.NANOSECONDS);
+    void appended(long firstIndex, int entries, long begun, long finished) {
+        log.record(finished - begun, TimeUnit.NANOSECONDS);
+        etcdsLog.record(finished - begun, TimeUnit.NANOSECONDS);
         logEntries.record(entries);
         int next = (newest + 1) % REMEMBERED;
-        appends.set(next, new Append(firstIndex, firstIndex + entries - 1, begun, ended));
+        appends.set(next, new Append(firstIndex, firstIndex + entries - 1, begun, finished));
         newest = next;
     }
 
@@ -73,15 +73,15 @@ public final class WriteMetrics {
      *
      * @param proposed when it was proposed, by {@link Scheduler#nanoTime}
      * @param committed when the apply thread began with it, and this node's log had it
-     * @param ended when it was applied
+     * @param finished when it was applied
      */
-    public void written(long index, long proposed, long committed, long ended) {
-        applied.record(ended - committed, TimeUnit.NANOSECONDS);
+    public void written(long index, long proposed, long committed, long finished) {
+        applied.record(finished - committed, TimeUnit.NANOSECONDS);
         Append append = appendOf(index);
         if (append != null) {
             queued.record(append.begun() - proposed, TimeUnit.NANOSECONDS);
-            appended.record(append.ended() - append.begun(), TimeUnit.NANOSECONDS);
-            replicated.record(committed - append.ended(), TimeUnit.NANOSECONDS);
+            appended.record(append.finished() - append.begun(), TimeUnit.NANOSECONDS);
+            replicated.record(committed - append.finished(), TimeUnit.NANOSECONDS);
         }
     }
 

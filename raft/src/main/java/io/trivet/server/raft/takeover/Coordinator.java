@@ -3,9 +3,9 @@ package io.trivet.server.raft.takeover;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.IdentityRules;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Coordinator(
         Scheduler scheduler,
-        DataFolder folder,
+        DataDirectory directory,
         Members members,
         Supplier<Membership> known,
         TakeoverCalls calls,
@@ -38,20 +38,20 @@ record Coordinator(
      * @param lost as in {@link TakeoverPlan#make}
      * @param token as in {@link OwnLog#report}
      */
-    Formation plan(@Nullable Set<String> lost, @Nullable TokenVersion token) {
-        Witnesses witnesses = new Witnesses(members.formation(), members.instance(), known.get());
+    Incarnation plan(@Nullable Set<String> lost, @Nullable TokenVersion token) {
+        Witnesses witnesses = new Witnesses(members.incarnation(), members.instance(), known.get());
         Survey.Result survey = Survey.run(scheduler, calls, witnesses, token);
         follow(survey.successor());
-        if (folder.identity().state() != State.MEMBER) {
+        if (directory.identity().state() != State.MEMBER) {
             throw overtaken();
         }
         return TakeoverPlan.make(
-                survey, members.formation(), folder.identity().nodeId(), lost, token != null, Instant.now());
+                survey, members.incarnation(), directory.identity().nodeId(), lost, token != null, Instant.now());
     }
 
     /** Returns the incarnation that has left out these members, even if another command has created it. */
-    Formation takeOver(Set<String> lost, @Nullable TokenVersion token) {
-        Formation done = takenOverFrom(lost);
+    Incarnation takeOver(Set<String> lost, @Nullable TokenVersion token) {
+        Incarnation done = takenOverFrom(lost);
         if (done != null) {
             return done;
         }
@@ -69,9 +69,9 @@ record Coordinator(
     }
 
     /** This node's latest incarnation, if it has left out these members, and none of them was added again. */
-    private @Nullable Formation takenOverFrom(Set<String> lost) {
-        NodeIdentity self = folder.identity();
-        Formation latest = Objects.requireNonNull(self.formation());
+    private @Nullable Incarnation takenOverFrom(Set<String> lost) {
+        NodeIdentity self = directory.identity();
+        Incarnation latest = Objects.requireNonNull(self.incarnation());
         Takeover takeover = latest.takeover();
         if (takeover == null || !Set.copyOf(takeover.lost()).equals(lost) || self.state() == State.LEFT_OUT) {
             return null;
@@ -82,7 +82,7 @@ record Coordinator(
         if (lost.stream().anyMatch(id -> own.membership().member(id) != null)) {
             return null;
         } else if (!own.hasLeader() && own.committed().term() >= latest.firstTerm()) {
-            requireMajority(takeover);
+            requireQuorum(takeover);
         }
         return latest;
     }
@@ -90,7 +90,7 @@ record Coordinator(
     /**
      * Refuses if the new cluster has lost its quorum too: a repeated old command must not pass for a second takeover.
      */
-    private void requireMajority(Takeover done) {
+    private void requireQuorum(Takeover done) {
         Takeover next;
         try {
             next = Objects.requireNonNull(plan(null, null).takeover());
@@ -106,31 +106,32 @@ record Coordinator(
     }
 
     /** Asks the source to decide. Returns the incarnation in which it continues; null if it has refused. */
-    private @Nullable Formation decide(Formation planned) {
+    private @Nullable Incarnation decide(Incarnation planned) {
         Member source = planned.members().stream()
                 .filter(member -> planned.hasSource(member.id()))
                 .findAny()
                 .orElseThrow();
         try {
-            return calls.decide(Members.raft(source), folder.identity().admitted(planned))
+            return calls.decide(Members.raft(source), directory.identity().admitted(planned))
                     .join()
-                    .successorOf(members.formation(), members.instance());
+                    .successorOf(members.incarnation(), members.instance());
         } catch (CompletionException e) {
             throw FailureException.unknown("it is not known whether " + source.id() + " has decided the takeover: "
                     + Threads.unwrap(e).getMessage());
         }
     }
 
-    private void follow(@Nullable Formation successor) {
+    private void follow(@Nullable Incarnation successor) {
         if (successor != null) {
             succession.follow(successor).join();
         }
     }
 
     private FailureException overtaken() {
-        return folder.identity().state() == State.LEFT_OUT
-                ? TakeoverRefusal.LEFT_OUT.because(String.valueOf(
-                        IdentityRules.leftOut(folder.identity(), folder.root()).getMessage()))
+        return directory.identity().state() == State.LEFT_OUT
+                ? TakeoverRefusal.LEFT_OUT.because(
+                        String.valueOf(IdentityRules.leftOut(directory.identity(), directory.root())
+                                .getMessage()))
                 : TakeoverRefusal.NOT_SETTLED.because("the members have found a leader or another takeover meanwhile");
     }
 }

@@ -1,10 +1,10 @@
 package io.trivet.server.raft.takeover;
 
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.Formation;
 import io.trivet.server.folder.IdentityRules;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
@@ -41,24 +41,24 @@ public final class LogFork {
      *
      * @throws Refusal when the node is left out
      */
-    public static void complete(DataFolder folder, Store store) throws IOException {
-        NodeIdentity self = folder.identity();
+    public static void complete(DataDirectory directory, Store store) throws IOException {
+        NodeIdentity self = directory.identity();
         if (self.state() == State.TAKING_OVER) {
-            folder.update(self.with(prepare(folder, store) ? State.MEMBER : State.LEFT_OUT, self.origin()));
+            directory.update(self.with(prepare(directory, store) ? State.MEMBER : State.LEFT_OUT, self.origin()));
         }
-        IdentityRules.requireIncluded(folder.identity(), folder.root());
+        IdentityRules.requireIncluded(directory.identity(), directory.root());
     }
 
     /** Returns whether the node can continue with its data. */
-    private static boolean prepare(DataFolder folder, Store store) throws IOException {
-        Formation formation = Objects.requireNonNull(folder.identity().formation());
-        Takeover takeover = Objects.requireNonNull(formation.takeover());
-        if (formation.hasSource(folder.identity().nodeId())) {
-            append(folder, formation, takeover);
+    private static boolean prepare(DataDirectory directory, Store store) throws IOException {
+        Incarnation incarnation = Objects.requireNonNull(directory.identity().incarnation());
+        Takeover takeover = Objects.requireNonNull(incarnation.takeover());
+        if (incarnation.hasSource(directory.identity().nodeId())) {
+            append(directory, incarnation, takeover);
             return true;
         }
         // Raft replaces entries that the source lacks, but it cannot roll back what a store has applied.
-        long applied = Math.max(store.appliedIndex(), DataFiles.newestSnapshot(DataFiles.snapshots(folder.raft())));
+        long applied = Math.max(store.appliedIndex(), DataFiles.newestSnapshot(DataFiles.snapshots(directory.raft())));
         if (applied > takeover.committedIndex()) {
             LOG.warn(
                     "this node has applied entries of the old cluster after the takeover was decided, so it cannot go on");
@@ -68,23 +68,23 @@ public final class LogFork {
 
     /**
      * Appends the new cluster's first entries. The command must come before the configuration, and have a lower term.
-     * So a member that can be elected has both: see {@link Formation#firstTerm}.
+     * So a member that can be elected has both: see {@link Incarnation#firstTerm}.
      */
-    private static void append(DataFolder folder, Formation formation, Takeover takeover) throws IOException {
-        RaftMeta.write(folder.raft(), takeover.term(), RaftMeta.NO_VOTE);
-        try (SegmentedLog log = SegmentedLog.open(DataFiles.log(folder.raft()), (index, kind, data) -> {})) {
+    private static void append(DataDirectory directory, Incarnation incarnation, Takeover takeover) throws IOException {
+        RaftMeta.write(directory.raft(), takeover.term(), RaftMeta.NO_VOTE);
+        try (SegmentedLog log = SegmentedLog.open(DataFiles.log(directory.raft()), (index, kind, data) -> {})) {
             long next = log.lastIndex() + 1;
-            while (next > log.firstIndex() && term(log, next - 1) >= formation.firstTerm()) {
+            while (next > log.firstIndex() && term(log, next - 1) >= incarnation.firstTerm()) {
                 next--; // an attempt before a crash has appended it
             }
             // JRaft notifies the state machine of a configuration only by its joint entry. A lone voter elects itself
             // at once only after the final one.
-            List<Address> voters = formation.members().stream()
+            List<Address> voters = incarnation.members().stream()
                     .filter(member -> takeover.voters().contains(member.id()))
                     .map(Members::raft)
                     .toList();
             log.append(List.of(
-                    EntryCodec.proposal(new EntryId(next, formation.firstTerm()), command(formation, takeover)),
+                    EntryCodec.proposal(new EntryId(next, incarnation.firstTerm()), command(incarnation, takeover)),
                     EntryCodec.configuration(new EntryId(next + 1, takeover.term()), new Voters(voters, voters)),
                     EntryCodec.configuration(new EntryId(next + 2, takeover.term()), new Voters(voters, List.of()))));
         }
@@ -98,9 +98,9 @@ public final class LogFork {
         return entry.id().term();
     }
 
-    private static byte[] command(Formation formation, Takeover takeover) {
+    private static byte[] command(Incarnation incarnation, Takeover takeover) {
         Command command =
-                new Command.TakeOver(takeover.bump(), new Membership(0, formation.members(), takeover.removed()));
+                new Command.TakeOver(takeover.bump(), new Membership(0, incarnation.members(), takeover.removed()));
         return ProposalCodec.encode(
                 new Proposal(takeover.time().toEpochMilli(), takeover.clusterMillis(), List.of(new Write(command))));
     }

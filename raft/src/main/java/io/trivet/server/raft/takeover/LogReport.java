@@ -53,7 +53,7 @@ record LogReport(
         /** Nothing shows that it is invalid. */
         VALID,
         /** It was revoked or changed, or has expired. */
-        ENDED,
+        INVALID,
         /** A node of 0.5.0 does not report the token's state. */
         UNKNOWN
     }
@@ -92,7 +92,7 @@ record LogReport(
                 .bool(needsTokens)
                 .text(shortage)
                 .counter(clusterMillis)
-                .bool(token == TokenState.ENDED)
+                .bool(token == TokenState.INVALID)
                 .text(obstacle)
                 .toBytes();
     }
@@ -120,7 +120,7 @@ record LogReport(
                 in.bool(),
                 in.text(),
                 in.hasMore() ? in.counter() : 0,
-                !in.hasMore() ? TokenState.UNKNOWN : in.bool() ? TokenState.ENDED : TokenState.VALID,
+                !in.hasMore() ? TokenState.UNKNOWN : in.bool() ? TokenState.INVALID : TokenState.VALID,
                 in.hasMore() ? in.text() : "");
     }
 

@@ -110,7 +110,7 @@ record LogTail(
      *
      * @param stored the store's accounts, which may be older than that version
      */
-    boolean hasEnded(TokenVersion version, Accounts stored, long nowMillis) {
+    boolean isInvalid(TokenVersion version, Accounts stored, long nowMillis) {
         Token token = stored.tokens().get(version.id());
         if (applied >= version.number()) {
             ExpiryTime expiry = token == null ? null : token.expiry();

@@ -66,13 +66,13 @@ public final class OwnLog {
      * voter it could elect itself.
      */
     public boolean beginsWithOldCluster() {
-        long firstTerm = context.members().formation().firstTerm();
+        long firstTerm = context.members().incarnation().firstTerm();
         return firstTerm > 0 && store.appliedTerm() >= firstTerm && log.firstIndex() == 1;
     }
 
     /** Whether this node leads, or is in contact with a leader: its log may still change then. Does not block. */
     boolean hasLeader() {
-        long silence = context.scheduler().nanoTime() - connection.heardAt();
+        long silence = context.scheduler().nanoTime() - connection.lastContactAt();
         return context.node().isLeader()
                 || (!connection.isLost()
                         && silence < config.raft().electionTimeout().toNanos());
@@ -108,9 +108,9 @@ public final class OwnLog {
     }
 
     private Membership members(LogTail tail, EntryId last) {
-        boolean isOfFormation = tail.membership().index() > 0
-                && last.term() >= context.members().formation().firstTerm();
-        return withSelf(isOfFormation ? tail.membership() : context.members().current());
+        boolean isOfIncarnation = tail.membership().index() > 0
+                && last.term() >= context.members().incarnation().firstTerm();
+        return withSelf(isOfIncarnation ? tail.membership() : context.members().current());
     }
 
     /**
@@ -150,11 +150,11 @@ public final class OwnLog {
                 Math.max(context.raftState().appliedIndex(), context.raftState().committedIndex()));
         EntryId last = log.lastSynced();
         LogTail tail = LogTail.read(log, last.index(), store);
-        if (tail == null || DataFiles.newestSnapshot(DataFiles.snapshots(storage.folder())) > last.index()) {
+        if (tail == null || DataFiles.newestSnapshot(DataFiles.snapshots(storage.directory())) > last.index()) {
             throw FailureException.unavailable(Cause.STARTING, "the log of " + context.self() + " is changing");
         }
         long now = Math.max(tail.clusterMillis(), clusterMillis.getAsLong());
-        boolean hasEnded = token != null && tail.hasEnded(token, store.accounts(), now);
+        boolean isInvalid = token != null && tail.isInvalid(token, store.accounts(), now);
         // A newcomer cannot be elected by the voters of its predecessor's time.
         Voters voters = tail.membership()
                         .hasOtherInstance(context.self(), context.members().instance())
@@ -178,7 +178,7 @@ public final class OwnLog {
                 config.auth().isOn() || store.accounts().isOn() || tail.enablesTokens(),
                 context.status().shortage(),
                 now,
-                hasEnded ? TokenState.ENDED : TokenState.VALID,
+                isInvalid ? TokenState.INVALID : TokenState.VALID,
                 obstacle);
     }
 

@@ -1,6 +1,6 @@
 package io.trivet.server.raft.takeover;
 
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.Question;
@@ -27,8 +27,8 @@ record Presence(NodeIdentity identity, boolean hasLeader, List<String> removed) 
     /**
      * The node's incarnation, if it claims to have taken over from that of the node that asks; see {@link Witnesses}.
      */
-    @Nullable Formation successorOf(Formation asking, String instance) {
-        Formation own = identity.formation();
+    @Nullable Incarnation successorOf(Incarnation asking, String instance) {
+        Incarnation own = identity.incarnation();
         return own != null && own.succeeds(asking, instance) ? own : null;
     }
 

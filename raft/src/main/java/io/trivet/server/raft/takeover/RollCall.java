@@ -47,7 +47,7 @@ record RollCall(Result result, @Nullable Presence presence, String trouble, Stri
                 failure = Objects.requireNonNull(e.getCause());
             }
             runs = !(failure instanceof Question.RefusedException || failure instanceof WrongPeerException)
-                    && (runs || ListenerProbe.answers(member.host(), member.port(), deadline));
+                    && (runs || ListenerProbe.isResponsive(member.host(), member.port(), deadline));
             if (deadline.remainingMillis() < 2 * PAUSE.toMillis()) {
                 Result result = isMember.join() ? Result.TOO_OLD : runs ? Result.UNWILLING : Result.ABSENT;
                 return new RollCall(

@@ -3,9 +3,9 @@ package io.trivet.server.raft.takeover;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.IdentityRules;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Question;
@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Standing {
     private final Scheduler scheduler;
-    private final DataFolder folder;
-    private final Formation own;
+    private final DataDirectory directory;
+    private final Incarnation own;
     private final PeerTransport transport;
     private final List<Address> asked;
     private final List<Address> witnesses;
     private final Set<String> removed = ConcurrentHashMap.newKeySet();
-    private @Nullable Formation successor;
+    private @Nullable Incarnation successor;
 
     /**
      * @param asked the other members, and nodes that may be members
@@ -41,13 +41,13 @@ public final class Standing {
      */
     public Standing(
             Scheduler scheduler,
-            DataFolder folder,
+            DataDirectory directory,
             PeerTransport transport,
             List<Address> asked,
             List<Address> witnesses) {
         this.scheduler = scheduler;
-        this.folder = folder;
-        this.own = Objects.requireNonNull(folder.identity().formation());
+        this.directory = directory;
+        this.own = Objects.requireNonNull(directory.identity().incarnation());
         this.transport = transport;
         this.asked = asked;
         this.witnesses = witnesses;
@@ -59,7 +59,7 @@ public final class Standing {
      * @throws Refusal when a quorum confirms that this node was removed, which is recorded in its data directory
      */
     public void ask() throws IOException {
-        Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
+        Deadline deadline = Deadline.after(TakeoverCalls.TIMEOUT, scheduler);
         Map<Address, Presence> responses =
                 transport.askAll(asked, Presence.QUESTION, deadline).join().received();
         Map<Member, Presence> claims = new HashMap<>();
@@ -68,7 +68,7 @@ public final class Standing {
             Presence presence = response.getValue();
             if (presence.identity().isOf(own)) {
                 removed.addAll(presence.removed());
-                if (presence.removed().contains(folder.identity().instance())) {
+                if (presence.removed().contains(directory.identity().instance())) {
                     confirmRemoval(from);
                 }
             } else if (witnesses.contains(from)) {
@@ -76,18 +76,18 @@ public final class Standing {
             }
         }
         Membership known = new Membership(0, List.of(), List.copyOf(removed));
-        successor = new Witnesses(own, folder.identity().instance(), known).successor(claims);
+        successor = new Witnesses(own, directory.identity().instance(), known).successor(claims);
     }
 
     private void confirmRemoval(Address witness) throws IOException {
-        NodeIdentity self = folder.identity();
+        NodeIdentity self = directory.identity();
         boolean isProved = transport
-                .ask(witness, Question.INTRODUCTION, Deadline.after(TakeoverCalls.PATIENCE, scheduler))
+                .ask(witness, Question.INTRODUCTION, Deadline.after(TakeoverCalls.TIMEOUT, scheduler))
                 .thenApply(introduction -> introduction.provesRemoval(own, self.instance()))
                 .exceptionally(failure -> false)
                 .join();
         if (isProved) {
-            folder.leave(self.with(NodeIdentity.State.REMOVED, self.origin()));
+            directory.leave(self.with(NodeIdentity.State.REMOVED, self.origin()));
             throw IdentityRules.removed(self);
         }
     }
@@ -104,9 +104,9 @@ public final class Standing {
      * @throws Refusal when they have taken over without it
      */
     public boolean hasMissedTakeover() {
-        NodeIdentity self = folder.identity();
+        NodeIdentity self = directory.identity();
         if (successor != null && !successor.hasFounder(self.instance())) {
-            throw IdentityRules.leftOut(self.admitted(successor), folder.root());
+            throw IdentityRules.leftOut(self.admitted(successor), directory.root());
         }
         return successor != null;
     }

@@ -1,7 +1,7 @@
 package io.trivet.server.raft.takeover;
 
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
@@ -24,16 +24,16 @@ import org.slf4j.LoggerFactory;
 final class Succession {
     private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
 
-    private final DataFolder folder;
+    private final DataDirectory directory;
     private final TakeoverCalls calls;
     private final Executor disk;
     private final FatalErrorHandler fatal;
     private final CompletableFuture<Void> noted = new CompletableFuture<>();
-    private final CompletableFuture<Void> told = new CompletableFuture<>();
+    private final CompletableFuture<Void> announced = new CompletableFuture<>();
 
     /** @param disk one thread, which writes the data directory's identity */
-    Succession(DataFolder folder, TakeoverCalls calls, Executor disk, FatalErrorHandler fatal) {
-        this.folder = folder;
+    Succession(DataDirectory directory, TakeoverCalls calls, Executor disk, FatalErrorHandler fatal) {
+        this.directory = directory;
         this.calls = calls;
         this.disk = disk;
         this.fatal = fatal;
@@ -49,8 +49,8 @@ final class Succession {
      * is to restart, or to exit.
      */
     void whenDone(State state, Runnable task) {
-        told.thenRun(() -> {
-            if (folder.identity().state() == state) {
+        announced.thenRun(() -> {
+            if (directory.identity().state() == state) {
                 task.run();
             }
         });
@@ -60,37 +60,37 @@ final class Succession {
      * Records an incarnation in the data directory, if it succeeds this node's. A node follows only the first that it
      * learns of, so of two takeovers by the same members at most one has a quorum.
      */
-    CompletableFuture<Void> follow(Formation successor) {
+    CompletableFuture<Void> follow(Incarnation successor) {
         return Tasks.on(disk, () -> note(successor)).thenCompose(isNew -> {
             if (!isNew) {
                 return CompletableFuture.completedFuture(null);
             }
             noted.complete(null);
-            return tellOthers(successor).thenRun(() -> told.complete(null));
+            return notifyOthers(successor).thenRun(() -> announced.complete(null));
         });
     }
 
-    private boolean note(Formation successor) throws IOException {
-        NodeIdentity self = folder.identity();
-        Formation own = self.formation();
+    private boolean note(Incarnation successor) throws IOException {
+        NodeIdentity self = directory.identity();
+        Incarnation own = self.incarnation();
         if (self.state() != State.MEMBER || own == null || !successor.succeeds(own, self.instance())) {
             return false;
         }
         Takeover takeover = Objects.requireNonNull(successor.takeover());
         List<String> predecessors = takeover.predecessors();
-        boolean goesOn = successor.hasFounder(self.instance())
+        boolean continues = successor.hasFounder(self.instance())
                 && predecessors.get(predecessors.size() - 1).equals(own.id());
         try {
-            if (!folder.leave(
-                    self.admitted(successor).with(goesOn ? State.TAKING_OVER : State.LEFT_OUT, self.origin()))) {
+            if (!directory.leave(
+                    self.admitted(successor).with(continues ? State.TAKING_OVER : State.LEFT_OUT, self.origin()))) {
                 return false;
             }
         } catch (IOException e) { // the node would continue in the old cluster
-            fatal.halt("the takeover cannot be noted in " + folder.root() + ": " + Disk.reason(e), null);
+            fatal.halt("the takeover cannot be noted in " + directory.root() + ": " + Disk.reason(e), null);
             noted.completeExceptionally(e);
             throw e;
         }
-        if (goesOn) {
+        if (continues) {
             LOG.warn(
                     "takeover: {} go on without {}, with the data of {}, which was up to date {} s before; the old cluster"
                             + " has the same up to revision {}",
@@ -104,10 +104,10 @@ final class Succession {
     }
 
     /** The source notifies the others before it restarts. They would otherwise find it out only afterwards. */
-    private CompletableFuture<?> tellOthers(Formation successor) {
-        NodeIdentity self = folder.identity();
+    private CompletableFuture<?> notifyOthers(Incarnation successor) {
+        NodeIdentity self = directory.identity();
         List<Member> others = successor.hasSource(self.nodeId()) ? successor.members() : List.of();
-        return calls.tell(
+        return calls.announce(
                 others.stream()
                         .filter(member -> !member.id().equals(self.nodeId()))
                         .map(Members::raft)

@@ -2,7 +2,7 @@ package io.trivet.server.raft.takeover;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Responses;
@@ -49,7 +49,7 @@ record SuccessorMonitor(
      * all have responded or timed out.
      */
     CompletableFuture<?> askAll(Membership known) {
-        return CompletableFuture.anyOf(succession.noted(), ask(others(known), known, TakeoverCalls.PATIENCE));
+        return CompletableFuture.anyOf(succession.noted(), ask(others(known), known, TakeoverCalls.TIMEOUT));
     }
 
     private List<Member> others(Membership known) {
@@ -58,34 +58,34 @@ record SuccessorMonitor(
                 .toList();
     }
 
-    /** @param patience how long the other members have to object to a takeover that leaves this node out */
-    private CompletableFuture<?> ask(List<Member> asked, Membership known, Duration patience) {
-        Witnesses witnesses = new Witnesses(members.formation(), members.instance(), known);
+    /** @param timeout how long the other members have to object to a takeover that leaves this node out */
+    private CompletableFuture<?> ask(List<Member> asked, Membership known, Duration timeout) {
+        Witnesses witnesses = new Witnesses(members.incarnation(), members.instance(), known);
         return Responses.until(
                 asked,
-                Deadline.after(TakeoverCalls.PATIENCE, scheduler),
+                Deadline.after(TakeoverCalls.TIMEOUT, scheduler),
                 (member, by) -> presence(member, by)
                         .thenCompose(presence ->
-                                consider(witnesses, member, presence, patience).thenApply(done -> presence)),
-                presence -> presence.identity().isOf(members.formation()) && presence.hasLeader());
+                                consider(witnesses, member, presence, timeout).thenApply(done -> presence)),
+                presence -> presence.identity().isOf(members.incarnation()) && presence.hasLeader());
     }
 
     private CompletableFuture<Presence> presence(Member of, Deadline deadline) {
         return calls.presence(Members.raft(of), deadline);
     }
 
-    private CompletableFuture<Void> consider(Witnesses witnesses, Member member, Presence presence, Duration patience) {
-        Formation claimed = witnesses.successor(Map.of(member, presence));
+    private CompletableFuture<Void> consider(Witnesses witnesses, Member member, Presence presence, Duration timeout) {
+        Incarnation claimed = witnesses.successor(Map.of(member, presence));
         if (claimed == null) {
             return CompletableFuture.completedFuture(null);
         } else if (claimed.hasFounder(members.instance())) {
             return succession.follow(claimed);
         }
-        return Responses.ofAll(others(witnesses.known()), Deadline.after(patience, scheduler), this::presence)
+        return Responses.ofAll(others(witnesses.known()), Deadline.after(timeout, scheduler), this::presence)
                 .thenCompose(all -> {
-                    Map<Member, Presence> answers = new HashMap<>(Map.of(member, presence));
-                    answers.putAll(all.received());
-                    Formation confirmed = witnesses.successor(answers);
+                    Map<Member, Presence> responses = new HashMap<>(Map.of(member, presence));
+                    responses.putAll(all.received());
+                    Incarnation confirmed = witnesses.successor(responses);
                     return confirmed == null ? CompletableFuture.completedFuture(null) : succession.follow(confirmed);
                 });
     }

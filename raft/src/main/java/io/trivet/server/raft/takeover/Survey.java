@@ -3,7 +3,7 @@ package io.trivet.server.raft.takeover;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.Responses;
 import io.trivet.statemachine.command.Member;
@@ -38,11 +38,11 @@ final class Survey {
             List<String> tooOld,
             List<String> unwilling,
             Map<String, String> troubles,
-            @Nullable Formation successor) {}
+            @Nullable Incarnation successor) {}
 
     private final Scheduler scheduler;
     private final TakeoverCalls calls;
-    private final Formation own;
+    private final Incarnation own;
     private final @Nullable TokenVersion token;
     private final Set<String> asked = new HashSet<>();
     private final List<LogReport> reports = new ArrayList<>();
@@ -54,7 +54,7 @@ final class Survey {
     /** The ids of members that have responded at another's address. They run, so they must not pass for lost. */
     private final Set<String> misplaced = new HashSet<>();
 
-    private Survey(Scheduler scheduler, TakeoverCalls calls, Formation own, @Nullable TokenVersion token) {
+    private Survey(Scheduler scheduler, TakeoverCalls calls, Incarnation own, @Nullable TokenVersion token) {
         this.scheduler = scheduler;
         this.calls = calls;
         this.own = own;
@@ -69,7 +69,7 @@ final class Survey {
         Survey survey = new Survey(scheduler, calls, witnesses.own(), token);
         Map<Member, Presence> all = new LinkedHashMap<>();
         List<Member> next = survey.notAsked(witnesses.known().members());
-        Formation successor = null;
+        Incarnation successor = null;
         while (!next.isEmpty() && successor == null) {
             Map<Member, Presence> present = survey.findPresent(next);
             all.putAll(present);
@@ -92,7 +92,7 @@ final class Survey {
 
     /** Asks members for their presence. Each has a thread, so that a silent one takes no time from the others. */
     private Map<Member, Presence> findPresent(List<Member> members) {
-        Deadline deadline = Deadline.after(TakeoverCalls.PATIENCE, scheduler);
+        Deadline deadline = Deadline.after(TakeoverCalls.TIMEOUT, scheduler);
         ExecutorService threads = scheduler.pool("trivet-roll-call", members.size());
         try {
             Responses<Member, RollCall> found = Responses.ofAll(
@@ -125,17 +125,17 @@ final class Survey {
     }
 
     private void collectReports(Map<Member, Presence> present) {
-        List<Member> ofFormation = new ArrayList<>();
+        List<Member> ofIncarnation = new ArrayList<>();
         present.forEach((member, presence) -> {
             if (presence.identity().isOf(own)) {
-                ofFormation.add(member);
+                ofIncarnation.add(member);
             } else if (own.hasFounder(presence.identity().instance())) {
                 starting.add(member.id()); // it has not learned of this incarnation yet
             }
         });
         Responses<Member, LogReport> found = Responses.ofAll(
-                        ofFormation,
-                        Deadline.after(TakeoverCalls.DISK_PATIENCE, scheduler),
+                        ofIncarnation,
+                        Deadline.after(TakeoverCalls.DISK_TIMEOUT, scheduler),
                         (member, by) -> calls.report(Members.raft(member), token, by))
                 .join();
         reports.addAll(found.received().values());

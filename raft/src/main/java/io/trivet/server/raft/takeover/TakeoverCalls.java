@@ -30,10 +30,10 @@ record TakeoverCalls(
         Address self,
         BiFunction<Kind, byte[], CompletableFuture<PeerResponse>> here) {
     /** The timeout of a response that needs no disk. A member that is silent for this long counts as lost. */
-    static final Duration PATIENCE = Duration.ofSeconds(2);
+    static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** The timeout of a response that needs the disk, and may have to read a whole log. */
-    static final Duration DISK_PATIENCE = Duration.ofSeconds(20);
+    static final Duration DISK_TIMEOUT = Duration.ofSeconds(20);
 
     /** {@link PeerTransport#ask} in a node. */
     interface Transport {
@@ -67,7 +67,7 @@ record TakeoverCalls(
     }
 
     CompletableFuture<LogReport> ownReport() {
-        return report(self, null, Deadline.after(DISK_PATIENCE, scheduler));
+        return report(self, null, Deadline.after(DISK_TIMEOUT, scheduler));
     }
 
     /**
@@ -77,14 +77,14 @@ record TakeoverCalls(
      * @return the source's presence afterwards; it may have followed another takeover before
      */
     CompletableFuture<Presence> decide(Address source, NodeIdentity bearer) {
-        Deadline deadline = Deadline.after(DISK_PATIENCE, scheduler);
+        Deadline deadline = Deadline.after(DISK_TIMEOUT, scheduler);
         return ask(source, new Question<>(Kind.TAKE_OVER, Presence.encode(bearer), Presence::decode), deadline);
     }
 
     /** Notifies members of the takeover that the source has decided. Completes when each has responded or failed. */
-    CompletableFuture<?> tell(List<Address> members, NodeIdentity source) {
+    CompletableFuture<?> announce(List<Address> members, NodeIdentity source) {
         Question<Boolean> news = new Question<>(Kind.TAKE_OVER, Presence.encode(source), body -> true);
-        return Responses.ofAll(members, Deadline.after(PATIENCE, scheduler), (member, by) -> ask(member, news, by));
+        return Responses.ofAll(members, Deadline.after(TIMEOUT, scheduler), (member, by) -> ask(member, news, by));
     }
 
     private <T> CompletableFuture<T> ask(Address to, Question<T> question, Deadline deadline) {

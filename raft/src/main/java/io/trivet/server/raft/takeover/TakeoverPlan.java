@@ -3,7 +3,7 @@ package io.trivet.server.raft.takeover;
 import io.trivet.server.config.Settings;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.raft.peer.MemberRefusal;
@@ -71,9 +71,9 @@ final class TakeoverPlan {
      * @throws FailureException with a {@link TakeoverRefusal}, for an unknown name, or for a token that is no longer
      *     valid
      */
-    static Formation make(
+    static Incarnation make(
             Survey.Result survey,
-            Formation own,
+            Incarnation own,
             String self,
             @Nullable Set<String> named,
             boolean hasToken,
@@ -82,7 +82,7 @@ final class TakeoverPlan {
             throw TakeoverRefusal.NOT_SETTLED.because(self + " is starting");
         }
         TakeoverPlan plan = new TakeoverPlan(survey);
-        plan.requireNoMajority();
+        plan.requireNoQuorum();
         if (hasToken) {
             plan.requireToken(self);
         }
@@ -97,7 +97,7 @@ final class TakeoverPlan {
             plan.requireLost(named);
         }
         plan.requireDataAndSpace();
-        return plan.formation(own, now);
+        return plan.incarnation(own, now);
     }
 
     /** The members as the newest log has them. */
@@ -119,27 +119,27 @@ final class TakeoverPlan {
 
     // ------------------------------------------------------------------ refusals
 
-    private void requireNoMajority() {
+    private void requireNoQuorum() {
         for (LogReport candidate : survey.reports()) {
             List<LogReport> supporters = survey.reports().stream()
                     .filter(voter -> voter.last().compareTo(candidate.last()) <= 0)
                     .filter(voter -> !candidate.membership().hasOtherInstance(voter.id(), voter.instance()))
                     .toList();
             if (candidate.voters().contains(candidate.peer())
-                    && isMajority(supporters, candidate.voters())
-                    && (candidate.oldVoters().isEmpty() || isMajority(supporters, candidate.oldVoters()))) {
-                List<String> answering = survey.reports().stream()
+                    && isQuorum(supporters, candidate.voters())
+                    && (candidate.oldVoters().isEmpty() || isQuorum(supporters, candidate.oldVoters()))) {
+                List<String> responding = survey.reports().stream()
                         .filter(voter -> candidate.voters().contains(voter.peer()))
                         .map(LogReport::id)
                         .toList();
                 throw TakeoverRefusal.MAJORITY_ANSWERS.because("a quorum of the voters responds ("
-                        + names(answering) + "), so the cluster needs no takeover; to move the votes to other"
+                        + names(responding) + "), so the cluster needs no takeover; to move the votes to other"
                         + " members, use trivet takeover --planned --voters NAMES");
             }
         }
     }
 
-    private static boolean isMajority(List<LogReport> reports, List<String> voters) {
+    private static boolean isQuorum(List<LogReport> reports, List<String> voters) {
         return reports.stream()
                         .map(LogReport::peer)
                         .filter(voters::contains)
@@ -155,7 +155,7 @@ final class TakeoverPlan {
     private void requireToken(String self) {
         LogReport own = report(self);
         for (LogReport other : left) {
-            if (other.token() == TokenState.ENDED) {
+            if (other.token() == TokenState.INVALID) {
                 throw new FailureException(
                         new Failure.Unauthenticated(
                                 other.id()
@@ -264,7 +264,7 @@ final class TakeoverPlan {
                 .orElseThrow();
     }
 
-    private Formation formation(Formation own, Instant now) {
+    private Incarnation incarnation(Incarnation own, Instant now) {
         LogReport source = source();
         List<LogReport> voting = Stream.concat(Stream.of(source), left.stream())
                 .distinct()
@@ -294,7 +294,7 @@ final class TakeoverPlan {
                 Math.max(highest(LogReport::term), own.firstTerm()) + SKIPPED_TERMS,
                 highest(LogReport::clusterMillis),
                 lost.stream().collect(Collectors.toMap(Member::id, this::reason)));
-        return new Formation(NodeIdentity.random(), members, takeover);
+        return new Incarnation(NodeIdentity.random(), members, takeover);
     }
 
     private String reason(Member silent) {

@@ -3,9 +3,9 @@ package io.trivet.server.raft.takeover;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.IdentityRules;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.raft.membership.Members;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Takeovers implements AutoCloseable {
     private static final int MAX_WAITING_SURVEYS = 4;
 
-    private final DataFolder folder;
+    private final DataDirectory directory;
     private final Members members;
     private final FatalErrorHandler fatal;
     private final Succession succession;
@@ -55,7 +55,7 @@ public final class Takeovers implements AutoCloseable {
     public Takeovers(
             Scheduler scheduler,
             NodeConfig config,
-            DataFolder folder,
+            DataDirectory directory,
             Members members,
             PeerTransport transport,
             OwnLog log,
@@ -63,15 +63,15 @@ public final class Takeovers implements AutoCloseable {
             FatalErrorHandler fatal) {
         this.log = log;
         this.restartCheck = restartCheck;
-        this.folder = folder;
+        this.directory = directory;
         this.members = members;
         this.fatal = fatal;
         surveys = scheduler.pool("trivet-survey", 1, MAX_WAITING_SURVEYS);
         disk = scheduler.timer("trivet-takeover");
         TakeoverCalls calls =
-                new TakeoverCalls(scheduler, transport::ask, config.self().raft(), this::answer);
-        succession = new Succession(folder, calls, disk, fatal);
-        coordinator = new Coordinator(scheduler, folder, members, log::members, calls, succession);
+                new TakeoverCalls(scheduler, transport::ask, config.self().raft(), this::respond);
+        succession = new Succession(directory, calls, disk, fatal);
+        coordinator = new Coordinator(scheduler, directory, members, log::members, calls, succession);
         monitor = new SuccessorMonitor(scheduler, config.nodeId(), members, transport, calls, succession);
     }
 
@@ -84,12 +84,12 @@ public final class Takeovers implements AutoCloseable {
      */
     public void start(Runnable leaveRaft) {
         monitor.askAll(log.loggedMembers()).join();
-        IdentityRules.requireIncluded(folder.identity(), folder.root());
+        IdentityRules.requireIncluded(directory.identity(), directory.root());
         succession.noted().thenRun(leaveRaft);
         succession.whenDone(
                 State.LEFT_OUT,
-                () -> fatal.removed(String.valueOf(
-                        IdentityRules.leftOut(folder.identity(), folder.root()).getMessage())));
+                () -> fatal.removed(String.valueOf(IdentityRules.leftOut(directory.identity(), directory.root())
+                        .getMessage())));
         disk.every(SuccessorMonitor.INTERVAL, () -> monitor.check(log.members(), log.hasLeader()));
     }
 
@@ -99,8 +99,8 @@ public final class Takeovers implements AutoCloseable {
     }
 
     /** The cluster incarnation in which this node runs. */
-    public Formation formation() {
-        return members.formation();
+    public Incarnation incarnation() {
+        return members.incarnation();
     }
 
     /**
@@ -108,7 +108,7 @@ public final class Takeovers implements AutoCloseable {
      *
      * @param token the operator's token; it must be valid at all members that respond. Null where none is needed
      */
-    public CompletableFuture<Formation> plan(@Nullable TokenVersion token) {
+    public CompletableFuture<Incarnation> plan(@Nullable TokenVersion token) {
         return Tasks.on(surveys, () -> coordinator.plan(null, ofStore(token)));
     }
 
@@ -122,7 +122,7 @@ public final class Takeovers implements AutoCloseable {
      * @param lost the ids of all other members
      * @return completes with the new incarnation when it is decided, even if that was earlier; fails like {@link #plan}
      */
-    public CompletableFuture<Formation> takeOver(Set<String> lost, @Nullable TokenVersion token) {
+    public CompletableFuture<Incarnation> takeOver(Set<String> lost, @Nullable TokenVersion token) {
         return Tasks.on(surveys, () -> coordinator.takeOver(lost, ofStore(token)));
     }
 
@@ -132,8 +132,8 @@ public final class Takeovers implements AutoCloseable {
     }
 
     /** Responds to a request that is part of a takeover. */
-    public CompletableFuture<PeerResponse> answer(Kind kind, byte[] body) {
-        CompletableFuture<byte[]> answer = switch (kind) {
+    public CompletableFuture<PeerResponse> respond(Kind kind, byte[] body) {
+        CompletableFuture<byte[]> response = switch (kind) {
             case REPORT_LOG ->
                 Tasks.on(
                         disk,
@@ -145,7 +145,7 @@ public final class Takeovers implements AutoCloseable {
                         .thenApply(done -> presence());
             default -> CompletableFuture.completedFuture(presence());
         };
-        return answer.thenApply(PeerResponse::ok);
+        return response.thenApply(PeerResponse::ok);
     }
 
     /**
@@ -153,16 +153,16 @@ public final class Takeovers implements AutoCloseable {
      * and a removed sender has no say.
      */
     private CompletableFuture<Void> follow(NodeIdentity bearer) {
-        Formation planned = Objects.requireNonNull(bearer.formation());
+        Incarnation planned = Objects.requireNonNull(bearer.incarnation());
         boolean isRemoved = members.current().removed().contains(bearer.instance());
-        return isRemoved || (planned.hasSource(folder.identity().nodeId()) && log.hasLeader())
+        return isRemoved || (planned.hasSource(directory.identity().nodeId()) && log.hasLeader())
                 ? CompletableFuture.completedFuture(null)
                 : succession.follow(planned);
     }
 
     private byte[] presence() {
         return new Presence(
-                        folder.identity(), log.hasLeader(), members.current().removed())
+                        directory.identity(), log.hasLeader(), members.current().removed())
                 .encode();
     }
 

@@ -1,6 +1,6 @@
 package io.trivet.server.raft.takeover;
 
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.util.HashSet;
@@ -17,19 +17,19 @@ import org.jspecify.annotations.Nullable;
  * @param instance identifies its data directory
  * @param known the members as its log has them
  */
-record Witnesses(Formation own, String instance, Membership known) {
+record Witnesses(Incarnation own, String instance, Membership known) {
 
     /** The incarnation that has taken over, according to some members' responses; null if no claim counts. */
-    @Nullable Formation successor(Map<Member, Presence> answers) {
+    @Nullable Incarnation successor(Map<Member, Presence> responses) {
         Set<String> removed = new HashSet<>(known.removed());
-        answers.values().stream()
+        responses.values().stream()
                 .filter(presence -> presence.identity().isOf(own)) // this node may have missed a removal
                 .forEach(presence -> removed.addAll(presence.removed()));
-        for (Map.Entry<Member, Presence> answer : answers.entrySet()) {
-            Formation claimed = answer.getValue().successorOf(own, instance);
+        for (Map.Entry<Member, Presence> response : responses.entrySet()) {
+            Incarnation claimed = response.getValue().successorOf(own, instance);
             if (claimed != null
-                    && hasJoined(answer.getKey())
-                    && !removed.contains(answer.getValue().identity().instance())
+                    && hasJoined(response.getKey())
+                    && !removed.contains(response.getValue().identity().instance())
                     && !claimed.members().stream().map(Member::instance).allMatch(removed::contains)) {
                 return claimed;
             }

@@ -24,7 +24,7 @@ final class Batch implements Iterable<PendingWrite> {
     private int writes;
     private long bytes;
     private long weight;
-    private long longWeight;
+    private long largeWeight;
 
     /** How many of the pending writes need an entry of their own. */
     private int solitary;
@@ -59,7 +59,7 @@ final class Batch implements Iterable<PendingWrite> {
         solitary += write.sharesEntry ? 0 : sign;
         bytes += (long) sign * write.bytes;
         weight += sign * write.weight;
-        longWeight += write.givesWay() ? sign * write.weight : 0;
+        largeWeight += write.mayBeOvertaken() ? sign * write.weight : 0;
     }
 
     PendingWrite first() {
@@ -79,9 +79,9 @@ final class Batch implements Iterable<PendingWrite> {
         return weight;
     }
 
-    /** The weight of the writes that {@linkplain PendingWrite#givesWay may be overtaken}. */
-    long longWeight() {
-        return longWeight;
+    /** The weight of the writes that {@linkplain PendingWrite#mayBeOvertaken may be overtaken}. */
+    long largeWeight() {
+        return largeWeight;
     }
 
     boolean isEmpty() {

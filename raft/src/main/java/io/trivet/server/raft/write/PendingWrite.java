@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * lock guards the fields that change.
  */
 final class PendingWrite {
-    private static final int LONG_BYTES = 16 << 10;
+    private static final int LARGE_BYTES = 16 << 10;
 
     final List<Write> writes;
 
@@ -30,7 +30,7 @@ final class PendingWrite {
     final boolean isForwarded;
 
     /** When the write was queued, by {@link Scheduler#nanoTime}. */
-    final long since;
+    final long queuedAt;
 
     final int bytes;
 
@@ -45,7 +45,7 @@ final class PendingWrite {
     volatile Scheduler.Timeout timeout = () -> {};
 
     /** Whether the lease or lock that a local client renews may still be alive; null for other writes. */
-    @Nullable BooleanSupplier canLive;
+    @Nullable BooleanSupplier mayBeAlive;
 
     /** The cluster level that the write requires. */
     final int level;
@@ -63,13 +63,13 @@ final class PendingWrite {
     @Nullable FailureException refusal;
 
     /** Until when the write waits for a new leader; null until it first finds no leader that accepts it. */
-    @Nullable Deadline patience;
+    @Nullable Deadline leaderDeadline;
 
-    PendingWrite(List<Write> writes, long outcomeBytes, Deadline deadline, boolean isForwarded, long since) {
+    PendingWrite(List<Write> writes, long outcomeBytes, Deadline deadline, boolean isForwarded, long queuedAt) {
         this.writes = writes;
         this.deadline = deadline;
         this.isForwarded = isForwarded;
-        this.since = since;
+        this.queuedAt = queuedAt;
         int allBytes = 0;
         int highest = Level.OLDEST;
         for (Write write : writes) {
@@ -88,19 +88,19 @@ final class PendingWrite {
 
     /** The deadline with which the write is sent to the leader. The queue fails a renewal earlier if it has to. */
     Deadline deadlineForLeader() {
-        return canLive == null ? deadline : deadline.latest();
+        return mayBeAlive == null ? deadline : deadline.latest();
     }
 
-    boolean hasLostPatience() {
-        return patience != null && patience.hasPassed();
+    boolean hasLeaderWaitExpired() {
+        return leaderDeadline != null && leaderDeadline.hasPassed();
     }
 
     /**
      * Whether small writes may overtake this one. Forwarded messages keep their place, as a member forwards only a few
      * MiB at a time. So do a node's own commands, on which locks and expiry depend.
      */
-    boolean givesWay() {
-        return weight > LONG_BYTES && hasLocalValues();
+    boolean mayBeOvertaken() {
+        return weight > LARGE_BYTES && hasLocalValues();
     }
 
     /** Whether it carries values from a client of this node. */

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 /** How long writes wait in the {@link WriteQueue}, and in what batches they leave it. Thread-safe. */
 public final class QueueMetrics {
     private static final String FORWARDS = "trivet.forwards";
-    private static final String FORWARDS_IS = "Writes that this node sent to the leader";
+    private static final String FORWARDS_HELP = "Writes that this node sent to the leader";
 
     private final Timer gathered;
     private final DistributionSummary entryWrites;
-    private final Counter answered;
+    private final Counter responded;
     private final Counter notApplied;
     private final Counter unknown;
     private final Counter received;
@@ -26,9 +26,9 @@ public final class QueueMetrics {
     public QueueMetrics(Metrics metrics) {
         gathered = WriteMetrics.stage(metrics, "gathered");
         entryWrites = metrics.sizes("trivet.log.entry.writes", "Writes in each log entry that this node proposed");
-        answered = metrics.counter(FORWARDS, FORWARDS_IS, "outcome", "answered");
-        notApplied = metrics.counter(FORWARDS, FORWARDS_IS, "outcome", "not_applied");
-        unknown = metrics.counter(FORWARDS, FORWARDS_IS, "outcome", "unknown");
+        responded = metrics.counter(FORWARDS, FORWARDS_HELP, "outcome", "answered");
+        notApplied = metrics.counter(FORWARDS, FORWARDS_HELP, "outcome", "not_applied");
+        unknown = metrics.counter(FORWARDS, FORWARDS_HELP, "outcome", "unknown");
         received = metrics.counter("trivet.forwards.received", "Writes that other nodes sent to this one");
         writes = metrics.sizes("trivet.forward.writes", "Writes in each message to the leader");
         wait = metrics.timer(
@@ -41,8 +41,8 @@ public final class QueueMetrics {
      */
     void waited(Batch batch, boolean isAppended, long now) {
         for (PendingWrite write : batch) {
-            if (write.patience == null) {
-                (isAppended ? gathered : wait).record(now - write.since, TimeUnit.NANOSECONDS);
+            if (write.leaderDeadline == null) {
+                (isAppended ? gathered : wait).record(now - write.queuedAt, TimeUnit.NANOSECONDS);
             }
         }
     }
@@ -59,7 +59,7 @@ public final class QueueMetrics {
 
     /** @param failure null when the leader has responded to the message */
     void forwarded(int count, @Nullable Throwable failure) {
-        (failure == null ? answered : Failure.causeOf(failure) != null ? notApplied : unknown).increment(count);
+        (failure == null ? responded : Failure.causeOf(failure) != null ? notApplied : unknown).increment(count);
     }
 
     /** Counts writes that another node has forwarded to this one. */

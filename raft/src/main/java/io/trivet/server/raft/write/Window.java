@@ -47,7 +47,7 @@ final class Window {
     final @Nullable Address leader;
 
     /** Whether the leader is this node. */
-    final boolean isHere;
+    final boolean isLocal;
 
     /** Why nothing is sent now: there is no leader, or it has just refused a batch. Otherwise null. */
     @Nullable FailureException closedBy;
@@ -60,9 +60,9 @@ final class Window {
 
     private int expectedWrites;
 
-    Window(@Nullable Address leader, boolean isHere) {
+    Window(@Nullable Address leader, boolean isLocal) {
         this.leader = leader;
-        this.isHere = isHere;
+        this.isLocal = isLocal;
         this.closedBy = leader == null ? FailureException.noLeader("the cluster has no leader now") : null;
     }
 
@@ -70,7 +70,7 @@ final class Window {
     boolean isOpenFor(Batch waiting) {
         boolean isFree = waiting.hasSolitary()
                 ? inFlight < SOLITARY_IN_FLIGHT
-                : inFlight < (isHere ? ENTRIES_IN_FLIGHT : MESSAGES_IN_FLIGHT)
+                : inFlight < (isLocal ? ENTRIES_IN_FLIGHT : MESSAGES_IN_FLIGHT)
                         && (lingersAfter == null || waiting.size() >= expectedWrites);
         return closedBy == null && bytesInFlight < BYTES_IN_FLIGHT && (isFree || waiting.isFull());
     }
@@ -85,12 +85,12 @@ final class Window {
      * Records that a batch has its outcomes. Returns whether the leader now lingers; the caller must then call
      * {@link #endLinger} later.
      */
-    boolean answered(Batch batch, Batch waiting) {
+    boolean completed(Batch batch, Batch waiting) {
         inFlight--;
         bytesInFlight -= batch.weight();
         expectedWrites = batch.size() + waiting.size();
         // An entry such as a compaction prompts no client to write again.
-        lingersAfter = isHere && expectedWrites > 1 && !waiting.isFull() && batch.first().sharesEntry ? batch : null;
+        lingersAfter = isLocal && expectedWrites > 1 && !waiting.isFull() && batch.first().sharesEntry ? batch : null;
         return lingersAfter != null;
     }
 

@@ -51,10 +51,10 @@ public final class WriteQueue {
     /** How often a renewal that is past its deadline checks whether it still has a leader. */
     static final Duration RENEWAL_CHECK = Duration.ofMillis(100);
 
-    private static final long SHORT_BYTES = 1 << 10;
+    private static final long SMALL_BYTES = 1 << 10;
 
     /** Roughly how many bytes of large writes may be queued ahead of a small one, such as a lease renewal. */
-    private static final long LONG_BYTES_AHEAD = 1 << 20;
+    private static final long LARGE_BYTES_AHEAD = 1 << 20;
 
     private final Scheduler scheduler;
     private final TimerThread timer;
@@ -64,7 +64,7 @@ public final class WriteQueue {
     private final QueueMetrics metrics;
     private final int maxWrites;
     private final long maxBytes;
-    private final Duration patience;
+    private final Duration leaderTimeout;
 
     private final Batch waiting = new Batch();
 
@@ -110,7 +110,7 @@ public final class WriteQueue {
         this.maxWrites = maxWrites;
         this.maxBytes = maxBytes;
         this.movedAt = scheduler.nanoTime();
-        this.patience = electionTimeout.multipliedBy(ELECTIONS);
+        this.leaderTimeout = electionTimeout.multipliedBy(ELECTIONS);
     }
 
     /** Adds a client's write; see {@code ReplicatedLog.propose}. */
@@ -120,9 +120,10 @@ public final class WriteQueue {
     }
 
     /** Adds a client's renewal; see {@code ReplicatedLog.renew}. */
-    public CompletableFuture<Outcome> renew(Write write, Deadline deadline, BooleanSupplier canLive, Executor thread) {
+    public CompletableFuture<Outcome> renew(
+            Write write, Deadline deadline, BooleanSupplier mayBeAlive, Executor thread) {
         PendingWrite renewal = new PendingWrite(List.of(write), 0, deadline, false, scheduler.nanoTime());
-        renewal.canLive = canLive;
+        renewal.mayBeAlive = mayBeAlive;
         return add(renewal, thread).thenApply(outcomes -> outcomes.get(0));
     }
 
@@ -148,7 +149,7 @@ public final class WriteQueue {
                 return CompletableFuture.failedFuture(refusal);
             }
             held += write.writes.size();
-            (write.givesWay() ? deferred : waiting).addLast(write);
+            (write.mayBeOvertaken() ? deferred : waiting).addLast(write);
             admitDeferred();
             waitForLeader(write, window.closedBy);
             retryLater();
@@ -168,7 +169,7 @@ public final class WriteQueue {
      * the limit.
      */
     private @Nullable FailureException whyNotAdded(PendingWrite write) {
-        if (write.isForwarded && !window.isHere) {
+        if (write.isForwarded && !window.isLocal) {
             return notLeading();
         } else if (isStopping) {
             return FailureException.stopping();
@@ -183,7 +184,7 @@ public final class WriteQueue {
     }
 
     private void admitDeferred() {
-        while (!deferred.isEmpty() && waiting.longWeight() < LONG_BYTES_AHEAD) {
+        while (!deferred.isEmpty() && waiting.largeWeight() < LARGE_BYTES_AHEAD) {
             PendingWrite next = deferred.first();
             deferred.remove(next);
             waiting.addLast(next);
@@ -195,8 +196,8 @@ public final class WriteQueue {
      * for this node's own commands.
      */
     private boolean hasMemoryFor(PendingWrite write) {
-        long most = maxBytes + (write.hasLocalValues() ? 0 : 4 * Window.BYTES_IN_FLIGHT);
-        return write.bytes <= SHORT_BYTES * write.writes.size() || waiting.bytes() + deferred.bytes() < most;
+        long max = maxBytes + (write.hasLocalValues() ? 0 : 4 * Window.BYTES_IN_FLIGHT);
+        return write.bytes <= SMALL_BYTES * write.writes.size() || waiting.bytes() + deferred.bytes() < max;
     }
 
     /**
@@ -229,7 +230,7 @@ public final class WriteQueue {
             Runnable next = sent.isDone() ? () -> {} : this::sendReady;
             sent.whenComplete((outcomes, failure) -> {
                 if (failure == null) {
-                    answered(batch, to, scheduler.nanoTime() - sentAt, next);
+                    completed(batch, to, scheduler.nanoTime() - sentAt, next);
                     batch.complete(outcomes); // last, as the clients' callbacks may take long
                 } else {
                     failed(batch, to, Threads.unwrap(failure), next);
@@ -251,7 +252,7 @@ public final class WriteQueue {
     }
 
     private void missLeader(PendingWrite write) {
-        if (write.patience == null) { // otherwise its refusal says more, such as that a connection failed
+        if (write.leaderDeadline == null) { // otherwise its refusal says more, such as that a connection failed
             waitForLeader(write, window.closedBy);
         }
     }
@@ -262,7 +263,7 @@ public final class WriteQueue {
 
     /** A new leader knows the cluster's time and level only when it has applied all earlier entries. */
     private boolean isJustElected() {
-        return window.isHere && !leadership.isEstablished();
+        return window.isLocal && !leadership.isEstablished();
     }
 
     /** Removes the next batch from the queue. It is empty if the writes have to wait. */
@@ -293,8 +294,8 @@ public final class WriteQueue {
 
     private CompletableFuture<List<Outcome>> send(Batch batch, Window to, long now) {
         try {
-            metrics.waited(batch, to.isHere, now);
-            return to.isHere
+            metrics.waited(batch, to.isLocal, now);
+            return to.isLocal
                     ? sender.append(batch.writes())
                     : sender.forward(Objects.requireNonNull(to.leader), batch.writes(), batch.deadline());
         } catch (RuntimeException | Error e) {
@@ -303,12 +304,12 @@ public final class WriteQueue {
     }
 
     /** @param next sends the next batch, unless the leader lingers */
-    private void answered(Batch batch, Window to, long nanos, Runnable next) {
+    private void completed(Batch batch, Window to, long nanos, Runnable next) {
         boolean lingers;
         synchronized (this) {
             movedAt = scheduler.nanoTime();
             batch.forEach(this::release);
-            lingers = to.answered(batch, waiting);
+            lingers = to.completed(batch, waiting);
         }
         if (!lingers) {
             next.run();
@@ -324,17 +325,17 @@ public final class WriteQueue {
 
     /** Requeues the writes if the failure shows that another leader may take them, and otherwise fails them. */
     private void failed(Batch batch, Window to, Throwable failure, Runnable next) {
-        Deque<PendingWrite> ended = new ArrayDeque<>();
+        Deque<PendingWrite> removedWrites = new ArrayDeque<>();
         synchronized (this) {
             to.failed(batch);
             batch.lastToFirst().forEachRemaining(write -> {
                 if (!putBackOrRelease(write, to, failure)) {
-                    ended.addFirst(write);
+                    removedWrites.addFirst(write);
                 }
             });
         }
         next.run();
-        ended.forEach(write -> write.outcomes.completeExceptionally(failure));
+        removedWrites.forEach(write -> write.outcomes.completeExceptionally(failure));
     }
 
     /**
@@ -346,7 +347,7 @@ public final class WriteQueue {
         if (failure instanceof FailureException refusal && isForLeaderChange(refusal) && !write.isForwarded) {
             write.sentTo = null;
             waitForLeader(write, refusal);
-            if (!write.hasLostPatience() && putBack(write)) {
+            if (!write.hasLeaderWaitExpired() && putBack(write)) {
                 from.closedBy = refusal;
                 return true;
             }
@@ -379,9 +380,9 @@ public final class WriteQueue {
         if (refusal != null) {
             write.postpone(movedAt);
             write.refusal = refusal;
-            write.patience = write.patience != null
-                    ? write.patience
-                    : write.deadline.earlier(Deadline.after(patience, scheduler));
+            write.leaderDeadline = write.leaderDeadline != null
+                    ? write.leaderDeadline
+                    : write.deadline.earlier(Deadline.after(leaderTimeout, scheduler));
         }
     }
 
@@ -403,7 +404,7 @@ public final class WriteQueue {
             if (window.leader != null) {
                 window.closedBy = null;
             } else {
-                giveUp(PendingWrite::hasLostPatience, Objects.requireNonNull(window.closedBy));
+                giveUp(PendingWrite::hasLeaderWaitExpired, Objects.requireNonNull(window.closedBy));
             }
             retryLater();
         }
@@ -416,7 +417,7 @@ public final class WriteQueue {
      */
     private void confirmLevel(PendingWrite write, Window to) {
         level.require(write.level, write.deadline)
-                .thenRun(() -> goOn(write, to))
+                .thenRun(() -> requeueConfirmed(write, to))
                 .whenComplete((confirmed, failure) -> {
                     if (failure != null && !putBackOrRelease(write, to, Threads.unwrap(failure))) {
                         write.outcomes.completeExceptionally(Threads.unwrap(failure));
@@ -426,8 +427,8 @@ public final class WriteQueue {
     }
 
     /** Requeues a write whose level the members have confirmed for that leader. */
-    private synchronized void goOn(PendingWrite write, Window to) {
-        boolean isRaised = !to.isHere || write.level <= level.current();
+    private synchronized void requeueConfirmed(PendingWrite write, Window to) {
+        boolean isRaised = !to.isLocal || write.level <= level.current();
         if (!isRaised || !to.equals(window) || !putBack(write)) {
             throw FailureException.noLeader("the leader is changing");
         }
@@ -456,13 +457,13 @@ public final class WriteQueue {
      */
     private synchronized Deadline postpone(PendingWrite write) {
         Window to = write.sentTo;
-        BooleanSupplier canLive = write.canLive;
-        if (to == null || to.isHere) {
+        BooleanSupplier mayBeAlive = write.mayBeAlive;
+        if (to == null || to.isLocal) {
             write.postpone(movedAt);
-        } else if (canLive == null) {
+        } else if (mayBeAlive == null) {
             write.deadline = write.deadline.latest();
         }
-        if (canLive != null && hasLeader(write) && canLive.getAsBoolean()) {
+        if (mayBeAlive != null && hasLeader(write) && mayBeAlive.getAsBoolean()) {
             write.deadline = write.deadline.postponedFor(RENEWAL_CHECK);
         }
         return write.deadline;
@@ -503,9 +504,9 @@ public final class WriteQueue {
      * @param failure used for the writes that have no refusal of their own
      */
     private void giveUp(Predicate<PendingWrite> which, FailureException failure) {
-        List<PendingWrite> ended = remove(which);
-        if (!ended.isEmpty()) {
-            timer.execute(() -> ended.forEach(
+        List<PendingWrite> removedWrites = remove(which);
+        if (!removedWrites.isEmpty()) {
+            timer.execute(() -> removedWrites.forEach(
                     write -> write.outcomes.completeExceptionally(Objects.requireNonNullElse(write.refusal, failure))));
         }
     }
@@ -524,12 +525,12 @@ public final class WriteQueue {
 
     /** Refuses the writes that wait, and all new ones. Those in flight continue. */
     public void stop() {
-        List<PendingWrite> ended;
+        List<PendingWrite> removedWrites;
         synchronized (this) {
             isStopping = true;
-            ended = remove(write -> true);
+            removedWrites = remove(write -> true);
         }
-        ended.forEach(write -> write.outcomes.completeExceptionally(FailureException.stopping()));
+        removedWrites.forEach(write -> write.outcomes.completeExceptionally(FailureException.stopping()));
     }
 
     /** Whether this node leads, as far as it knows. */

@@ -169,10 +169,10 @@ class EarlyElectionTest {
         }
 
         @Override
-        public void standWhileLeaving() {}
+        public void campaignWhileLeaving() {}
 
         @Override
-        public boolean hearsLeader() {
+        public boolean hasLeaderContact() {
             return hearsLeader;
         }
 

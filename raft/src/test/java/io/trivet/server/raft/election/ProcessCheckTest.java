@@ -21,14 +21,14 @@ class ProcessCheckTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1", "localhost"})
     void when_nobodyListens_then_theProcessHasEnded(String host) {
-        assertTrue(ProcessCheck.hasEnded(new Address(host, FreePorts.one())));
+        assertTrue(ProcessCheck.hasExited(new Address(host, FreePorts.one())));
     }
 
     /** As with a process that hangs: its kernel accepts connections, and nobody reads from them. */
     @Test
     void when_connectionsAreAccepted_then_theProcessLives() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            assertFalse(ProcessCheck.hasEnded(new Address("127.0.0.1", server.getLocalPort())));
+            assertFalse(ProcessCheck.hasExited(new Address("127.0.0.1", server.getLocalPort())));
         }
     }
 
@@ -39,7 +39,7 @@ class ProcessCheckTest {
             closing.setDaemon(true);
             closing.start();
             Address member = new Address("127.0.0.1", proxy.getLocalPort());
-            Poll.until(() -> ProcessCheck.hasEnded(member)); // a busy machine may close a connection too late
+            Poll.until(() -> ProcessCheck.hasExited(member)); // a busy machine may close a connection too late
         }
     }
 
@@ -61,7 +61,7 @@ class ProcessCheckTest {
             while (connects(full, queue)) {
                 // until the kernel does not answer any more
             }
-            assertFalse(ProcessCheck.hasEnded(new Address("127.0.0.1", full.getLocalPort())));
+            assertFalse(ProcessCheck.hasExited(new Address("127.0.0.1", full.getLocalPort())));
         } finally {
             for (Socket socket : queue) {
                 socket.close();

@@ -32,9 +32,9 @@ class SupportedCandidateTest {
     @Test
     void when_logsAreEqual_then_itGivesWayToASmallerAddressAlone() {
         assertFalse(supported.supports(LAST, 2, OWN, OWN));
-        assertTrue(supported.mayStand(2));
+        assertTrue(supported.mayCampaign(2));
         assertTrue(supported.supports(FIRST, 2, OWN, OWN));
-        assertFalse(supported.mayStand(2));
+        assertFalse(supported.mayCampaign(2));
     }
 
     @Test
@@ -53,7 +53,7 @@ class SupportedCandidateTest {
         hold(1);
         assertFalse(supported.supports(FIRST, 2, new EntryId(12, 2), OWN));
         hold(2);
-        assertTrue(supported.mayStand(2));
+        assertTrue(supported.mayCampaign(2));
         assertTrue(supported.supports(FIRST, 2, OWN, OWN));
     }
 
@@ -61,9 +61,9 @@ class SupportedCandidateTest {
     @Test
     void when_theTermRises_then_itSupportsNobodyForAMoment() {
         assertFalse(supported.supports(FIRST, 3, OWN, OWN));
-        assertFalse(supported.mayStand(3));
+        assertFalse(supported.mayCampaign(3));
         hold(2);
-        assertTrue(supported.mayStand(3));
+        assertTrue(supported.mayCampaign(3));
         assertTrue(supported.supports(FIRST, 3, OWN, OWN));
     }
 

@@ -12,7 +12,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.Fence;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.raft.membership.JoinRules.Step;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a node without a cluster does next. It is one of n1, n2 and n3, and has the instance "new". */
 class JoinRulesTest {
 
-    private static final Formation FORMED = new Formation("f", List.of(member(1), member(2), member(3)));
+    private static final Incarnation FORMED = new Incarnation("f", List.of(member(1), member(2), member(3)));
     private static final Member VACANT = member(1).joined("");
     private static final Member MOVED = new Member("n1", "", "host9:1", "host9:2");
 
@@ -113,7 +113,7 @@ class JoinRulesTest {
         List<Member> founders = List.of(
                 member(1).joined("new"), member(2).joined("of n2"), member(3).joined("of n3"));
         assertEquals(
-                Step.done(self.admitted(new Formation("fresh", founders)), "forms the cluster trivet with n2 and n3"),
+                Step.done(self.admitted(new Incarnation("fresh", founders)), "forms the cluster trivet with n2 and n3"),
                 next(founder("n2"), founder("n3")));
 
         self = empty("n2", "new");

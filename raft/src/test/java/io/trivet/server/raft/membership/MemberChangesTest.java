@@ -230,7 +230,7 @@ class MemberChangesTest {
     void when_theStoreHasNotReachedThisNodesAdmission_then_itHasNoData() throws Exception {
         form(3);
         NodeConfig config = ConfigLoader.load(null, List.of());
-        Members added = new Members(cluster.store, cluster.members.formation(), "i4", config);
+        Members added = new Members(cluster.store, cluster.members.incarnation(), "i4", config);
         assertTrue(cluster.members.hasData());
         add(member(4));
         assertFalse(added.hasData());
@@ -238,6 +238,6 @@ class MemberChangesTest {
         join("n4", "i4", Level.NEWEST);
         assertTrue(added.hasData());
         remove("n4");
-        assertTrue(new Members(cluster.store, cluster.members.formation(), "i4", config).hasData());
+        assertTrue(new Members(cluster.store, cluster.members.incarnation(), "i4", config).hasData());
     }
 }

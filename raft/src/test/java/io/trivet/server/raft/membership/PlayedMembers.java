@@ -10,7 +10,7 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.node.PlayedNode;
 import io.trivet.server.raft.peer.ClusterStatus;
@@ -86,7 +86,7 @@ public final class PlayedMembers implements MemberSource, ClusterLevel.Probe, Au
         List<Member> founders =
                 IntStream.rangeClosed(1, size).mapToObj(PlayedMembers::member).toList();
         store = Store.open(directory.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
-        members = new Members(store, new Formation("f", founders), "i1", ConfigLoader.load(null, List.of()));
+        members = new Members(store, new Incarnation("f", founders), "i1", ConfigLoader.load(null, List.of()));
         Proposer proposer = (command, deadline) -> {
             Runnable before = beforeEntry;
             beforeEntry = () -> {};

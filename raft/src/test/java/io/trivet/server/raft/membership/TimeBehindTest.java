@@ -52,7 +52,7 @@ class TimeBehindTest {
     void when_aMemberIsSilent_then_itsFigureGrows_alsoWithoutWrites() {
         run(2, 1, 100);
         clock.advance(Duration.ofSeconds(60));
-        behind.answered("b", MemberStatus.UNREACHABLE);
+        behind.statusReceived("b", MemberStatus.UNREACHABLE);
         assertEquals(61_500, millis("b"));
         answer(committed, Map.of());
         assertEquals(0, millis("b"));
@@ -98,7 +98,7 @@ class TimeBehindTest {
     }
 
     private void answer(long applied, Map<String, Duration> own) {
-        behind.answered("b", Statuses.follower(applied, "", Loading.NONE, own, "", Duration.ZERO, null));
+        behind.statusReceived("b", Statuses.follower(applied, "", Loading.NONE, own, "", Duration.ZERO, null));
     }
 
     private long millis(String member) {

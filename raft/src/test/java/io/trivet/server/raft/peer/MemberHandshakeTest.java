@@ -12,7 +12,7 @@ import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.identity.Caller;
 import io.trivet.server.raft.identity.Greeting;
@@ -149,7 +149,7 @@ class MemberHandshakeTest {
     @Test
     void when_aNamesakeOfAnotherFormationResponds_then_itCanBeAsked_butItsConnectionIsNotKept() throws Exception {
         NodeIdentity right = TestMembers.identity("b");
-        NodeIdentity namesake = right.admitted(new Formation("another", List.of()));
+        NodeIdentity namesake = right.admitted(new Incarnation("another", List.of()));
         AtomicReference<PeerResponse> node = new AtomicReference<>(introduction(namesake, address));
         Listener listener = serveOlder(node);
         try (listener) {

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.common.primitives.Bytes;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Damage;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
@@ -54,7 +54,7 @@ class PeerCodecTest {
     @Test
     void when_introductionIsEncoded_then_itComesBack() throws IOException {
         Member member = new Member("n1", "abc", "h:1", "h:2");
-        NodeIdentity identity = NodeIdentity.fresh("n1", "c").admitted(new Formation("f", List.of(member)));
+        NodeIdentity identity = NodeIdentity.fresh("n1", "c").admitted(new Incarnation("f", List.of(member)));
         Introduction told = new Introduction(
                 identity, new Membership(7, List.of(member, member), List.of("gone")), 3, true, 5, "n1");
         assertEquals(told, PeerCodec.decodeIntroduction(PeerCodec.encode(told)));
@@ -96,7 +96,7 @@ class PeerCodecTest {
                         new Integrity.Check(7, true, false, new Loading(1, 2), "ab", true, Integrity.Verdict.EQUAL),
                         true,
                         new Repair(
-                                new Damage(Damage.Kind.LOG, "a bit", Instant.ofEpochMilli(5)),
+                                new Corruption(Corruption.Kind.LOG, "a bit", Instant.ofEpochMilli(5)),
                                 Instant.ofEpochMilli(9),
                                 "did it",
                                 "aside-1")),
@@ -137,7 +137,7 @@ class PeerCodecTest {
     /** A build of 0.6.0 neither sends nor reads the last bytes. */
     @Test
     void when_aStatusHasNoCandidacy_then_thePriorityIsTheDefault() throws IOException {
-        MemberStatus status = MemberStatus.inRepair(MemberStatus.DAMAGED + "a bit", Loading.NONE);
+        MemberStatus status = MemberStatus.inRepair(MemberStatus.CORRUPT + "a bit", Loading.NONE);
         byte[] bytes = PeerCodec.encode(status);
         int length = 2 * Integer.BYTES + Short.BYTES + 2;
         assertEquals(

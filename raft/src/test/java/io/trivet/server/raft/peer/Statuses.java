@@ -34,7 +34,7 @@ public final class Statuses {
                 syncTime,
                 integrity,
                 MemberStatus.Candidacy.DEFAULT,
-                !fault.isEmpty() && !fault.startsWith(MemberStatus.DAMAGED));
+                !fault.isEmpty() && !fault.startsWith(MemberStatus.CORRUPT));
     }
 
     /** That of a follower that begins to load a snapshot. */

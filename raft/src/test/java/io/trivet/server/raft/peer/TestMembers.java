@@ -10,7 +10,7 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.identity.IdentityCheck;
 import io.trivet.server.transport.IoThreads;
@@ -38,7 +38,7 @@ public final class TestMembers implements AutoCloseable {
 
     static NodeIdentity identity(String id) {
         return new NodeIdentity(
-                id, "test", "of " + id, NodeIdentity.EMPTY, NodeIdentity.State.MEMBER, new Formation("f", List.of()));
+                id, "test", "of " + id, NodeIdentity.EMPTY, NodeIdentity.State.MEMBER, new Incarnation("f", List.of()));
     }
 
     static NodeConfig config(String id, Address raft) {

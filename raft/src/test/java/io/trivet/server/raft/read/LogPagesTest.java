@@ -11,7 +11,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Damage;
+import io.trivet.server.folder.Corruption;
 import io.trivet.server.log.LogRecord;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.node.EntryId;
@@ -50,7 +50,7 @@ class LogPagesTest {
     @TempDir
     private Path folder;
 
-    private final List<Damage> damages = new ArrayList<>();
+    private final List<Corruption> damages = new ArrayList<>();
 
     @AutoClose
     private SegmentedLog log;
@@ -314,7 +314,8 @@ class LogPagesTest {
                 "log_unreadable",
                 assertInstanceOf(Failure.Failed.class, failure(2)).code());
         assertEquals(
-                List.of(Damage.Kind.LOG), damages.stream().map(Damage::kind).toList());
+                List.of(Corruption.Kind.LOG),
+                damages.stream().map(Corruption::kind).toList());
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.trivet.server.raft.read;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.raft.membership.LeaderDrain;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.MemberSource;
@@ -90,7 +90,7 @@ final class PlayedLeader implements MemberSource {
         for (Address other : others) {
             all.add(new Member("at-" + other.port(), "in-" + other.port(), other.toString(), other.toString()));
         }
-        return new Members(empty, new Formation("f", all), "a", ConfigLoader.load(null, List.of()));
+        return new Members(empty, new Incarnation("f", all), "a", ConfigLoader.load(null, List.of()));
     }
 
     /** The first is at port 1, and so on. */

@@ -102,7 +102,7 @@ class RejoinsTest implements Rejoins.Peers {
         assertOutcome("member_exists: the leader waits", accept(first));
 
         List<Runnable> interruptions = List.of(
-                () -> rejoins.heard("i3"),
+                () -> rejoins.recordContact("i3"),
                 () -> cluster.leadership.started(2),
                 () -> accept(startEmpty(3, "second", Level.NEWEST)),
                 () -> accept(startEmpty(3, "first", Level.REJOINS)),

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataFolder;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.raft.peer.Introduction;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RemovedDirectoryTest {
     private static final Address RAFT = new Address("n2", 1);
-    private static final Formation OWN = new Formation("own", List.of());
+    private static final Incarnation OWN = new Incarnation("own", List.of());
     private static final Member VACANT = new Member("n2", "", "n2:1", "n2:2");
 
     @Test
@@ -41,7 +41,7 @@ class RemovedDirectoryTest {
     void when_aPartOfTheProofIsMissing_then_itsDataStays() {
         assertFalse(moves(State.REMOVED, OWN, VACANT, "old", false), "no quorum");
         assertFalse(moves(State.MEMBER, OWN, VACANT, "another", true), "not removed");
-        assertFalse(moves(State.MEMBER, new Formation("takeover", List.of()), VACANT, "old", true), "left out");
+        assertFalse(moves(State.MEMBER, new Incarnation("takeover", List.of()), VACANT, "old", true), "left out");
         assertFalse(moves(State.REMOVED, OWN, VACANT.joined("new"), "old", true), "replaced");
         assertFalse(moves(State.REMOVED, OWN, new Member("n2", "", "n3:1", "n3:2"), "old", true), "moved");
     }
@@ -50,7 +50,7 @@ class RemovedDirectoryTest {
     void when_aCrashInterruptsTheMove_then_theNextStartFinishesIt(@TempDir Path root) throws Exception {
         NodeConfig config = ConfigLoader.load(null, List.of("data_dir=" + root, "cluster.rejoin=true"));
         NodeIdentity removed;
-        try (DataFolder folder = DataFolder.open(config)) {
+        try (DataDirectory folder = DataDirectory.open(config)) {
             removed = folder.identity().with(State.REMOVED, NodeIdentity.EMPTY);
             folder.update(removed);
         }
@@ -58,19 +58,19 @@ class RemovedDirectoryTest {
         Files.createDirectories(aside.resolve("raft"));
         Files.createDirectories(root.resolve("store"));
 
-        try (DataFolder folder = DataFolder.open(config)) {
+        try (DataDirectory folder = DataDirectory.open(config)) {
             assertEquals(aside, folder.renew());
             assertEquals(State.NEW, folder.identity().state());
             assertNotEquals(removed.instance(), folder.identity().instance());
             assertFalse(Files.exists(folder.store()));
         }
-        try (DataFolder old = DataFolder.forReading(aside)) {
+        try (DataDirectory old = DataDirectory.forReading(aside)) {
             assertEquals(removed, old.identity());
             assertTrue(Files.exists(old.raft()) && Files.exists(old.store()));
         }
     }
 
-    private static boolean moves(State state, Formation asked, Member listed, String removed, boolean isConfirmed) {
+    private static boolean moves(State state, Incarnation asked, Member listed, String removed, boolean isConfirmed) {
         Introduction other = new Introduction(
                 NodeIdentity.fresh("n1", "c").admitted(asked),
                 new Membership(9, List.of(listed), List.of(removed)),

@@ -2,9 +2,9 @@ package io.trivet.server.raft.repair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.server.folder.Damage;
-import io.trivet.server.folder.Damage.Kind;
-import io.trivet.server.folder.DamageNote;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.folder.Corruption.Kind;
+import io.trivet.server.folder.CorruptionNote;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,14 +26,14 @@ class InspectionTest {
             String files, long snapshot, long first, long last, Long term, long applied, long reached, Kind found) {
         Inspection inspection = new Inspection(
                 List.of(),
-                new DamageNote.Content(List.of(), reached),
+                new CorruptionNote.Content(List.of(), reached),
                 snapshot,
                 new Inspection.Log(first, last),
                 term,
                 applied);
         assertEquals(
                 Stream.ofNullable(found).toList(),
-                inspection.found().stream().map(Damage::kind).toList(),
+                inspection.found().stream().map(Corruption::kind).toList(),
                 files);
         assertEquals(
                 found == Kind.VOTE ? Position.UNKNOWN : new Position(term == null ? 0 : term, Math.max(last, snapshot)),

@@ -21,20 +21,20 @@ class RepairPlanTest {
     private static final Address C = Address.parse("c:1");
     private static final RaftMeta.Vote VOTE = new RaftMeta.Vote(5, "b:1", null);
     private static final EntryId APPLIED = new EntryId(8, 4);
-    private static final Promises WHOLE = new Promises(VOTE, new EntryId(10, 5), APPLIED, 8);
+    private static final HardState WHOLE = new HardState(VOTE, new EntryId(10, 5), APPLIED, 8);
 
     private static final RepairPlan OWN = new RepairPlan(new EntryId(10, 5), null, APPLIED, 5, true);
 
     private static DonorReport report(long term, EntryId last) {
-        return report(State.SOUND, term, last, Mark.NONE);
+        return report(State.SOUND, term, last, AcknowledgedPosition.NONE);
     }
 
-    private static DonorReport report(State state, long term, EntryId last, Mark mark) {
+    private static DonorReport report(State state, long term, EntryId last, AcknowledgedPosition mark) {
         return new DonorReport(
                 UUID.randomUUID().toString(), state, term, last, new EntryId(7, 4), 7, List.of(A, B, C), mark);
     }
 
-    private static void assertWaits(String text, Promises own, Map<Address, DonorReport> reports) {
+    private static void assertWaits(String text, HardState own, Map<Address, DonorReport> reports) {
         String message = assertThrows(NotYetException.class, () -> RepairPlan.make(own, reports, A))
                 .getMessage();
         assertTrue(message.contains(text), message);
@@ -44,7 +44,7 @@ class RepairPlanTest {
     void when_oneMemberRespondsAtTwoAddresses_then_itIsNotTwoVoters() {
         DonorReport same = report(6, new EntryId(12, 6));
 
-        assertWaits("[b:1, c:1]", new Promises(VOTE, null, APPLIED, 8), Map.of(B, same, C, same));
+        assertWaits("[b:1, c:1]", new HardState(VOTE, null, APPLIED, 8), Map.of(B, same, C, same));
     }
 
     @Test
@@ -67,9 +67,9 @@ class RepairPlanTest {
     void when_theVoteOrTheEndOfTheLogIsLost_then_allVotersAreNeeded() throws Exception {
         DonorReport ahead = report(6, new EntryId(12, 6));
         DonorReport candidate = report(9, new EntryId(9, 5));
-        DonorReport inRepair = report(State.IN_REPAIR, 0, EntryId.NONE, Mark.NONE);
-        for (Promises own :
-                List.of(new Promises(null, new EntryId(10, 5), APPLIED, 8), new Promises(VOTE, null, APPLIED, 8))) {
+        DonorReport inRepair = report(State.IN_REPAIR, 0, EntryId.NONE, AcknowledgedPosition.NONE);
+        for (HardState own :
+                List.of(new HardState(null, new EntryId(10, 5), APPLIED, 8), new HardState(VOTE, null, APPLIED, 8))) {
             assertWaits("for the other voters", own, Map.of());
             assertWaits("[c:1]", own, Map.of(B, ahead));
             assertWaits("[c:1]", own, Map.of(B, ahead, C, inRepair));
@@ -81,11 +81,14 @@ class RepairPlanTest {
 
     @Test
     void when_aMemberKnowsThatTheNodeHadComeFurther_then_allVotersAreNeeded() throws Exception {
-        for (Mark mark : List.of(new Mark(6, 0, 0), new Mark(5, 11, 0), new Mark(0, 0, 11))) {
+        for (AcknowledgedPosition mark : List.of(
+                new AcknowledgedPosition(6, 0, 0),
+                new AcknowledgedPosition(5, 11, 0),
+                new AcknowledgedPosition(0, 0, 11))) {
             assertWaits("[c:1]", WHOLE, Map.of(B, report(State.SOUND, 6, new EntryId(12, 6), mark)));
         }
         // A leader of a later term may have cut what the node had acknowledged.
-        DonorReport earlier = report(State.SOUND, 6, new EntryId(12, 6), new Mark(4, 30, 10));
+        DonorReport earlier = report(State.SOUND, 6, new EntryId(12, 6), new AcknowledgedPosition(4, 30, 10));
         assertTrue(RepairPlan.make(WHOLE, Map.of(B, earlier), A).get(0).keepsVote());
     }
 
@@ -93,20 +96,20 @@ class RepairPlanTest {
     void when_noMemberHasWhatTheNodeHadApplied_then_itWaits() {
         DonorReport behind = report(6, new EntryId(7, 6));
 
-        assertWaits("index 8", new Promises(VOTE, null, APPLIED, 8), Map.of(B, behind, C, report(6, behind.last())));
+        assertWaits("index 8", new HardState(VOTE, null, APPLIED, 8), Map.of(B, behind, C, report(6, behind.last())));
     }
 
     @Test
     void when_theOnlyVoterHasForgotten_then_anObserverDoesNotHelp() {
-        DonorReport observer =
-                new DonorReport("b", State.SOUND, 5, new EntryId(10, 5), APPLIED, 8, List.of(A), Mark.NONE);
+        DonorReport observer = new DonorReport(
+                "b", State.SOUND, 5, new EntryId(10, 5), APPLIED, 8, List.of(A), AcknowledgedPosition.NONE);
 
-        assertWaits("only voter", new Promises(VOTE, null, APPLIED, 8), Map.of(B, observer));
+        assertWaits("only voter", new HardState(VOTE, null, APPLIED, 8), Map.of(B, observer));
     }
 
     @Test
     void when_theLeaderHasLostEntriesThatItHadSent_then_theirMarkDoesNotStopTheNodeAgain() throws Exception {
-        Mark mark = new Mark(5, 12, 0);
+        AcknowledgedPosition mark = new AcknowledgedPosition(5, 12, 0);
         DonorReport other = report(State.SOUND, 5, new EntryId(11, 5), mark);
 
         RepairPlan plan = RepairPlan.make(WHOLE, Map.of(B, other, C, report(5, other.last())), A)
@@ -120,7 +123,10 @@ class RepairPlanTest {
         assertEquals(List.of(OWN), RepairPlan.make(WHOLE, Map.of(C, report(5, WHOLE.last())), A));
         assertEquals(
                 List.of(OWN),
-                RepairPlan.make(WHOLE, Map.of(C, report(State.IN_REPAIR, 6, new EntryId(12, 6), Mark.NONE)), A));
+                RepairPlan.make(
+                        WHOLE,
+                        Map.of(C, report(State.IN_REPAIR, 6, new EntryId(12, 6), AcknowledgedPosition.NONE)),
+                        A));
     }
 
     @Test
@@ -137,7 +143,8 @@ class RepairPlanTest {
 
         assertEquals(new RaftMeta.Vote(6, "a:1", null), OWN.hardState(WHOLE, 6, A));
         assertEquals(
-                "a:1", OWN.hardState(new Promises(null, null, APPLIED, 8), 0, A).candidate());
+                "a:1",
+                OWN.hardState(new HardState(null, null, APPLIED, 8), 0, A).candidate());
         assertEquals(
                 "a:1",
                 new RepairPlan(OWN.last(), B, APPLIED, 5, false)
@@ -147,7 +154,7 @@ class RepairPlanTest {
 
     @Test
     void when_aReportIsSent_then_itArrivesTheSame() {
-        DonorReport report = report(State.SUSPECT, 6, new EntryId(12, 6), new Mark(1, 2, 3));
+        DonorReport report = report(State.SUSPECT, 6, new EntryId(12, 6), new AcknowledgedPosition(1, 2, 3));
 
         assertEquals(report, DonorReport.decode(report.encode()));
     }

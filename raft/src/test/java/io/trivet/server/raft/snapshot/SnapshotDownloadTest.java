@@ -82,7 +82,7 @@ class SnapshotDownloadTest {
 
     private DownloadGate gate;
     private PartialSnapshot partial;
-    private SnapshotFolders follower;
+    private SnapshotDirectories follower;
 
     @BeforeEach
     void open() {
@@ -150,7 +150,7 @@ class SnapshotDownloadTest {
         try (Leader leader = new Leader("n1")) {
             leader.write(2);
             for (Path file : Disk.list(checkpoint(copy(leader.save()).getReader()))) {
-                if (ImmutableFiles.isOne(file)) {
+                if (ImmutableFiles.isImmutable(file)) {
                     Files.write(file, new byte[(int) Files.size(file)]);
                 }
             }
@@ -287,7 +287,7 @@ class SnapshotDownloadTest {
             assertEquals(RaftError.ECANCELED, copy(snapshot).getRaftError());
 
             assertTrue(sent < Files.size(table), () -> sent + " bytes were sent");
-            assertTrue(leader.health.damage().detail().contains(table.toString()));
+            assertTrue(leader.health.corruption().detail().contains(table.toString()));
         }
     }
 
@@ -321,7 +321,7 @@ class SnapshotDownloadTest {
 
             assertFalse(copy(snapshot).isOk());
             assertFalse(leader.owner.load(snapshot));
-            assertNotNull(leader.health.damage());
+            assertNotNull(leader.health.corruption());
         }
     }
 
@@ -446,11 +446,11 @@ class SnapshotDownloadTest {
         return DataFiles.download(folder.resolve("follower"));
     }
 
-    private SnapshotFolders folders(String name, PartialSnapshot received, Snapshots owner) {
+    private SnapshotDirectories folders(String name, PartialSnapshot received, Snapshots owner) {
         NodeOptions options = new NodeOptions();
         options.setSnapshotUri(folder.resolve(name).toString());
         options.setRaftOptions(new RaftOptions());
-        SnapshotFolders folders = new SnapshotFolders(clock, options, received, owner, clock.timer("test"));
+        SnapshotDirectories folders = new SnapshotDirectories(clock, options, received, owner, clock.timer("test"));
         assertTrue(folders.init(null));
         folders.setServerAddr(new Endpoint("[fd00::1]", 7001));
         return folders;
@@ -495,7 +495,7 @@ class SnapshotDownloadTest {
         private final Store store;
         private final DiskHealth health = new DiskHealth(clock);
         private final Snapshots owner = new Snapshots(clock, followersStore, "test", health, new Metrics());
-        private final SnapshotFolders snapshots;
+        private final SnapshotDirectories snapshots;
 
         Leader(String name) {
             home = folder.resolve(name);

@@ -149,11 +149,11 @@ class SnapshotScheduleTest {
     void when_thereAreNoInodes_then_theSnapshotWaitsForSome() {
         apply(ENTRIES);
         disk.inodes = new Inodes(10_000, 0);
-        space.look();
+        space.check();
         assertEquals(0, run());
         disk.inodes = new Inodes(10_000, 500);
         clock.advance(Duration.ofSeconds(1));
-        space.look();
+        space.check();
         assertEquals(1, run());
     }
 
@@ -161,7 +161,7 @@ class SnapshotScheduleTest {
     void when_theFlushDoesNotFit_then_theSnapshotWaitsForSpace() {
         apply(ENTRIES);
         disk.freeBytes = 1 << 20;
-        space.look();
+        space.check();
         assertEquals(0, run());
         disk.freeBytes = 10 << 20;
         assertEquals(1, run());
@@ -188,10 +188,10 @@ class SnapshotScheduleTest {
     @Test
     void when_theDiskRunsShort_then_aSnapshotIsTakenEarlyIfThatGivesSpaceBack() {
         log.bytesAfter.put(0L, 65L << 20);
-        space.look();
+        space.check();
         assertEquals(0, run());
         disk.freeBytes = 1L << 30;
-        space.look();
+        space.check();
         assertEquals(1, run());
         log.bytesAfter.put(0L, 1L << 20);
         assertEquals(0, run());
@@ -203,10 +203,10 @@ class SnapshotScheduleTest {
         log.bytesAfter.put(0L, 65L << 20);
         update(Role.FOLLOWER, 4);
         disk.freeBytes = 1L << 30;
-        space.look();
+        space.check();
         assertEquals(0, run());
         disk.freeBytes--;
-        space.look();
+        space.check();
         assertEquals(1, run());
     }
 

@@ -124,7 +124,7 @@ class JRaftLogStorageTest {
         Files.write(segment, new byte[(int) Files.size(segment)]);
         assertNotNull(log.getEntry(1));
         assertTrue(log.getEntry(1).isCorrupted());
-        assertNull(log.soundEntry(1));
+        assertNull(log.intactEntry(1));
         assertNull(log.getEntry(3));
         log.shutdown();
     }

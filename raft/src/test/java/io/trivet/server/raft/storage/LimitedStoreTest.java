@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataFolder;
+import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.Inodes;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.statemachine.Store;
@@ -43,12 +43,12 @@ class LimitedStoreTest {
     private NodeConfig config;
 
     @AutoClose
-    private DataFolder folder;
+    private DataDirectory folder;
 
     @BeforeEach
     void lock() throws Exception {
         config = ConfigLoader.load(null, List.of("data_dir=" + temporary.resolve("data")));
-        folder = DataFolder.open(config);
+        folder = DataDirectory.open(config);
         disk.totalBytes = 40 * MIB;
         disk.freeBytes = 3 * MIB;
     }

@@ -13,7 +13,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.folder.CopyMarker;
-import io.trivet.statemachine.command.DamagedException;
+import io.trivet.statemachine.command.CorruptException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +96,7 @@ class RaftMetaTest {
             RaftMeta.Vote vote = RaftMeta.read(folder.getParent());
             assertEquals(7, vote.term(), "bit " + bit);
             assertEquals(CANDIDATE.toString(), vote.candidate(), "bit " + bit);
-            assertNotNull(vote.damage(), "bit " + bit);
+            assertNotNull(vote.corruption(), "bit " + bit);
         }
     }
 
@@ -110,7 +110,7 @@ class RaftMetaTest {
 
         for (byte[] content : List.of(wrong, new byte[wrong.length], new byte[0])) {
             Files.write(file, content);
-            assertThrows(DamagedException.class, () -> open());
+            assertThrows(CorruptException.class, () -> open());
         }
     }
 

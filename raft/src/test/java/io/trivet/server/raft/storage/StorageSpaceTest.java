@@ -165,7 +165,7 @@ class StorageSpaceTest {
         lookAtInodes(space, 0);
         disk.countsInodes = false;
         clock.advance(Duration.ofSeconds(1));
-        space.look();
+        space.check();
         assertEquals("", space.shortage());
     }
 
@@ -215,6 +215,6 @@ class StorageSpaceTest {
 
     private void look(StorageSpace space, long freeMib) {
         disk.freeBytes = freeMib * MIB;
-        space.look();
+        space.check();
     }
 }

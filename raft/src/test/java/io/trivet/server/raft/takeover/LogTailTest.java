@@ -28,18 +28,18 @@ class LogTailTest {
 
     @Test
     void when_theStoreHasSeenTheToken_then_itTellsWhetherThatHasEnded() {
-        assertFalse(tail(5, Map.of()).hasEnded(VERSION, WITH, 999));
-        assertTrue(tail(5, Map.of()).hasEnded(VERSION, WITH, 1_000));
-        assertTrue(tail(6, Map.of()).hasEnded(VERSION, Accounts.NONE, 0));
-        assertFalse(tail(4, Map.of()).hasEnded(VERSION, Accounts.NONE, 0), "the store is behind");
+        assertFalse(tail(5, Map.of()).isInvalid(VERSION, WITH, 999));
+        assertTrue(tail(5, Map.of()).isInvalid(VERSION, WITH, 1_000));
+        assertTrue(tail(6, Map.of()).isInvalid(VERSION, Accounts.NONE, 0));
+        assertFalse(tail(4, Map.of()).isInvalid(VERSION, Accounts.NONE, 0), "the store is behind");
     }
 
     @Test
     void when_onlyTheLogHasTheRevocation_then_theTokenHasEnded() {
         Command revocation = new Command.DeleteToken("t");
 
-        assertTrue(tail(5, Map.of(6L, revocation)).hasEnded(VERSION, WITH, 0));
-        assertTrue(tail(1, Map.of(6L, revocation)).hasEnded(VERSION, Accounts.NONE, 0));
-        assertFalse(tail(5, Map.of(6L, new Command.DeleteToken("other"))).hasEnded(VERSION, WITH, 0));
+        assertTrue(tail(5, Map.of(6L, revocation)).isInvalid(VERSION, WITH, 0));
+        assertTrue(tail(1, Map.of(6L, revocation)).isInvalid(VERSION, Accounts.NONE, 0));
+        assertFalse(tail(5, Map.of(6L, new Command.DeleteToken("other"))).isInvalid(VERSION, WITH, 0));
     }
 }

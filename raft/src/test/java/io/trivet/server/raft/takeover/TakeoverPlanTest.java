@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.raft.node.EntryId;
@@ -29,7 +29,7 @@ class TakeoverPlanTest {
     private static final Instant NOW = Instant.parse("2026-12-20T03:04:21Z");
     private static final Set<String> SITE_A = Set.of("a1", "a2", "a3");
 
-    private Formation own = new Formation("old", List.of());
+    private Incarnation own = new Incarnation("old", List.of());
     private List<String> members = List.of("a1", "a2", "a3", "b1", "b2", "b3");
     private final List<Report> reports = new ArrayList<>();
     private List<String> starting = List.of();
@@ -100,7 +100,7 @@ class TakeoverPlanTest {
         Stream.of("b1", "b2", "b3").forEach(id -> upTo(id, 100));
     }
 
-    private Formation plan(Set<String> lost) {
+    private Incarnation plan(Set<String> lost) {
         List<LogReport> sent = reports.stream().map(Report::sent).toList();
         return TakeoverPlan.make(
                 new Survey.Result(sent, starting, tooOld, unwilling, Map.of("a1", "refused", "a2", "timed out"), null),
@@ -138,7 +138,7 @@ class TakeoverPlanTest {
         new Report("b2", new EntryId(99, 2), new EntryId(103, 2));
         upTo("b3", 101).age = Duration.ofSeconds(12);
 
-        Formation formation = plan(SITE_A);
+        Incarnation formation = plan(SITE_A);
 
         assertEquals(
                 new Takeover(
@@ -205,7 +205,7 @@ class TakeoverPlanTest {
         upTo("b1", 20_000);
         upTo("b2", 9_999);
         new Report("b3", EntryId.NONE);
-        Formation formation = plan(SITE_A);
+        Incarnation formation = plan(SITE_A);
         assertEquals(List.of("b1"), formation.takeover().voters());
         assertTrue(formation.members().stream().noneMatch(Member::observer));
     }
@@ -253,7 +253,7 @@ class TakeoverPlanTest {
     void when_moreThanNineAreLeft_then_theRestObserves() {
         members = IntStream.range(0, 12).mapToObj(i -> "b" + i).toList();
         IntStream.range(1, 12).forEach(i -> upTo("b" + i, 100 + i));
-        Formation formation = plan(Set.of("b0"));
+        Incarnation formation = plan(Set.of("b0"));
         assertEquals(
                 List.of("b1", "b2"),
                 formation.members().stream()
@@ -280,9 +280,9 @@ class TakeoverPlanTest {
     @Test
     void when_aTakeoverFollowsAnother_then_itSucceedsBothWithAHigherTerm() {
         siteB();
-        Formation first = own;
+        Incarnation first = own;
         own = plan(SITE_A);
-        Formation second = plan(SITE_A);
+        Incarnation second = plan(SITE_A);
         assertTrue(second.succeeds(own, "any") && second.succeeds(first, "any"));
         assertTrue(second.firstTerm() > own.takeover().term());
     }
@@ -374,7 +374,7 @@ class TakeoverPlanTest {
     @Test
     void when_anotherMemberKnowsThatTheTokenHasEnded_then_itIsRefused() {
         siteB();
-        reports.get(2).token = TokenState.ENDED;
+        reports.get(2).token = TokenState.INVALID;
 
         Failure failure =
                 assertThrows(FailureException.class, () -> plan(SITE_A)).failure();

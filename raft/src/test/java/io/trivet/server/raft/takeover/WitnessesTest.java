@@ -3,7 +3,7 @@ package io.trivet.server.raft.takeover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Takeover;
@@ -21,8 +21,8 @@ class WitnessesTest {
 
     private static final Member A2 = member("a2", "of a2");
     private static final Member B = member("b", "of b");
-    private static final Formation OWN = new Formation("old", List.of());
-    private static final Formation OF_B = new Formation(
+    private static final Incarnation OWN = new Incarnation("old", List.of());
+    private static final Incarnation OF_B = new Incarnation(
             "new",
             List.of(B),
             new Takeover(
@@ -43,12 +43,12 @@ class WitnessesTest {
         return new Member(id, instance, id + ":1", id + ":2");
     }
 
-    private static Presence presence(String instance, Formation formation, String... removed) throws IOException {
+    private static Presence presence(String instance, Incarnation formation, String... removed) throws IOException {
         NodeIdentity identity = new NodeIdentity("n", "c", instance, NodeIdentity.EMPTY, State.MEMBER, formation);
         return Presence.decode(new Presence(identity, false, List.of(removed)).encode());
     }
 
-    private static Formation successor(Map<Member, Presence> answers, String... removed) {
+    private static Incarnation successor(Map<Member, Presence> answers, String... removed) {
         Membership known = new Membership(5, List.copyOf(answers.keySet()), List.of(removed));
         return new Witnesses(OWN, "of a1", known).successor(answers);
     }

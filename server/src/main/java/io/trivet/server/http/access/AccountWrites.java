@@ -6,7 +6,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.TokenService;
@@ -35,7 +35,7 @@ public final class AccountWrites {
     private final Scheduler scheduler;
     private final KeyValueService keys;
     private final TokenService tokens;
-    private final Semaphore places = new Semaphore(MAX_WAITING);
+    private final Semaphore permits = new Semaphore(MAX_WAITING);
 
     /** Completes when all changes so far have finished; never fails. */
     private final AtomicReference<CompletableFuture<Void>> latest = new AtomicReference<>(DONE);
@@ -53,7 +53,7 @@ public final class AccountWrites {
      */
     public CompletableFuture<Void> change(Request request, Function<Accounts, @Nullable AccountChange> decision) {
         Deadline deadline = Deadline.after(request.timeout(), scheduler);
-        if (!places.tryAcquire()) {
+        if (!permits.tryAcquire()) {
             throw FailureException.unavailable(
                     Failure.Cause.OVERLOADED, "too many changes of users and roles wait on this node");
         }
@@ -64,7 +64,7 @@ public final class AccountWrites {
         CompletableFuture.allOf(before, change)
                 .whenCompleteAsync(
                         (done, failure) -> {
-                            places.release();
+                            permits.release();
                             ended.complete(null);
                         },
                         task -> Threads.execute(request.executor(), task));
@@ -100,7 +100,7 @@ public final class AccountWrites {
         if (outcome instanceof Outcome.NotPossible notPossible && notPossible.reason() == Reason.ACCOUNTS_CHANGED) {
             return true;
         }
-        ErrorAnswers.requirePossible(outcome);
+        ErrorResponses.requirePossible(outcome);
         return false;
     }
 }

@@ -26,8 +26,8 @@ record AuthorizedParts(Body.Parts parts, Authorization authorization) implements
     }
 
     @Override
-    public boolean back() {
-        return parts.back();
+    public boolean rewind() {
+        return parts.rewind();
     }
 
     @Override

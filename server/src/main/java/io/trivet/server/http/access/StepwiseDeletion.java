@@ -4,7 +4,7 @@ import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.statemachine.command.Command;
@@ -101,7 +101,7 @@ public final class StepwiseDeletion {
         ListRequest keys = new ListRequest(
                 rest, 0, false, ListRequest.Detail.WITHOUT_VALUE, ListRequest.Folding.NONE, records, MAX_KEY_BYTES);
         ReadOptions newest = request.readOptions(ReadOptions.Consistency.LINEARIZABLE, 0);
-        persistently(() -> services.lists().list(keys, newest, request.executor()))
+        withRetries(() -> services.lists().list(keys, newest, request.executor()))
                 .thenCompose(list -> delete(rest, list.page(), Math.min(MAX_RECORDS, 2 * records)))
                 .exceptionally(this::fail);
     }
@@ -113,15 +113,15 @@ public final class StepwiseDeletion {
             step(page.rest(), more);
             return CompletableFuture.completedFuture(null);
         }
-        KeyRange behind = runs.size() < MAX_RUNS
+        KeyRange remaining = runs.size() < MAX_RUNS
                 ? page.rest()
                 : rest.from(runs.get(MAX_RUNS - 1).start());
         int fewer = Math.max(1, page.entries().size() / SHRINK);
         return write(runs).thenAccept(outcome -> {
             if (isTooLarge(outcome) && page.entries().size() > 1) {
                 step(rest, fewer);
-            } else if (count((Outcome.Transacted) ErrorAnswers.requirePossible(outcome))) {
-                step(behind, more);
+            } else if (count((Outcome.Transacted) ErrorResponses.requirePossible(outcome))) {
+                step(remaining, more);
             } else {
                 step(rest.from(runs.get(0).start()), fewer);
             }
@@ -151,7 +151,7 @@ public final class StepwiseDeletion {
                 List.of(), runs.stream().map(this::deleteIfOld).toList(), List.of());
         byte[] name = UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
         IdempotencyKey once = new IdempotencyKey(name, name);
-        return persistently(() -> access.decide(request, now -> {
+        return withRetries(() -> access.decide(request, now -> {
             Authorization authorization = now.authorization();
             authorization.require(Access.WRITE_ONLY, range); // the client learns nothing of the comparisons
             return services.keys()
@@ -162,7 +162,7 @@ public final class StepwiseDeletion {
                             now.executor(),
                             now::reserveResponse)
                     .thenApply(outcome -> outcome instanceof Outcome.Replayed replayed ? replayed.before() : outcome)
-                    .thenApply(outcome -> isTooLarge(outcome) ? outcome : ErrorAnswers.requirePossible(outcome));
+                    .thenApply(outcome -> isTooLarge(outcome) ? outcome : ErrorResponses.requirePossible(outcome));
         }));
     }
 
@@ -186,23 +186,23 @@ public final class StepwiseDeletion {
     }
 
     /** Retries a call for as long as its failure is transient. Completes on the request's thread. */
-    private <T> CompletableFuture<T> persistently(Supplier<CompletableFuture<T>> call) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        attempt(call, answer);
-        return answer;
+    private <T> CompletableFuture<T> withRetries(Supplier<CompletableFuture<T>> call) {
+        CompletableFuture<T> future = new CompletableFuture<>();
+        attempt(call, future);
+        return future;
     }
 
-    private <T> void attempt(Supplier<CompletableFuture<T>> call, CompletableFuture<T> answer) {
+    private <T> void attempt(Supplier<CompletableFuture<T>> call, CompletableFuture<T> future) {
         call.get()
                 .whenCompleteAsync(
                         (value, failure) -> {
                             if (failure == null) {
-                                answer.complete(value);
-                            } else if (willPass(failure)) {
+                                future.complete(value);
+                            } else if (isTransient(failure)) {
                                 long later = services.scheduler().nanoTime() + RETRY.toNanos();
-                                services.scheduler().at(later, () -> onThread(() -> attempt(call, answer)));
+                                services.scheduler().at(later, () -> onThread(() -> attempt(call, future)));
                             } else {
-                                answer.completeExceptionally(failure);
+                                future.completeExceptionally(failure);
                             }
                         },
                         this::onThread);
@@ -212,7 +212,7 @@ public final class StepwiseDeletion {
         Threads.execute(request.executor(), task);
     }
 
-    private static boolean willPass(Throwable failure) {
+    private static boolean isTransient(Throwable failure) {
         return FailureException.isForLackOfLeader(failure)
                 || Failure.of(failure) instanceof Failure.Unknown
                 || Failure.causeOf(failure) == Failure.Cause.OVERLOADED;

@@ -4,7 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.TokenService;
 import java.util.concurrent.CompletableFuture;
@@ -40,12 +40,12 @@ public final class StreamAccess {
         Request now;
         try {
             now = stream.withAuthorization(stream.authorization().now());
-        } catch (FailureException ended) {
-            return CompletableFuture.failedFuture(ended);
+        } catch (FailureException invalid) {
+            return CompletableFuture.failedFuture(invalid);
         }
         return CompletableFuture.completedFuture(now).thenCompose(action).exceptionallyCompose(failure -> {
-            boolean wasChangedMeanwhile = ErrorAnswers.is(Failure.Unauthenticated.class, failure);
-            boolean mayBeBehind = isFirst && ErrorAnswers.isRefusal(failure);
+            boolean wasChangedMeanwhile = ErrorResponses.is(Failure.Unauthenticated.class, failure);
+            boolean mayBeBehind = isFirst && ErrorResponses.isRefusal(failure);
             if (!mayBeBehind && (!wasChangedMeanwhile || deadline.hasPassed())) {
                 return CompletableFuture.failedFuture(failure);
             }

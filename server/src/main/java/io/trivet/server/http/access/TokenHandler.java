@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.auth.Authenticator;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.auth.Secrets;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;
@@ -41,7 +41,7 @@ public final class TokenHandler {
     /** Refuses the call while tokens are off. Any client could otherwise create a token for later. */
     private void requireOn() {
         if (!authenticator.isOn()) {
-            throw ErrorAnswers.tokensOff();
+            throw ErrorResponses.tokensOff();
         }
     }
 
@@ -63,7 +63,7 @@ public final class TokenHandler {
         requireOn();
         String id = request.keyText();
         if (isUser(id)) {
-            throw ErrorAnswers.isUser("its roles say what it allows; etcdctl user grant-role gives it others");
+            throw ErrorResponses.isUser("its roles say what it allows; etcdctl user grant-role gives it others");
         }
         return write(request, new Command.ChangeToken(id, TokenJson.parseAllowed(request)))
                 .thenCompose(done -> get(request));
@@ -87,9 +87,9 @@ public final class TokenHandler {
     private static AccountChange deletion(Accounts all, String id) {
         Token user = all.tokens().get(id);
         if (user == null) {
-            throw ErrorAnswers.tokenNotFound();
+            throw ErrorResponses.tokenNotFound();
         } else if (all.isOn() && user.name().equals(Role.ROOT)) {
-            throw ErrorAnswers.isUser("the user root can be deleted after etcdctl auth disable");
+            throw ErrorResponses.isUser("the user root can be deleted after etcdctl auth disable");
         }
         return new AccountChange.DeleteUser(id);
     }
@@ -105,7 +105,7 @@ public final class TokenHandler {
         return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
             Token token = all.tokens().get(id);
             if (token == null) {
-                throw ErrorAnswers.tokenNotFound();
+                throw ErrorResponses.tokenNotFound();
             }
             return Response.json(json(all, token));
         });
@@ -122,7 +122,7 @@ public final class TokenHandler {
     }
 
     private ObjectNode json(Accounts all, Token token) {
-        return TokenJson.of(token, all.permissions(token).list(), tokens.left(token));
+        return TokenJson.of(token, all.permissions(token).list(), tokens.remainingMillis(token));
     }
 
     /** Describes the token that came with the request. */

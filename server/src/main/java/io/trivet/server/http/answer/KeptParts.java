@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeptParts<P> {
     /** The bytes of a part, and where the next one begins. */
-    public record Encoded<P>(byte[] bytes, P behind) {}
+    public record Encoded<P>(byte[] bytes, P nextPosition) {}
 
-    private record Kept<P>(PartMemory.Room room, P behind) {}
+    private record Kept<P>(PartMemory.Blocks room, P nextPosition) {}
 
     private final PartMemory memory;
     private final Queue<Kept<P>> parts = new ArrayDeque<>();
@@ -32,12 +32,12 @@ public final class KeptParts<P> {
      *
      * @param bytes produces the part, which has that length; called only if it is kept
      */
-    public synchronized void offer(int length, Supplier<byte[]> bytes, P behind) {
-        PartMemory.Room room = isFull ? null : memory.tryTake(length);
+    public synchronized void offer(int length, Supplier<byte[]> bytes, P nextPosition) {
+        PartMemory.Blocks room = isFull ? null : memory.tryTake(length);
         if (room == null) {
             isFull = true;
         } else {
-            parts.add(new Kept<>(room, behind));
+            parts.add(new Kept<>(room, nextPosition));
             room.write(bytes.get());
         }
     }
@@ -49,14 +49,14 @@ public final class KeptParts<P> {
         }
         byte[] bytes = parts.element().room().read();
         Kept<P> first = parts.remove();
-        first.room().giveBack();
-        return new Encoded<>(bytes, first.behind());
+        first.room().release();
+        return new Encoded<>(bytes, first.nextPosition());
     }
 
     /** Releases all memory, and keeps nothing from now on. */
-    public synchronized void forget() {
+    public synchronized void discard() {
         isFull = true;
-        parts.forEach(kept -> kept.room().giveBack());
+        parts.forEach(kept -> kept.room().release());
         parts.clear();
     }
 }

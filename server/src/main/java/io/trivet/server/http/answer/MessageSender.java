@@ -12,15 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends the messages of a source as the body of a response. Short messages are batched. */
-public final class MessageSender extends Sender implements AnswerWriter.Listener {
+public final class MessageSender extends Sender implements ResponseWriter.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(MessageSender.class);
 
     /** Null until the first message, because until then a failure can still set the HTTP status. */
-    private @Nullable AnswerWriter writer;
+    private @Nullable ResponseWriter writer;
 
     private boolean isClosed;
 
-    public MessageSender(HttpServerExchange exchange, AnswerLimits limits, Source source) {
+    public MessageSender(HttpServerExchange exchange, ResponseLimits limits, Source source) {
         super(exchange, limits, source);
     }
 
@@ -28,13 +28,13 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
     public void start() {
         RequestEnd.then(exchange, () -> execute(this::ended));
         execute(() -> {
-            DepartureMonitor.watch(exchange, this::cutOff);
+            DepartureMonitor.watch(exchange, this::abort);
             send();
         });
     }
 
     @Override
-    public void taken() {
+    public void onWritable() {
         send();
     }
 
@@ -50,7 +50,7 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
             }
         } catch (RuntimeException e) {
             LOG.debug("a response was aborted", e);
-            cutOff();
+            abort();
         } finally {
             endReservation();
         }
@@ -75,8 +75,8 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
                 }
                 return;
             }
-            AnswerWriter begun = writer(); // before the source is asked again: from here on the status is fixed
-            byte[] message = isShort(next.length) ? together(next) : next;
+            ResponseWriter begun = writer(); // before the source is asked again: from here on the status is fixed
+            byte[] message = isShort(next.length) ? batch(next) : next;
 
             sent += message.length;
             begun.adopt(handOverReservation());
@@ -86,9 +86,9 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
         }
     }
 
-    private AnswerWriter writer() {
+    private ResponseWriter writer() {
         if (writer == null) {
-            writer = new AnswerWriter(exchange, limits, AnswerWriter.ANY_RATE, this);
+            writer = new ResponseWriter(exchange, limits, ResponseWriter.ANY_RATE, this);
         }
         return writer;
     }
@@ -98,7 +98,7 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
     }
 
     /** Appends the following messages to the first, until the batch is no longer short. */
-    private byte[] together(byte[] first) {
+    private byte[] batch(byte[] first) {
         byte[] another = source.next();
         if (another == null) {
             return first;
@@ -113,12 +113,12 @@ public final class MessageSender extends Sender implements AnswerWriter.Listener
     }
 
     @Override
-    public void cutOff() {
+    public void abort() {
         if (writer != null) {
-            writer.cutOff();
+            writer.abort();
         } else if (!isClosed) {
             ended();
-            ClientConnection.cutOff(exchange, null);
+            ClientConnection.abortResponse(exchange, null);
         }
     }
 

@@ -27,7 +27,7 @@ public final class PartMemory {
      *
      * @return null if too few are free
      */
-    synchronized @Nullable Room tryTake(int length) {
+    synchronized @Nullable Blocks tryTake(int length) {
         int count = (length + BLOCK_BYTES - 1) / BLOCK_BYTES;
         allocate(count);
         if (free.size() < count) {
@@ -37,7 +37,7 @@ public final class PartMemory {
         for (int i = 0; i < count; i++) {
             blocks[i] = free.pop();
         }
-        return new Room(blocks, length);
+        return new Blocks(blocks, length);
     }
 
     private void allocate(int count) {
@@ -51,11 +51,11 @@ public final class PartMemory {
     }
 
     /** The blocks of one part. Used by one thread at a time, and never after it is released. */
-    final class Room {
+    final class Blocks {
         private final ByteBuffer[] blocks;
         private final int length;
 
-        private Room(ByteBuffer[] blocks, int length) {
+        private Blocks(ByteBuffer[] blocks, int length) {
             this.blocks = blocks;
             this.length = length;
         }
@@ -74,7 +74,7 @@ public final class PartMemory {
             return part;
         }
 
-        void giveBack() {
+        void release() {
             synchronized (PartMemory.this) {
                 for (ByteBuffer block : blocks) {
                     free.push(block);

@@ -6,11 +6,11 @@ import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.Pool;
 import io.trivet.server.flow.RequestMemory;
 import io.trivet.server.http.connection.Flow;
-import io.trivet.server.http.connection.LastingAnswers;
+import io.trivet.server.http.connection.LastingResponses;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.Body;
-import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ErrorFormat;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.undertow.server.HttpServerExchange;
@@ -30,10 +30,10 @@ import java.util.function.Supplier;
 public final class Responder {
     private static final byte[] NOTHING = {};
 
-    private final AnswerLimits limits;
-    private final LastingAnswers lasting;
+    private final ResponseLimits limits;
+    private final LastingResponses lasting;
 
-    public Responder(AnswerLimits limits, LastingAnswers lasting) {
+    public Responder(ResponseLimits limits, LastingResponses lasting) {
         this.limits = limits;
         this.lasting = lasting;
     }
@@ -64,7 +64,7 @@ public final class Responder {
                 .thenComposeAsync(
                         isReserved -> isReserved
                                 ? again.get()
-                                : CompletableFuture.failedFuture(ErrorAnswers.answersPending()),
+                                : CompletableFuture.failedFuture(ErrorResponses.responsesPending()),
                         thread)
                 .thenCompose(repeated -> reserveForRead(exchange, repeated, again));
     }
@@ -82,7 +82,7 @@ public final class Responder {
             return response;
         }
         boolean hasWritten = write && !Request.onlyReads(exchange);
-        return errors.response(hasWritten ? ErrorAnswers.answerLost() : ErrorAnswers.answersPending(), write);
+        return errors.response(hasWritten ? ErrorResponses.responseLost() : ErrorResponses.responsesPending(), write);
     }
 
     /** Starts to send a response. Does not block. */
@@ -93,7 +93,7 @@ public final class Responder {
             reserved = null;
         }
         try {
-            write(exchange, response, new WholeAnswer(exchange, limits, reserved));
+            write(exchange, response, new WholeResponse(exchange, limits, reserved));
         } catch (RuntimeException e) { // the exchange has ended with its connection
             if (reserved != null) {
                 reserved.close();
@@ -111,7 +111,7 @@ public final class Responder {
         return response.body() instanceof Body.Whole whole ? whole.bytes().length : 0;
     }
 
-    private void write(HttpServerExchange exchange, Response response, WholeAnswer answer) {
+    private void write(HttpServerExchange exchange, Response response, WholeResponse sender) {
         exchange.setStatusCode(response.status());
         response.headers()
                 .forEach((name, value) -> exchange.getResponseHeaders().put(new HttpString(name), value));
@@ -124,7 +124,7 @@ public final class Responder {
         Body body = response.body();
         if (body == null) {
             if (isHttp2 && !exchange.isRequestComplete()) {
-                answer.send(NOTHING);
+                sender.send(NOTHING);
             } else {
                 exchange.endExchange();
             }
@@ -140,10 +140,10 @@ public final class Responder {
             exchange.endExchange();
         } else if (body instanceof Body.Whole whole && (isHttp2 || !isTiny(whole))) {
             putTrailers(exchange, whole.trailers());
-            answer.send(whole.bytes());
+            sender.send(whole.bytes());
         } else if (body instanceof Body.InParts parts) {
             putTrailers(exchange, parts.trailers());
-            LongAnswer.send(exchange, parts, limits);
+            LongResponse.send(exchange, parts, limits);
         } else if (body instanceof Body.Whole whole) {
             exchange.getResponseSender().send(ByteBuffer.wrap(whole.bytes()));
         } else if (body instanceof Body.Pushed pushed) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the messages of a {@link Source} as fast as its client reads them, without a thread of its own. It buffers at
  * most one message that the client has not read. Runs on the connection's I/O thread, except for {@link #start},
- * {@link #wake} and {@link #cutOffAfter}, which any thread may call.
+ * {@link #wake} and {@link #abortAfter}, which any thread may call.
  */
 public abstract class Sender {
     /** The messages of one response. Called on the connection's I/O thread, and must not block. */
@@ -32,7 +32,7 @@ public abstract class Sender {
     }
 
     protected final HttpServerExchange exchange;
-    protected final AnswerLimits limits;
+    protected final ResponseLimits limits;
     protected final Source source;
     private final AtomicBoolean isAwake = new AtomicBoolean();
 
@@ -42,7 +42,7 @@ public abstract class Sender {
     /** Whether a message was produced with {@link #reservation}. */
     private boolean isUsed;
 
-    protected Sender(HttpServerExchange exchange, AnswerLimits limits, Source source) {
+    protected Sender(HttpServerExchange exchange, ResponseLimits limits, Source source) {
         this.exchange = exchange;
         this.limits = limits;
         this.source = source;
@@ -55,11 +55,11 @@ public abstract class Sender {
     protected abstract void send();
 
     /** Aborts the response, so that the client notices that it is incomplete. */
-    public abstract void cutOff();
+    public abstract void abort();
 
     /** Aborts the response unless it completes within the given time. */
-    public final void cutOffAfter(Duration time) {
-        IoThreads.after(exchange.getIoThread(), time, this::cutOff);
+    public final void abortAfter(Duration time) {
+        IoThreads.after(exchange.getIoThread(), time, this::abort);
     }
 
     /** Signals that the source has a message, or has ended. */

@@ -44,9 +44,9 @@ public final class AuditLog implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /** A write that takes longer counts as a disk failure. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration END = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
@@ -210,7 +210,7 @@ public final class AuditLog implements AutoCloseable {
     /** Returns false when the lines have to be written again. */
     private boolean write(Batch batch, boolean synced) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        Deadline.after(PATIENCE, scheduler)
+        Deadline.after(WRITE_TIMEOUT, scheduler)
                 .bound(done, () -> new IllegalStateException("the disk does not respond"))
                 .whenComplete((nothing, failure) -> {
                     if (failure == null) {
@@ -276,7 +276,7 @@ public final class AuditLog implements AutoCloseable {
         }
         arrivals.release();
         try {
-            thread.join(END.toMillis());
+            thread.join(CLOSE_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -6,8 +6,8 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.message.Body;
-import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ErrorFormat;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.message.Response;
@@ -37,14 +37,14 @@ public final class RequestAudit {
     private static final AttachmentKey<Boolean> IS_BACKUP = AttachmentKey.create(Boolean.class);
 
     private final AuditLog log;
-    private final Predicate<String> isOfData;
+    private final Predicate<String> isDataPath;
     private final Polls polls;
 
-    /** @param isOfData whether a path is one of those that read data */
-    public RequestAudit(Scheduler scheduler, AuditLog log, Predicate<String> isOfData) {
+    /** @param isDataPath whether a path is one of those that read data */
+    public RequestAudit(Scheduler scheduler, AuditLog log, Predicate<String> isDataPath) {
         this.polls = new Polls(scheduler);
         this.log = log;
-        this.isOfData = isOfData;
+        this.isDataPath = isDataPath;
     }
 
     /**
@@ -61,7 +61,7 @@ public final class RequestAudit {
         exchange.putAttachment(IS_READ, isRead);
         exchange.putAttachment(IS_BACKUP, isForBackups && !Polls.has(method, path));
         if (log.isRefusing() && isRecorded(exchange, isRead, path, 200)) {
-            throw ErrorAnswers.auditUnavailable();
+            throw ErrorResponses.auditUnavailable();
         }
     }
 
@@ -71,7 +71,7 @@ public final class RequestAudit {
                 || REFUSALS.contains(status)
                 || Boolean.TRUE.equals(exchange.getAttachment(IS_BACKUP))
                 || (Polls.has(method, path) && status < 400)
-                || (log.hasReads() && isOfData.test(path) && !method.equals("OPTIONS"));
+                || (log.hasReads() && isDataPath.test(path) && !method.equals("OPTIONS"));
     }
 
     /**
@@ -82,7 +82,7 @@ public final class RequestAudit {
      * @param errors formats the error if the request could not be recorded
      * @param send may be called on another thread
      */
-    public void answer(
+    public void recordAndSend(
             HttpServerExchange exchange,
             Caller caller,
             String path,
@@ -123,7 +123,8 @@ public final class RequestAudit {
             Consumer<Response> send) {
         Body body = response.body();
         if (body == null || body instanceof Body.Whole) {
-            send.accept(errors.response(write ? ErrorAnswers.notRecorded() : ErrorAnswers.auditUnavailable(), write));
+            send.accept(
+                    errors.response(write ? ErrorResponses.notRecorded() : ErrorResponses.auditUnavailable(), write));
         } else {
             send.accept(response); // the body releases what it holds once sending fails
             IoUtils.safeClose(exchange.getConnection());

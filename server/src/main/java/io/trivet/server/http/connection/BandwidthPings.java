@@ -34,7 +34,7 @@ final class BandwidthPings {
     }
 
     /** Returns whether this class acknowledges a ping; then Undertow must not see it. */
-    boolean takes(long payload) {
+    boolean intercepts(long payload) {
         if (isHolding || payload != PAYLOAD) {
             return false;
         } else if (sink.sentBytes() - sentBefore >= MUCH_BYTES) {
@@ -50,7 +50,7 @@ final class BandwidthPings {
         isHolding = false;
         sentBefore = sink.sentBytes();
         try {
-            sink.add(Http2Frame.pingAnswer(PAYLOAD));
+            sink.add(Http2Frame.pingAck(PAYLOAD));
         } catch (IOException e) {
             LOG.debug("a client has left", e);
         }

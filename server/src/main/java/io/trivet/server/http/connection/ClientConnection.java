@@ -34,7 +34,7 @@ public final class ClientConnection {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
     /** How long after a GOAWAY requests may still arrive that the client sent before it received the GOAWAY. */
-    private static final Duration FAREWELL = Duration.ofSeconds(1);
+    private static final Duration GOAWAY_GRACE = Duration.ofSeconds(1);
 
     private static final String HTTPS = "https";
 
@@ -55,19 +55,19 @@ public final class ClientConnection {
     private @Nullable MalformedRequests malformed;
     private volatile boolean isEncrypted;
     private volatile @Nullable String certificateName;
-    private volatile boolean isEnding;
-    private volatile boolean isHeard;
+    private volatile boolean isClosing;
+    private volatile boolean hasReceived;
     private volatile boolean isGrpc;
     private volatile boolean isSentAway;
-    private volatile boolean isAskedWhetherItKnows;
+    private volatile boolean isStopAnnounced;
 
     /** When the client was last known to be alive. */
-    private long heardAt;
+    private long lastSeenAt;
 
     /** Whether the client was pinged since then, and when. */
-    private boolean isAsked;
+    private boolean isPinged;
 
-    private long askedAt;
+    private long pingedAt;
     private long checkedAt;
     private long headBuffers;
 
@@ -87,8 +87,8 @@ public final class ClientConnection {
         this.socket = SocketSource.of(channel);
         this.streams = new Http2Streams(activity);
         this.transfers = new Transfers(scheduler, memory, timeouts, new Link());
-        this.heardAt = scheduler.nanoTime();
-        this.checkedAt = heardAt;
+        this.lastSeenAt = scheduler.nanoTime();
+        this.checkedAt = lastSeenAt;
     }
 
     private final class Link implements Transfers.Link {
@@ -161,7 +161,7 @@ public final class ClientConnection {
         });
         http2Source = new Http2Source(http2Start, socket.turn);
         source.setConduit(http2Source);
-        malformed = MalformedRequests.answerOn(channel);
+        malformed = MalformedRequests.install(channel);
         ReadEventFilter.add(channel, LazyReadSuspension::new);
         ReadEventFilter.add(channel, next -> new DepartureMonitor(next, this));
     }
@@ -214,9 +214,9 @@ public final class ClientConnection {
     }
 
     /** Records that the client has sent something over HTTP/2. */
-    void heard() {
-        if (!isHeard) {
-            isHeard = true;
+    void frameReceived() {
+        if (!hasReceived) {
+            hasReceived = true;
         }
     }
 
@@ -270,7 +270,7 @@ public final class ClientConnection {
      *
      * @param response null if the response has not begun
      */
-    public static void cutOff(HttpServerExchange exchange, @Nullable StreamSinkChannel response) {
+    public static void abortResponse(HttpServerExchange exchange, @Nullable StreamSinkChannel response) {
         if (isHttp1(exchange)) {
             IoUtils.safeClose(response);
             IoUtils.safeClose(exchange.getConnection());
@@ -302,14 +302,14 @@ public final class ClientConnection {
 
     /** See {@link Activity#idleNanos}. */
     long idleNanos(long now) {
-        return isEnding ? 0 : activity.idleNanos(now);
+        return isClosing ? 0 : activity.idleNanos(now);
     }
 
     /**
      * Marks the client as a gRPC client. It keeps its connection for as long as it is alive, and closes it itself after
      * a GOAWAY.
      */
-    void speaksGrpc() {
+    void markGrpc() {
         if (!isGrpc) {
             isGrpc = true;
         }
@@ -331,7 +331,7 @@ public final class ClientConnection {
      * Refuses a request that is already dispatched but has had no effect, so that the client retries it at another
      * node.
      */
-    void sendOn(HttpServerExchange exchange) {
+    void redirect(HttpServerExchange exchange) {
         sendAway();
         reset(Http2Requests.stream(exchange), Http2Channel.ERROR_REFUSED_STREAM);
         exchange.endExchange();
@@ -344,29 +344,29 @@ public final class ClientConnection {
      *
      * @param now the time from {@link Scheduler#nanoTime}
      */
-    void checkPresence(long now, Duration idleTimeout) {
-        if (isEnding) {
+    void checkLiveness(long now, Duration idleTimeout) {
+        if (isClosing) {
             return;
         }
         Http2Sink frames = http2Sink != null && http2Sink.isHttp2() ? http2Sink : null;
-        if (frames == null || isHeard) {
-            isHeard = false;
-            heardAt = now;
-            isAsked = false;
+        if (frames == null || hasReceived) {
+            hasReceived = false;
+            lastSeenAt = now;
+            isPinged = false;
         }
         long timeout = idleTimeout.toNanos();
         if (now - checkedAt > timeout / 2) { // this node was paused, and may not have read the ack yet
-            askedAt = now;
+            pingedAt = now;
         }
         checkedAt = now;
-        boolean isSilent = isAsked && now - askedAt > timeout / 2;
+        boolean isSilent = isPinged && now - pingedAt > timeout / 2;
         if (idleNanos(now) > timeout && (isSilent || !isGrpc)) {
             closeIdle();
         } else if (frames != null && isSilent) {
             abort();
-        } else if (frames != null && !isAsked && now - heardAt > timeout / 2) {
-            isAsked = true;
-            askedAt = now;
+        } else if (frames != null && !isPinged && now - lastSeenAt > timeout / 2) {
+            isPinged = true;
+            pingedAt = now;
             ping(frames);
         }
     }
@@ -404,19 +404,19 @@ public final class ClientConnection {
     }
 
     /** Whether the client, if it speaks gRPC, has received the GOAWAY. The first call sends it, followed by a ping. */
-    boolean knowsOfStop() {
+    boolean hasAcknowledgedStop() {
         if (!mayBeGrpc() || http2Sink == null || !channel.isOpen()) {
             return true;
-        } else if (!isAskedWhetherItKnows) {
-            isAskedWhetherItKnows = true;
+        } else if (!isStopAnnounced) {
+            isStopAnnounced = true;
             sendAway();
             ping(http2Sink);
         }
-        return http2Sink.isPingAnswered();
+        return http2Sink.isPingAcknowledged();
     }
 
     /** Sends a gRPC client the GOAWAY that names the last stream that this node handles. */
-    void bidFarewell() {
+    void sendFinalGoAway() {
         if (isGrpc && http2Sink != null) {
             goAway(http2Sink, streams.latest());
         }
@@ -432,11 +432,11 @@ public final class ClientConnection {
 
     /** Closes the connection, on its I/O thread, unless a request arrives first. */
     void closeIdle() {
-        isEnding = true;
+        isClosing = true;
         try {
             if (http2Sink != null && http2Sink.isHttp2()) {
                 http2Sink.goAway(Integer.MAX_VALUE);
-                IoThreads.after(channel.getIoThread(), FAREWELL, this::closeHttp2);
+                IoThreads.after(channel.getIoThread(), GOAWAY_GRACE, this::closeHttp2);
             } else {
                 channel.getIoThread().execute(this::closeHttp1);
             }
@@ -447,14 +447,14 @@ public final class ClientConnection {
     }
 
     private void closeHttp1() {
-        isEnding = false;
+        isClosing = false;
         if (activity.idleNanos(scheduler.nanoTime()) > 0) {
             IoUtils.safeClose(channel);
         }
     }
 
     private void closeHttp2() {
-        isEnding = false;
+        isClosing = false;
         if (activity.idleNanos(scheduler.nanoTime()) > 0 && http2Sink != null) {
             goAway(http2Sink, streams.latest());
             IoUtils.safeClose(channel);

@@ -172,13 +172,15 @@ public final class ClientConnections {
     public boolean admits(HttpServerExchange exchange, boolean isGrpc) {
         ClientConnection client = ClientConnection.of(exchange);
         if (isGrpc) {
-            client.speaksGrpc();
+            client.markGrpc();
         }
-        boolean isLeft = isGrpc && isStopping;
-        if (isLeft || client.streams.openResponses() > FlowLimits.MAX_STREAMS || client.transfers.isClogged()) {
+        boolean isRefusedForStop = isGrpc && isStopping;
+        if (isRefusedForStop
+                || client.streams.openResponses() > FlowLimits.MAX_STREAMS
+                || client.transfers.isClogged()) {
             client.refuse(exchange);
-            if (isLeft) {
-                client.bidFarewell();
+            if (isRefusedForStop) {
+                client.sendFinalGoAway();
             }
             return false;
         } else if (isGrpc && grpc == Grpc.LEADERLESS) {
@@ -213,22 +215,22 @@ public final class ClientConnections {
      *
      * @return whether all clients have received it by now
      */
-    public boolean tellOfStop() {
+    public boolean announceStop() {
         synchronized (this) {
             isLeaving = true;
             grpc = Grpc.NONE; // otherwise they would reconnect
         }
-        boolean allKnow = true;
+        boolean allAcknowledged = true;
         for (ClientConnection client : open) {
-            allKnow &= client.knowsOfStop();
+            allAcknowledged &= client.hasAcknowledgedStop();
         }
-        return allKnow;
+        return allAcknowledged;
     }
 
     /** Refuses all new gRPC calls from now on. */
     public void refuseGrpc() {
         isStopping = true;
-        open.forEach(ClientConnection::bidFarewell);
+        open.forEach(ClientConnection::sendFinalGoAway);
     }
 
     /** Closes all connections, and those that are still being accepted. */
@@ -240,17 +242,17 @@ public final class ClientConnections {
 
     private void closeIdle() {
         long now = scheduler.nanoTime();
-        forgetClosed();
+        removeClosed();
         for (ClientConnection client : open) {
-            client.checkPresence(now, http.idleTimeout());
+            client.checkLiveness(now, http.idleTimeout());
         }
     }
 
-    private void forgetClosed() {
+    private void removeClosed() {
         for (ClientConnection closed :
                 open.stream().filter(client -> !client.isOpen()).toList()) {
             if (open.remove(closed)) { // another thread may have been first
-                memory.lasting().giveBack(FlowLimits.CONNECTION_BYTES + closed.headBuffers());
+                memory.lasting().release(FlowLimits.CONNECTION_BYTES + closed.headBuffers());
             }
         }
     }
@@ -263,7 +265,7 @@ public final class ClientConnections {
         if (open.size() <= maxConnections) {
             return;
         }
-        forgetClosed();
+        removeClosed();
         long now = scheduler.nanoTime();
         if (open.size() > maxConnections) {
             if (warnings.admits()) {

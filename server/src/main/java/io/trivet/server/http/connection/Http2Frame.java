@@ -55,7 +55,7 @@ record Http2Frame(int length, int type, int flags, int stream) {
     }
 
     /** The whole frame that acknowledges a ping. */
-    static ByteBuffer pingAnswer(long payload) {
+    static ByteBuffer pingAck(long payload) {
         return of(PING, 0, (int) (payload >>> Integer.SIZE), (int) payload).put(FLAGS_INDEX, (byte) ACK);
     }
 
@@ -72,11 +72,11 @@ record Http2Frame(int length, int type, int flags, int stream) {
     }
 
     /** Whether a CONTINUATION frame must come next. */
-    boolean isFollowed() {
+    boolean expectsContinuation() {
         return (type == HEADERS || type == CONTINUATION) && (flags & END_HEADERS) == 0;
     }
 
-    boolean isPingAnswer() {
+    boolean isPingAck() {
         return type == PING && (flags & ACK) != 0;
     }
 

@@ -141,14 +141,14 @@ public final class Http2Requests extends Http2Channel {
 
     @Override
     protected @Nullable FrameHeaderData parseFrame(ByteBuffer received) throws IOException {
-        client.heard();
+        client.frameReceived();
         following = null;
         FrameHeaderData parsed = super.parseFrame(received);
         while (parsed == null && Internals.passSplitHeader(this) && received.hasRemaining()) {
             parsed = super.parseFrame(received);
         }
         if (parsed == null
-                || Internals.isFollowed(
+                || Internals.expectsContinuation(
                         parsed)) { // if a read ends here, Undertow would treat the headers so far as complete
             return null;
         } else if (parsed.getFrameLength() == 0 && received.remaining() >= Http2Frame.HEADER_BYTES) {
@@ -171,11 +171,11 @@ public final class Http2Requests extends Http2Channel {
     }
 
     private boolean isForUndertow(Http2Frame frame, FrameHeaderData parsed) throws IOException {
-        if (frame.isPingAnswer()) {
-            sink.pingAnswered();
+        if (frame.isPingAck()) {
+            sink.pingAcknowledged();
             return false;
         } else if (frame.type() == Http2Frame.PING) {
-            return !pings.takes(ByteBuffer.wrap(Internals.ping(parsed)).getLong());
+            return !pings.intercepts(ByteBuffer.wrap(Internals.ping(parsed)).getLong());
         } else if (frame.type() == Http2Frame.DATA) {
             sink.received(frame);
         }
@@ -204,7 +204,7 @@ public final class Http2Requests extends Http2Channel {
         }
         AbstractHttp2StreamSourceChannel created = super.createChannel(parsed, payload);
         if (frame.type() == Http2Frame.RST_STREAM) {
-            forget(frame.stream());
+            releaseStream(frame.stream());
         } else if (frame.type() == Http2Frame.SETTINGS) {
             recalculateHeldFrames(); // Undertow does not notice that new settings may have opened windows
         }
@@ -227,17 +227,17 @@ public final class Http2Requests extends Http2Channel {
 
     private void sendReset(int stream, int code) {
         super.sendRstStream(stream, code);
-        forget(stream);
+        releaseStream(stream);
     }
 
     /**
      * Frees the frames held for a stream that was reset. A frame that is queued for the socket must stay: Undertow
      * closes its stream once it is sent, and closing that earlier closes the connection.
      */
-    private void forget(int stream) {
+    private void releaseStream(int stream) {
         Threads.execute(getIoThread(), () -> {
             Internals.removeHeldFrames(this, stream).forEach(IoUtils::safeClose);
-            Internals.forgetResets(this);
+            Internals.clearResets(this);
         });
     }
 

@@ -19,7 +19,7 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     private static final int FIRST_WINDOW = 65_535;
 
     private final Http2Streams streams;
-    private final IntConsumer answeredEarly;
+    private final IntConsumer respondedEarly;
 
     /** Frames that are written at the next boundary between Undertow's frames. */
     private final Queue<ByteBuffer> added = new ArrayDeque<>();
@@ -46,13 +46,13 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     private int pings;
 
     /** The last stream ID in the latest GOAWAY. */
-    private int farewell = Integer.MAX_VALUE;
+    private int lastStreamId = Integer.MAX_VALUE;
 
-    /** @param answeredEarly receives each stream whose response has completed before its request */
-    Http2Sink(StreamSinkConduit next, Http2Streams streams, IntConsumer answeredEarly) {
+    /** @param respondedEarly receives each stream whose response has completed before its request */
+    Http2Sink(StreamSinkConduit next, Http2Streams streams, IntConsumer respondedEarly) {
         super(next);
         this.streams = streams;
-        this.answeredEarly = answeredEarly;
+        this.respondedEarly = respondedEarly;
     }
 
     boolean isHttp2() {
@@ -88,8 +88,8 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
      * @param latest the newest stream that is still served, unless an earlier GOAWAY has named an older one
      */
     synchronized void goAway(int latest) throws IOException {
-        farewell = Math.min(farewell, latest);
-        add(Http2Frame.of(Http2Frame.GOAWAY, 0, farewell, Http2Frame.NO_ERROR));
+        lastStreamId = Math.min(lastStreamId, latest);
+        add(Http2Frame.of(Http2Frame.GOAWAY, 0, lastStreamId, Http2Frame.NO_ERROR));
     }
 
     synchronized void ping() throws IOException {
@@ -97,12 +97,12 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
         add(Http2Frame.of(Http2Frame.PING, 0, 0, 0));
     }
 
-    synchronized void pingAnswered() {
+    synchronized void pingAcknowledged() {
         pings--;
     }
 
     /** Whether the client has received all that was sent before the latest ping. */
-    synchronized boolean isPingAnswered() {
+    synchronized boolean isPingAcknowledged() {
         return pings <= 0;
     }
 
@@ -198,9 +198,9 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     }
 
     private void end(Http2Frame whole) {
-        isBetweenFrames = !whole.isFollowed();
+        isBetweenFrames = !whole.expectsContinuation();
         if (streams.sent(whole)) {
-            answeredEarly.accept(whole.stream());
+            respondedEarly.accept(whole.stream());
         }
     }
 }

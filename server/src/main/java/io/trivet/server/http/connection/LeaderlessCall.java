@@ -26,7 +26,7 @@ public final class LeaderlessCall {
      * Refuses a call that has had no effect and has sent nothing. After GOAWAY and REFUSED_STREAM, gRPC retries it by
      * itself over another connection, even if it is a write.
      */
-    public static void sendOn(HttpServerExchange exchange) {
-        exchange.getAttachment(CLIENT).sendOn(exchange);
+    public static void redirect(HttpServerExchange exchange) {
+        exchange.getAttachment(CLIENT).redirect(exchange);
     }
 }

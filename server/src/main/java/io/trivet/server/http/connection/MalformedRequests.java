@@ -15,17 +15,17 @@ import org.xnio.conduits.StreamSinkConduit;
  * stored value is never mistaken for that response.
  */
 final class MalformedRequests extends AbstractStreamSinkConduit<StreamSinkConduit> {
-    private static final ByteBuffer UNDERTOWS_ANSWER =
+    private static final ByteBuffer UNDERTOW_RESPONSE =
             ByteBuffer.wrap("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
                     .getBytes(StandardCharsets.US_ASCII));
 
-    private static final byte[] ANSWER = badRequest("""
+    private static final byte[] MALFORMED_RESPONSE = badRequest("""
             {"type":"urn:trivet:problem:malformed_request","title":"The request is malformed","status":400,"detail":"the request is not valid HTTP. \
             In a path or query a % must be followed by two hexadecimal digits, and some characters have to be encoded so. \
             The head has at most 100 headers, and 64 KiB plus six times limits.max_key","code":"malformed_request","outcome":"not_applied"}
             """);
 
-    private static final byte[] HOST_ANSWER = badRequest("""
+    private static final byte[] BAD_HOST_RESPONSE = badRequest("""
             {"type":"urn:trivet:problem:malformed_request","title":"The request is malformed","status":400,"detail":"HTTP/1.1 needs one header \
             Host with a valid name or address, and a port from 1 to 65535 if it has one","code":"malformed_request","outcome":"not_applied"}
             """);
@@ -33,14 +33,14 @@ final class MalformedRequests extends AbstractStreamSinkConduit<StreamSinkCondui
     private volatile boolean isRequestDue = true;
 
     /** The replacement response, once its writing has begun. */
-    private @Nullable ByteBuffer answer;
+    private @Nullable ByteBuffer response;
 
     private MalformedRequests(StreamSinkConduit next) {
         super(next);
     }
 
     /** Must be called before anything is written. */
-    static MalformedRequests answerOn(StreamConnection connection) {
+    static MalformedRequests install(StreamConnection connection) {
         ConduitStreamSinkChannel channel = connection.getSinkChannel();
         MalformedRequests added = new MalformedRequests(channel.getConduit());
         channel.setConduit(added);
@@ -60,28 +60,28 @@ final class MalformedRequests extends AbstractStreamSinkConduit<StreamSinkCondui
     }
 
     /** The replacement for one of Undertow's own responses; null if the response is from a handler. */
-    private static byte @Nullable [] better(ByteBuffer answer) {
-        if (answer.equals(UNDERTOWS_ANSWER)) {
-            return ANSWER;
+    private static byte @Nullable [] replacement(ByteBuffer response) {
+        if (response.equals(UNDERTOW_RESPONSE)) {
+            return MALFORMED_RESPONSE;
         }
-        int status = answer.position() + "HTTP/1.1 ".length();
-        boolean isOfHost = answer.limit() > status + 4
-                && answer.get(status) == '4'
-                && answer.get(status + 1) == '0'
-                && answer.get(status + 2) == '0'
-                && answer.get(status + 4) != 'B'; // only a refused Host has a reason other than "Bad Request"
-        return isOfHost ? HOST_ANSWER : null;
+        int status = response.position() + "HTTP/1.1 ".length();
+        boolean isOfHost = response.limit() > status + 4
+                && response.get(status) == '4'
+                && response.get(status + 1) == '0'
+                && response.get(status + 2) == '0'
+                && response.get(status + 4) != 'B'; // only a refused Host has a reason other than "Bad Request"
+        return isOfHost ? BAD_HOST_RESPONSE : null;
     }
 
     @Override
     public int write(ByteBuffer from) throws IOException {
-        byte[] better = isRequestDue ? better(from) : null;
-        if (better == null) {
+        byte[] replacement = isRequestDue ? replacement(from) : null;
+        if (replacement == null) {
             isRequestDue = false;
             return next.write(from);
         }
-        ByteBuffer ours = answer == null ? ByteBuffer.wrap(better) : answer;
-        answer = ours;
+        ByteBuffer ours = response == null ? ByteBuffer.wrap(replacement) : response;
+        response = ours;
         next.write(ours);
         if (ours.hasRemaining()) {
             return 0; // Undertow tries again when there is room

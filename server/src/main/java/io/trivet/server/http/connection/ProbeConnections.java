@@ -26,14 +26,14 @@ public final class ProbeConnections {
     private static final Duration LIFETIME = Duration.ofSeconds(10);
 
     /** The connections, oldest first. Some may be closed by now. */
-    private final Map<StreamConnection, Place> open = new LinkedHashMap<>();
+    private final Map<StreamConnection, Slot> open = new LinkedHashMap<>();
 
-    private static final class Place {
+    private static final class Slot {
         final StreamConnection connection;
         final XnioExecutor.Key expiry;
         boolean isHandled;
 
-        Place(StreamConnection connection) {
+        Slot(StreamConnection connection) {
             this.connection = connection;
             this.expiry = IoThreads.after(connection.getIoThread(), LIFETIME, this::close);
         }
@@ -46,26 +46,26 @@ public final class ProbeConnections {
     /** Registers an accepted connection, and evicts another one if the limit is reached. */
     public synchronized void add(StreamConnection connection) {
         if (open.size() == MAX) {
-            Place leaving = first(place -> !place.connection.isOpen())
-                    .or(() -> first(place -> !place.isHandled))
-                    .or(() -> first(place -> true))
+            Slot evicted = first(slot -> !slot.connection.isOpen())
+                    .or(() -> first(slot -> !slot.isHandled))
+                    .or(() -> first(slot -> true))
                     .orElseThrow();
-            open.remove(leaving.connection);
-            leaving.expiry.remove();
-            leaving.close();
+            open.remove(evicted.connection);
+            evicted.expiry.remove();
+            evicted.close();
         }
-        open.put(connection, new Place(connection));
+        open.put(connection, new Slot(connection));
     }
 
-    private Optional<Place> first(Predicate<Place> which) {
+    private Optional<Slot> first(Predicate<Slot> which) {
         return open.values().stream().filter(which).findFirst();
     }
 
     /** Records whether a connection waits for this node, rather than for its client. */
     public synchronized void setHandled(HttpServerExchange exchange, boolean isHandled) {
-        Place place = open.get(((HttpServerConnection) exchange.getConnection()).getChannel());
-        if (place != null) {
-            place.isHandled = isHandled;
+        Slot slot = open.get(((HttpServerConnection) exchange.getConnection()).getChannel());
+        if (slot != null) {
+            slot.isHandled = isHandled;
         }
     }
 }

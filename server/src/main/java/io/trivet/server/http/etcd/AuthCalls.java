@@ -41,9 +41,9 @@ final class AuthCalls {
     private final Authenticator authenticator;
     private final TokenService tokens;
     private final AccountWrites accounts;
-    private final AnswerHeaders headers;
+    private final ResponseHeaders headers;
 
-    AuthCalls(Services services, Authenticator authenticator, AnswerHeaders headers) {
+    AuthCalls(Services services, Authenticator authenticator, ResponseHeaders headers) {
         this.authenticator = authenticator;
         this.tokens = services.tokens();
         this.accounts = new AccountWrites(services);
@@ -60,14 +60,14 @@ final class AuthCalls {
         methods.add(
                 AUTH.write("AuthEnable", "enable"),
                 AuthEnableRequest.getDefaultInstance(),
-                (request, asked) -> accounts.change(request, AuthCalls::enable)
+                (request, message) -> accounts.change(request, AuthCalls::enable)
                         .thenApply(done -> AuthEnableResponse.newBuilder()
                                 .setHeader(headers.now())
                                 .build()));
         methods.add(
                 AUTH.write("AuthDisable", "disable"),
                 AuthDisableRequest.getDefaultInstance(),
-                (request, asked) -> accounts.change(request, this::disable)
+                (request, message) -> accounts.change(request, this::disable)
                         .thenApply(done -> AuthDisableResponse.newBuilder()
                                 .setHeader(headers.now())
                                 .build()));
@@ -104,20 +104,20 @@ final class AuthCalls {
         return all.isOn() ? new AccountChange.Enable(false) : null;
     }
 
-    private CompletableFuture<AuthenticateResponse> authenticate(Request request, AuthenticateRequest asked) {
-        request.setSubjects(() -> List.of(Subject.ofAccount("user", asked.getName())));
+    private CompletableFuture<AuthenticateResponse> authenticate(Request request, AuthenticateRequest message) {
+        request.setSubjects(() -> List.of(Subject.ofAccount("user", message.getName())));
         CompletableFuture<Boolean> isOn = authenticator.isOn()
                 ? CompletableFuture.completedFuture(true)
                 : authenticator.isOnNow(request.executor());
         return isOn.thenCompose(on -> {
                     if (!on) {
                         throw EtcdErrors.AUTH_IS_OFF.exception();
-                    } else if (asked.getName().isEmpty()) {
+                    } else if (message.getName().isEmpty()) {
                         throw EtcdErrors.NO_USER.exception();
                     }
                     return authenticator.login(
-                            asked.getName(),
-                            asked.getPassword(),
+                            message.getName(),
+                            message.getPassword(),
                             request.authorization().caller().address(),
                             request.executor());
                 })
@@ -128,7 +128,7 @@ final class AuthCalls {
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(EtcdErrors.login(failure)));
     }
 
-    private CompletableFuture<AuthStatusResponse> status(Request request, AuthStatusRequest asked) {
+    private CompletableFuture<AuthStatusResponse> status(Request request, AuthStatusRequest message) {
         return authenticator
                 .isOnNow(request.executor())
                 .thenApply(isOn -> AuthStatusResponse.newBuilder()

@@ -46,10 +46,10 @@ final class ClusterCalls {
 
     private final ClusterService cluster;
     private final KeyValueService keys;
-    private final AnswerHeaders headers;
+    private final ResponseHeaders headers;
     private final long quotaBytes;
 
-    ClusterCalls(Services services, AnswerHeaders headers, long quotaBytes) {
+    ClusterCalls(Services services, ResponseHeaders headers, long quotaBytes) {
         this.cluster = services.cluster();
         this.keys = services.keys();
         this.headers = headers;
@@ -66,7 +66,7 @@ final class ClusterCalls {
         methods.add(
                 LOCAL_MAINTENANCE.read("Defragment", "defragment"),
                 DefragmentRequest.getDefaultInstance(),
-                (request, asked) -> CompletableFuture.completedFuture(DefragmentResponse.getDefaultInstance()));
+                (request, message) -> CompletableFuture.completedFuture(DefragmentResponse.getDefaultInstance()));
         methods.add(
                 MAINTENANCE.write("MoveLeader", "transfer-leadership"),
                 MoveLeaderRequest.getDefaultInstance(),
@@ -75,8 +75,8 @@ final class ClusterCalls {
         methods.add(health.read("Check"), HealthCheckRequest.getDefaultInstance(), this::health);
     }
 
-    private CompletableFuture<MemberListResponse> members(Request request, MemberListRequest asked) {
-        return asked.getLinearizable()
+    private CompletableFuture<MemberListResponse> members(Request request, MemberListRequest message) {
+        return message.getLinearizable()
                 ? afterBarrier(request, () -> members(request))
                 : CompletableFuture.completedFuture(members(request));
     }
@@ -87,27 +87,27 @@ final class ClusterCalls {
     }
 
     private MemberListResponse members(Request request) {
-        MemberListResponse.Builder answer = MemberListResponse.newBuilder().setHeader(headers.now());
+        MemberListResponse.Builder response = MemberListResponse.newBuilder().setHeader(headers.now());
         String scheme = request.isEncrypted() ? "https://" : "http://";
         for (Member member : cluster.members()) {
-            answer.addMembers(io.trivet.etcd.Member.newBuilder()
+            response.addMembers(io.trivet.etcd.Member.newBuilder()
                     .setID(id(member.id()))
                     .setName(member.id())
                     .addPeerURLs("http://" + member.raft())
                     .addClientURLs(scheme + member.http())
                     .setIsLearner(!cluster.hasVote(member)));
         }
-        return answer.build();
+        return response.build();
     }
 
     private long id(@Nullable String nodeId) {
-        return nodeId == null ? 0 : AnswerHeaders.memberId(cluster.clusterId(), nodeId);
+        return nodeId == null ? 0 : ResponseHeaders.memberId(cluster.clusterId(), nodeId);
     }
 
-    private CompletableFuture<StatusResponse> status(Request request, StatusRequest asked) {
+    private CompletableFuture<StatusResponse> status(Request request, StatusRequest message) {
         MemberStatus own = cluster.own();
         long bytes = Math.max(1, cluster.storeBytes()); // etcdctl 3.6 divides by it
-        StatusResponse.Builder answer = StatusResponse.newBuilder()
+        StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(headers.at(own.revision()))
                 .setVersion(VersionCalls.VERSION)
                 .setDbSize(bytes)
@@ -120,23 +120,23 @@ final class ClusterCalls {
                 .setRaftAppliedIndex(own.appliedIndex())
                 .setIsLearner(!cluster.vote().ok());
         if (own.leader() == null) {
-            answer.addErrors(EtcdErrors.NO_LEADER.text());
+            response.addErrors(EtcdErrors.NO_LEADER.text());
         }
         if (!own.shortage().isEmpty()) {
-            answer.addErrors(own.shortage());
+            response.addErrors(own.shortage());
         }
-        return CompletableFuture.completedFuture(answer.build());
+        return CompletableFuture.completedFuture(response.build());
     }
 
     /**
      * Alarms are raised and cleared automatically, by a lack of disk space or by corruption. So disarming one succeeds
      * without effect, and activating one is refused.
      */
-    private CompletableFuture<AlarmResponse> alarms(Request request, AlarmRequest asked) {
-        if (asked.getAction() == AlarmAction.ACTIVATE) {
+    private CompletableFuture<AlarmResponse> alarms(Request request, AlarmRequest message) {
+        if (message.getAction() == AlarmAction.ACTIVATE) {
             throw EtcdErrors.ALARMS_ARE_AUTOMATIC.exception();
         }
-        if (asked.getAction() != AlarmAction.GET) {
+        if (message.getAction() != AlarmAction.GET) {
             return afterBarrier(
                     request,
                     () -> AlarmResponse.newBuilder().setHeader(headers.now()).build());
@@ -146,7 +146,7 @@ final class ClusterCalls {
                 .thenApply(status -> {
                     AlarmResponse.Builder response =
                             AlarmResponse.newBuilder().setHeader(headers.at(status.revision()));
-                    status.members().forEach(member -> addAlarms(response, member, asked.getAlarm()));
+                    status.members().forEach(member -> addAlarms(response, member, message.getAlarm()));
                     return response.build();
                 });
     }
@@ -162,10 +162,10 @@ final class ClusterCalls {
         }
     }
 
-    private CompletableFuture<MoveLeaderResponse> moveLeader(Request request, MoveLeaderRequest asked) {
+    private CompletableFuture<MoveLeaderResponse> moveLeader(Request request, MoveLeaderRequest message) {
         String to = cluster.members().stream()
                 .map(Member::id)
-                .filter(member -> id(member) == asked.getTargetID())
+                .filter(member -> id(member) == message.getTargetID())
                 .findFirst()
                 .orElseThrow(EtcdErrors.BAD_TRANSFEREE::exception);
         return cluster.transferLeadership(to, request.authorization().token(), request.timeout())
@@ -173,8 +173,8 @@ final class ClusterCalls {
                         MoveLeaderResponse.newBuilder().setHeader(headers.now()).build());
     }
 
-    private CompletableFuture<HealthCheckResponse> health(Request request, HealthCheckRequest asked) {
-        if (!asked.getService().isEmpty()) {
+    private CompletableFuture<HealthCheckResponse> health(Request request, HealthCheckRequest message) {
+        if (!message.getService().isEmpty()) {
             throw EtcdErrors.UNKNOWN_SERVICE.exception();
         }
         boolean serves = cluster.localReadiness().ok() && !request.isLeaderless();

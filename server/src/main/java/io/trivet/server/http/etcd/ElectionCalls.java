@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
 final class ElectionCalls {
     private final KeyQueue queue;
     private final WatchService watches;
-    private final AnswerHeaders headers;
+    private final ResponseHeaders headers;
     private final Duration leaderTimeout;
 
     /** @param leaderTimeout how long an observer that requires a leader waits for one */
-    ElectionCalls(KeyQueue queue, WatchService watches, AnswerHeaders headers, Duration leaderTimeout) {
+    ElectionCalls(KeyQueue queue, WatchService watches, ResponseHeaders headers, Duration leaderTimeout) {
         this.leaderTimeout = leaderTimeout;
         this.queue = queue;
         this.watches = watches;
@@ -54,12 +54,13 @@ final class ElectionCalls {
         methods.add(election.write("Resign", "resign"), ResignRequest.getDefaultInstance(), this::resign);
     }
 
-    private CompletableFuture<CampaignResponse> campaign(Request request, CampaignRequest asked) {
-        return queue.awaitTurn(request, asked.getName(), asked.getLease(), KeyValues.value(request, asked.getValue()))
+    private CompletableFuture<CampaignResponse> campaign(Request request, CampaignRequest message) {
+        return queue.awaitTurn(
+                        request, message.getName(), message.getLease(), KeyValues.value(request, message.getValue()))
                 .thenApply(entry -> CampaignResponse.newBuilder()
                         .setHeader(headers.at(entry.revision()))
                         .setLeader(LeaderKey.newBuilder()
-                                .setName(asked.getName())
+                                .setName(message.getName())
                                 .setKey(UnsafeByteOperations.unsafeWrap(entry.key()))
                                 .setRev(entry.createRevision())
                                 .setLease(entry.lease()))
@@ -74,9 +75,9 @@ final class ElectionCalls {
         return new QueueEntry(leader.getName().toByteArray(), key, leader.getRev(), leader.getLease(), 0);
     }
 
-    private CompletableFuture<ProclaimResponse> proclaim(Request request, ProclaimRequest asked) {
-        QueueEntry entry = entry(request, asked.hasLeader(), asked.getLeader());
-        return queue.change(request, entry, KeyValues.value(request, asked.getValue()))
+    private CompletableFuture<ProclaimResponse> proclaim(Request request, ProclaimRequest message) {
+        QueueEntry entry = entry(request, message.hasLeader(), message.getLeader());
+        return queue.change(request, entry, KeyValues.value(request, message.getValue()))
                 .thenApply(change -> {
                     if (!change.succeeded()) {
                         throw EtcdErrors.NOT_ELECTED.exception();
@@ -87,16 +88,16 @@ final class ElectionCalls {
                 });
     }
 
-    private CompletableFuture<ResignResponse> resign(Request request, ResignRequest asked) {
-        QueueEntry entry = entry(request, asked.hasLeader(), asked.getLeader());
+    private CompletableFuture<ResignResponse> resign(Request request, ResignRequest message) {
+        QueueEntry entry = entry(request, message.hasLeader(), message.getLeader());
         return queue.leave(request, entry)
                 .thenApply(change -> ResignResponse.newBuilder()
                         .setHeader(headers.at(change.revision()))
                         .build());
     }
 
-    private CompletableFuture<LeaderResponse> leader(Request request, LeaderRequest asked) {
-        return current(request, asked.getName()).thenApply(leader -> {
+    private CompletableFuture<LeaderResponse> leader(Request request, LeaderRequest message) {
+        return current(request, message.getName()).thenApply(leader -> {
             if (leader == null) {
                 throw EtcdErrors.NOBODY_ELECTED.exception();
             }

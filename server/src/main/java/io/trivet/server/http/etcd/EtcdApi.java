@@ -10,8 +10,8 @@ import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.message.Body;
-import io.trivet.server.http.message.ErrorAnswers;
 import io.trivet.server.http.message.ErrorFormat;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.migration.MigrationCalls;
@@ -54,7 +54,7 @@ public final class EtcdApi {
     public static void addTo(EtcdMethods methods, Services services, Authenticator authenticator, NodeConfig config) {
         ClusterService cluster = services.cluster();
         EtcdWrites writes = new EtcdWrites(new ClientWrites(services.keys(), services.leases()), cluster);
-        AnswerHeaders headers = new AnswerHeaders(cluster);
+        ResponseHeaders headers = new ResponseHeaders(cluster);
         new KvCalls(services, writes, headers, config).addTo(methods, config.limits());
         WatchCall.addTo(methods, services, headers, config);
         new LeaseCalls(services, writes, headers).addTo(methods);
@@ -93,7 +93,7 @@ public final class EtcdApi {
             CallMetrics.endsWith(exchange, status);
             if (isGrpc(path)) {
                 return status.equals(EtcdErrors.NO_LEADER) && LeaderlessCall.is(exchange)
-                        ? new Response(200, Map.of(), null, new Body.Pushed(LeaderlessCall::sendOn))
+                        ? new Response(200, Map.of(), null, new Body.Pushed(LeaderlessCall::redirect))
                         : EtcdErrors.grpc(status);
             }
             EtcdErrors.holdInJson(exchange, status);
@@ -106,7 +106,7 @@ public final class EtcdApi {
      * although there was no overload.
      */
     private static boolean isLate(Throwable failure) {
-        return failure instanceof ProblemException && ErrorAnswers.of(failure).status() == LATE;
+        return failure instanceof ProblemException && ErrorResponses.of(failure).status() == LATE;
     }
 
     /** The token of a request, in the form that {@code Authorization} has elsewhere; null without one. */

@@ -2,7 +2,7 @@ package io.trivet.server.http.etcd;
 
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.access.ClientWrites;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.ClusterService;
@@ -28,7 +28,7 @@ final class EtcdWrites {
     /** Applies a command. The future fails if the command was not possible. */
     CompletableFuture<Outcome> write(Request request, Command command) {
         request.setSubjects(() -> subjects(command));
-        return inTurn(request, command).thenApply(ErrorAnswers::requirePossible);
+        return inTurn(request, command).thenApply(ErrorResponses::requirePossible);
     }
 
     /**
@@ -39,7 +39,7 @@ final class EtcdWrites {
     CompletableFuture<Outcome.Transacted> transact(
             Request request, Command.Transaction transaction, Consistency consistency) {
         return outcome(request, transaction, consistency)
-                .thenApply(ended -> (Outcome.Transacted) ErrorAnswers.requirePossible(ended));
+                .thenApply(result -> (Outcome.Transacted) ErrorResponses.requirePossible(result));
     }
 
     /** Like {@link #transact}, but reports an impossible transaction as an outcome, not as a failure. */
@@ -56,10 +56,10 @@ final class EtcdWrites {
         // Below this level not all members understand a transaction's response format, and the limit for responses is
         // lower.
         Command.Transaction whole = cluster.hasLevel(Level.PROTOBUF_RESPONSES) ? transaction.inProtobuf() : transaction;
-        Command.Transaction silent = whole.withoutElse();
+        Command.Transaction withoutElse = whole.withoutElse();
         boolean readsOtherwise = whole.otherwise().stream().noneMatch(Operation::isWrite);
-        return readsOtherwise && !whole.sharesEntry() && silent.isWrite() && silent.sharesEntry()
-                ? writeSilently(request, whole, silent)
+        return readsOtherwise && !whole.sharesEntry() && withoutElse.isWrite() && withoutElse.sharesEntry()
+                ? writeWithoutElseFirst(request, whole, withoutElse)
                 : inTurn(request, whole);
     }
 
@@ -68,10 +68,10 @@ final class EtcdWrites {
      * it otherwise. A transaction that reads needs its own log entry, so the read is left out at first. If the
      * comparisons do not hold, nothing was changed, and the whole transaction follows.
      */
-    private CompletableFuture<Outcome> writeSilently(
-            Request request, Command.Transaction whole, Command.Transaction silent) {
+    private CompletableFuture<Outcome> writeWithoutElseFirst(
+            Request request, Command.Transaction whole, Command.Transaction withoutElse) {
         request.authorization().require(new Write(whole));
-        return inTurn(request, silent)
+        return inTurn(request, withoutElse)
                 .thenCompose(outcome -> outcome instanceof Outcome.Transacted done && !done.succeeded()
                         ? inTurn(request, whole)
                         : CompletableFuture.completedFuture(outcome));

@@ -31,9 +31,9 @@ final class HashCall {
 
     private final ListService lists;
     private final ClusterService cluster;
-    private final AnswerHeaders headers;
+    private final ResponseHeaders headers;
 
-    HashCall(Services services, AnswerHeaders headers) {
+    HashCall(Services services, ResponseHeaders headers) {
         this.lists = services.lists();
         this.cluster = services.cluster();
         this.headers = headers;
@@ -47,14 +47,14 @@ final class HashCall {
     }
 
     /** Catches up first if the node can, so that all nodes have the same revision while no client writes. */
-    private CompletableFuture<HashKVResponse> hash(Request request, HashKVRequest asked) {
+    private CompletableFuture<HashKVResponse> hash(Request request, HashKVRequest message) {
         return cluster.readiness().ok()
-                ? LeaderNeed.freshIfPossible(request, consistency -> hash(request, asked, consistency))
-                : hash(request, asked, Consistency.STALE);
+                ? LeaderNeed.freshIfPossible(request, consistency -> hash(request, message, consistency))
+                : hash(request, message, Consistency.STALE);
     }
 
-    private CompletableFuture<HashKVResponse> hash(Request request, HashKVRequest asked, Consistency consistency) {
-        ReadOptions options = request.readOptions(consistency, Math.max(0, asked.getRevision()));
+    private CompletableFuture<HashKVResponse> hash(Request request, HashKVRequest message, Consistency consistency) {
+        ReadOptions options = request.readOptions(consistency, Math.max(0, message.getRevision()));
         return lists.read(KeyRange.ALL, RangeFilter.ALL, options, request.executor(), reader -> hash(reader, options))
                 .thenCompose(Function.identity());
     }

@@ -5,7 +5,7 @@ import io.trivet.etcd.LeaseKeepAliveRequest;
 import io.trivet.etcd.LeaseKeepAliveResponse;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.etcd.rpc.MessageStream;
-import io.trivet.server.http.etcd.rpc.OrderedAnswers;
+import io.trivet.server.http.etcd.rpc.OrderedResponses;
 import io.trivet.server.http.etcd.rpc.StreamedCall;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** {@code etcdserverpb.Lease/LeaseKeepAlive}: each message renews a lease. */
 final class KeepAliveCall implements StreamedCall<LeaseKeepAliveRequest> {
     private final MessageStream<LeaseKeepAliveRequest> stream;
-    private final OrderedAnswers answers;
+    private final OrderedResponses responses;
     private final Function<LeaseKeepAliveRequest, CompletableFuture<LeaseKeepAliveResponse>> renew;
     private boolean isHalfClosed;
 
@@ -22,13 +22,13 @@ final class KeepAliveCall implements StreamedCall<LeaseKeepAliveRequest> {
             MessageStream<LeaseKeepAliveRequest> stream,
             Function<LeaseKeepAliveRequest, CompletableFuture<LeaseKeepAliveResponse>> renew) {
         this.stream = stream;
-        this.answers = new OrderedAnswers(stream);
+        this.responses = new OrderedResponses(stream);
         this.renew = renew;
     }
 
     @Override
     public void received(LeaseKeepAliveRequest message) {
-        answers.add(renew.apply(message));
+        responses.add(renew.apply(message));
     }
 
     @Override
@@ -39,13 +39,13 @@ final class KeepAliveCall implements StreamedCall<LeaseKeepAliveRequest> {
 
     @Override
     public @Nullable Message next() {
-        Message next = answers.next();
+        Message next = responses.next();
         endIfDone();
         return next;
     }
 
     private void endIfDone() {
-        if (isHalfClosed && answers.isEmpty()) {
+        if (isHalfClosed && responses.isEmpty()) {
             stream.end(GrpcStatus.OK);
         }
     }

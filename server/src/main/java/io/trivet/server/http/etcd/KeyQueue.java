@@ -141,25 +141,26 @@ final class KeyQueue {
         }
         RangeFilter before =
                 new RangeFilter(1, Order.DESCENDING, Target.CREATE, 0, 0, 0, entry.createRevision() - 1, true, false);
-        return answered(() -> lists.select(keys(entry.name()), before, fresh(request), request.executor()), client)
+        return retryWithoutLeader(
+                        () -> lists.select(keys(entry.name()), before, fresh(request), request.executor()), client)
                 .thenCompose(found -> found.items().isEmpty()
                         ? requireOwn(request, entry, client)
-                        : awaitEnd(request, found.items().get(0), client)
-                                .thenCompose(ended -> awaitTurn(request, entry.after(ended.revision()), client)));
+                        : awaitDeletion(request, found.items().get(0), client)
+                                .thenCompose(deleted -> awaitTurn(request, entry.after(deleted.revision()), client)));
     }
 
     /**
      * Retries a read for as long as the cluster has no leader: a client that waits for its turn keeps its place, and
      * would only have to queue again.
      */
-    private <T> CompletableFuture<T> answered(Supplier<CompletableFuture<T>> question, WaitingClient client) {
-        return question.get().exceptionallyCompose(failure -> {
+    private <T> CompletableFuture<T> retryWithoutLeader(Supplier<CompletableFuture<T>> read, WaitingClient client) {
+        return read.get().exceptionallyCompose(failure -> {
             if (client.hasLeft() || !FailureException.isForLackOfLeader(failure)) {
                 return CompletableFuture.failedFuture(failure);
             }
             CompletableFuture<Void> pause = new CompletableFuture<>();
             scheduler.at(scheduler.nanoTime() + RETRY.toNanos(), () -> pause.complete(null));
-            return pause.thenCompose(over -> answered(question, client));
+            return pause.thenCompose(over -> retryWithoutLeader(read, client));
         });
     }
 
@@ -167,7 +168,7 @@ final class KeyQueue {
      * Completes when the preceding record is deleted, or the client has disconnected. This node notices that even
      * without a leader.
      */
-    private CompletableFuture<KvRead> awaitEnd(Request request, Found before, WaitingClient client) {
+    private CompletableFuture<KvRead> awaitDeletion(Request request, Found before, WaitingClient client) {
         long created = before.fields().createRevision();
         return waits.read(
                 before.key(),
@@ -181,7 +182,7 @@ final class KeyQueue {
     /** Checks that the entry still exists: its lease may have expired during the wait. */
     private CompletableFuture<QueueEntry> requireOwn(Request request, QueueEntry entry, WaitingClient client) {
         KeyRange own = KeyRange.ofKey(entry.key());
-        return answered(() -> lists.select(own, RangeFilter.ALL, fresh(request), request.executor()), client)
+        return retryWithoutLeader(() -> lists.select(own, RangeFilter.ALL, fresh(request), request.executor()), client)
                 .thenApply(found -> {
                     boolean isThere = !found.items().isEmpty()
                             && found.items().get(0).fields().createRevision() == entry.createRevision();

@@ -51,10 +51,10 @@ final class KvCalls {
     private final ListService lists;
     private final EtcdWrites writes;
     private final RangeDeletions deletions;
-    private final AnswerHeaders headers;
+    private final ResponseHeaders headers;
     private final LongRange.Context longRanges;
 
-    KvCalls(Services services, EtcdWrites writes, AnswerHeaders headers, NodeConfig config) {
+    KvCalls(Services services, EtcdWrites writes, ResponseHeaders headers, NodeConfig config) {
         this.keys = services.keys();
         this.lists = services.lists();
         this.writes = writes;
@@ -71,12 +71,12 @@ final class KvCalls {
         methods.add(
                 kv.read("Range", "range"),
                 RangeRequest.getDefaultInstance(),
-                (request, asked) -> range(request, asked).thenCompose(RangeAnswer::overGrpc),
-                (request, asked) -> range(request, asked).thenApply(RangeAnswer::inJson));
+                (request, message) -> range(request, message).thenCompose(RangeResult::overGrpc),
+                (request, message) -> range(request, message).thenApply(RangeResult::inJson));
         methods.addGrpc(
                 kv.read("RangeStream"),
                 RangeRequest.getDefaultInstance(),
-                (request, asked) -> range(request, asked).thenApply(RangeAnswer::inMessages));
+                (request, message) -> range(request, message).thenApply(RangeResult::inMessages));
         methods.add(kv.write("Put", "put"), PutRequest.getDefaultInstance(), this::put);
         methods.add(kv.write("DeleteRange", "deleterange"), DeleteRangeRequest.getDefaultInstance(), this::delete);
         methods.add(
@@ -89,18 +89,18 @@ final class KvCalls {
                 this::compact);
     }
 
-    private CompletableFuture<RangeAnswer> range(Request request, RangeRequest asked) {
-        KeyRange range = KeyValues.checkedRange(asked.getKey(), asked.getRangeEnd());
-        RangeFilter filter = RangeFilters.of(asked);
+    private CompletableFuture<RangeResult> range(Request request, RangeRequest message) {
+        KeyRange range = KeyValues.checkedRange(message.getKey(), message.getRangeEnd());
+        RangeFilter filter = RangeFilters.of(message);
         request.setSubjects(() -> List.of(Subject.ofRange(range)));
         request.authorization().require(Access.READ, range);
         ReadOptions options = request.readOptions(
-                asked.getSerializable() ? Consistency.STALE : Consistency.LINEARIZABLE,
-                Math.max(0, asked.getRevision()));
-        if (asked.getRangeEnd().isEmpty() && options.revision() == 0 && RangeFilters.isWholeRecord(filter)) {
+                message.getSerializable() ? Consistency.STALE : Consistency.LINEARIZABLE,
+                Math.max(0, message.getRevision()));
+        if (message.getRangeEnd().isEmpty() && options.revision() == 0 && RangeFilters.isWholeRecord(filter)) {
             byte[] key = range.start();
             return keys.read(key, options, request.executor())
-                    .thenApply(read -> new RangeAnswer.InMemory(found(key, read)));
+                    .thenApply(read -> new RangeResult.InMemory(found(key, read)));
         }
         return lists.read(range, filter, options, request.executor(), reader -> {
             CompactedRevision.requireReadable(options.revision(), lists);
@@ -114,8 +114,8 @@ final class KvCalls {
         return new RangePart(records, new RangePart.End(headers.at(read.revision()), false, records.size()));
     }
 
-    private CompletableFuture<PutResponse> put(Request request, PutRequest asked) {
-        Operation.Put put = new Transactions(request).put(asked);
+    private CompletableFuture<PutResponse> put(Request request, PutRequest message) {
+        Operation.Put put = new Transactions(request).put(message);
         if (put.options().isEmpty()) {
             Command command =
                     new Command.Put(put.key(), put.value(), put.contentType(), Condition.ALWAYS, put.lifetime());
@@ -124,47 +124,48 @@ final class KvCalls {
                             .setHeader(headers.at(outcome.revision()))
                             .build());
         }
-        return transact(request, put, (result, header) -> TransactionAnswer.put((OperationResult.Put) result, header));
+        return transact(
+                request, put, (result, header) -> TransactionResponse.put((OperationResult.Put) result, header));
     }
 
-    private CompletableFuture<DeleteRangeResponse> delete(Request request, DeleteRangeRequest asked) {
-        Operation delete = new Transactions(request).delete(asked);
+    private CompletableFuture<DeleteRangeResponse> delete(Request request, DeleteRangeRequest message) {
+        Operation delete = new Transactions(request).delete(message);
         if (delete instanceof Operation.DeleteRange all && !all.returnsRecords()) {
             return deletions
                     .delete(request, all.range())
-                    .thenApply(ended -> DeleteRangeResponse.newBuilder()
-                            .setHeader(headers.at(ended.revision()))
-                            .setDeleted(ended.records())
+                    .thenApply(deleted -> DeleteRangeResponse.newBuilder()
+                            .setHeader(headers.at(deleted.revision()))
+                            .setDeleted(deleted.records())
                             .build());
         }
         return transact(
                 request,
                 delete,
-                (result, header) -> TransactionAnswer.deleted((OperationResult.Deleted) result, header));
+                (result, header) -> TransactionResponse.deleted((OperationResult.Deleted) result, header));
     }
 
     private <A> CompletableFuture<A> transact(
-            Request request, Operation operation, BiFunction<OperationResult, ResponseHeader, A> answer) {
+            Request request, Operation operation, BiFunction<OperationResult, ResponseHeader, A> toResponse) {
         return writes.transact(
                         request,
                         new Command.Transaction(List.of(), List.of(operation), List.of()),
                         Consistency.LINEARIZABLE)
-                .thenApply(done -> answer.apply(done.results().get(0), headers.at(done.revision())));
+                .thenApply(done -> toResponse.apply(done.results().get(0), headers.at(done.revision())));
     }
 
-    private CompletableFuture<TxnResponse> transact(Request request, TxnRequest asked) {
+    private CompletableFuture<TxnResponse> transact(Request request, TxnRequest message) {
         Command.Transaction transaction =
-                new Transactions(request).transaction(asked, keys.memory().budget());
+                new Transactions(request).transaction(message, keys.memory().budget());
         if (!transaction.isWrite()) {
             request.setOnlyReads();
         }
         if (!request.tryReserve(transaction)) {
-            ByteString encoded = asked.toByteString();
+            ByteString encoded = message.toByteString();
             return request.reserve(transaction).thenCompose(reserved -> transact(request, decode(encoded)));
         }
-        Consistency consistency = LeaderNeed.isSerializable(asked) ? Consistency.STALE : Consistency.LINEARIZABLE;
+        Consistency consistency = LeaderNeed.isSerializable(message) ? Consistency.STALE : Consistency.LINEARIZABLE;
         return writes.transact(request, transaction, consistency)
-                .thenApply(done -> TransactionAnswer.of(done, headers.at(done.revision())));
+                .thenApply(done -> TransactionResponse.of(done, headers.at(done.revision())));
     }
 
     private static TxnRequest decode(ByteString encoded) {
@@ -175,8 +176,8 @@ final class KvCalls {
         }
     }
 
-    private CompletableFuture<CompactionResponse> compact(Request request, CompactionRequest asked) {
-        long revision = asked.getRevision();
+    private CompletableFuture<CompactionResponse> compact(Request request, CompactionRequest message) {
+        long revision = message.getRevision();
         request.authorization().require(Access.WRITE, KeyRange.ALL);
         ReadOptions options = ReadOptions.linearizable(request.timeout());
         return keys.whenFresh(options, request.executor(), request.executor(), () -> {

@@ -20,7 +20,7 @@ import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.LeaderNeed;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
@@ -45,9 +45,9 @@ final class LeaseCalls {
     private final LeaseService leases;
     private final StreamAccess access;
     private final EtcdWrites writes;
-    private final AnswerHeaders headers;
+    private final ResponseHeaders headers;
 
-    LeaseCalls(Services services, EtcdWrites writes, AnswerHeaders headers) {
+    LeaseCalls(Services services, EtcdWrites writes, ResponseHeaders headers) {
         this.keys = services.keys();
         this.leases = services.leases();
         this.access = new StreamAccess(services);
@@ -80,15 +80,15 @@ final class LeaseCalls {
                 this::leases);
     }
 
-    CompletableFuture<LeaseGrantResponse> grant(Request request, LeaseGrantRequest asked) {
-        if (asked.getTTL() > MAX_SECONDS) {
+    CompletableFuture<LeaseGrantResponse> grant(Request request, LeaseGrantRequest message) {
+        if (message.getTTL() > MAX_SECONDS) {
             throw EtcdErrors.TTL_TOO_LARGE.exception();
         }
-        if (asked.getID() < 0) {
+        if (message.getID() < 0) {
             throw EtcdErrors.NEGATIVE_LEASE.exception();
         }
-        long seconds = Math.max(MIN_SECONDS, asked.getTTL());
-        return writes.write(request, grant(asked.getID(), seconds)).thenApply(outcome -> {
+        long seconds = Math.max(MIN_SECONDS, message.getTTL());
+        return writes.write(request, grant(message.getID(), seconds)).thenApply(outcome -> {
             Outcome.Leased leased = (Outcome.Leased) outcome;
             return LeaseGrantResponse.newBuilder()
                     .setHeader(headers.at(leased.revision()))
@@ -111,8 +111,8 @@ final class LeaseCalls {
         return new Command.GrantLease(id, TimeUnit.SECONDS.toMillis(seconds), seconds + "s");
     }
 
-    CompletableFuture<LeaseRevokeResponse> revoke(Request request, LeaseRevokeRequest asked) {
-        return writes.write(request, new Command.EndLease(existing(asked.getID())))
+    CompletableFuture<LeaseRevokeResponse> revoke(Request request, LeaseRevokeRequest message) {
+        return writes.write(request, new Command.RevokeLease(existing(message.getID())))
                 .thenApply(outcome -> LeaseRevokeResponse.newBuilder()
                         .setHeader(headers.at(outcome.revision()))
                         .build());
@@ -123,21 +123,21 @@ final class LeaseCalls {
      * lease that the client may not renew gets the same response, because a failure would stop the renewals of all
      * other leases on the stream.
      */
-    private CompletableFuture<LeaseKeepAliveResponse> renew(Request request, LeaseKeepAliveRequest asked) {
-        return CompletableFuture.completedFuture(asked.getID())
+    private CompletableFuture<LeaseKeepAliveResponse> renew(Request request, LeaseKeepAliveRequest message) {
+        return CompletableFuture.completedFuture(message.getID())
                 .thenApply(LeaseCalls::existing)
                 .thenCompose(id -> access.decide(request, now -> writes.write(now, new Command.RenewLease(id))))
                 .thenApply(outcome -> renewed((Outcome.Leased) outcome))
-                .exceptionallyCompose(failure -> isOfLeaseAlone(failure)
+                .exceptionallyCompose(failure -> affectsOnlyThisLease(failure)
                         ? CompletableFuture.completedFuture(LeaseKeepAliveResponse.newBuilder()
                                 .setHeader(headers.at(leases.revision()))
-                                .setID(asked.getID())
+                                .setID(message.getID())
                                 .build())
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private static boolean isOfLeaseAlone(Throwable failure) {
-        return ErrorAnswers.is(Failure.Forbidden.class, failure)
+    private static boolean affectsOnlyThisLease(Throwable failure) {
+        return ErrorResponses.is(Failure.Forbidden.class, failure)
                 || EtcdErrors.status(failure, true).equals(EtcdErrors.LEASE_NOT_FOUND);
     }
 
@@ -149,43 +149,44 @@ final class LeaseCalls {
                 .build();
     }
 
-    CompletableFuture<LeaseTimeToLiveResponse> timeToLive(Request request, LeaseTimeToLiveRequest asked) {
-        return writes.requireReadOfLease(request, asked.getID())
-                .thenCompose(allowed -> asked.getKeys()
-                        ? leases.whole(asked.getID(), request.timeout(), request.executor())
-                        : leases.lease(asked.getID(), request.timeout(), request.executor()))
-                .thenApply(found -> timeToLive(asked, found));
+    CompletableFuture<LeaseTimeToLiveResponse> timeToLive(Request request, LeaseTimeToLiveRequest message) {
+        return writes.requireReadOfLease(request, message.getID())
+                .thenCompose(allowed -> message.getKeys()
+                        ? leases.leaseWithAllKeys(message.getID(), request.timeout(), request.executor())
+                        : leases.lease(message.getID(), request.timeout(), request.executor()))
+                .thenApply(found -> timeToLive(message, found));
     }
 
-    private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest asked, @Nullable LeaseKeys found) {
-        LeaseTimeToLiveResponse.Builder answer = LeaseTimeToLiveResponse.newBuilder()
+    private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest message, @Nullable LeaseKeys found) {
+        LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
                 .setHeader(headers.at(leases.revision()))
-                .setID(asked.getID());
+                .setID(message.getID());
         if (found == null) {
-            return answer.setTTL(-1).build();
+            return response.setTTL(-1).build();
         }
         Lease lease = found.lease();
-        answer.setTTL(seconds(lease.expiry().left(keys.clusterMillis())))
+        response.setTTL(seconds(lease.expiry().left(keys.clusterMillis())))
                 .setGrantedTTL(seconds(lease.expiry().ttlMillis()));
-        if (asked.getKeys()) {
-            found.keys().forEach(key -> answer.addKeys(UnsafeByteOperations.unsafeWrap(key)));
+        if (message.getKeys()) {
+            found.keys().forEach(key -> response.addKeys(UnsafeByteOperations.unsafeWrap(key)));
         }
-        return answer.build();
+        return response.build();
     }
 
     private static long seconds(long millis) {
         return TimeUnit.MILLISECONDS.toSeconds(millis);
     }
 
-    CompletableFuture<LeaseLeasesResponse> leases(Request request, LeaseLeasesRequest asked) {
+    CompletableFuture<LeaseLeasesResponse> leases(Request request, LeaseLeasesRequest message) {
         return LeaderNeed.freshIfPossible(
                         request, consistency -> leases.ids(request.readOptions(consistency, 0), request.executor()))
                 .thenApply(this::listed);
     }
 
     private LeaseLeasesResponse listed(List<Long> ids) {
-        LeaseLeasesResponse.Builder answer = LeaseLeasesResponse.newBuilder().setHeader(headers.at(leases.revision()));
-        ids.forEach(id -> answer.addLeases(LeaseStatus.newBuilder().setID(id)));
-        return answer.build();
+        LeaseLeasesResponse.Builder response =
+                LeaseLeasesResponse.newBuilder().setHeader(headers.at(leases.revision()));
+        ids.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
+        return response.build();
     }
 }

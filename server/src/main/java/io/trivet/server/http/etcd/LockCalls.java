@@ -20,9 +20,9 @@ final class LockCalls {
 
     private final KeyQueue queue;
     private final EtcdWrites writes;
-    private final AnswerHeaders headers;
+    private final ResponseHeaders headers;
 
-    LockCalls(KeyQueue queue, EtcdWrites writes, AnswerHeaders headers) {
+    LockCalls(KeyQueue queue, EtcdWrites writes, ResponseHeaders headers) {
         this.queue = queue;
         this.writes = writes;
         this.headers = headers;
@@ -35,16 +35,16 @@ final class LockCalls {
         methods.add(lock.write("Unlock", "unlock"), UnlockRequest.getDefaultInstance(), this::unlock);
     }
 
-    private CompletableFuture<LockResponse> lock(Request request, LockRequest asked) {
-        return queue.awaitTurn(request, asked.getName(), asked.getLease(), NO_VALUE)
+    private CompletableFuture<LockResponse> lock(Request request, LockRequest message) {
+        return queue.awaitTurn(request, message.getName(), message.getLease(), NO_VALUE)
                 .thenApply(entry -> LockResponse.newBuilder()
                         .setHeader(headers.at(entry.revision()))
                         .setKey(UnsafeByteOperations.unsafeWrap(entry.key()))
                         .build());
     }
 
-    private CompletableFuture<UnlockResponse> unlock(Request request, UnlockRequest asked) {
-        byte[] key = KeyValues.key(request, asked.getKey());
+    private CompletableFuture<UnlockResponse> unlock(Request request, UnlockRequest message) {
+        byte[] key = KeyValues.key(request, message.getKey());
         return writes.write(request, new Command.Delete(key, Condition.ALWAYS))
                 .thenApply(outcome -> UnlockResponse.newBuilder()
                         .setHeader(headers.at(outcome.revision()))

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * client receives it. Each part is a message of its own, and merged they form the response. In protobuf, merging is
  * concatenation.
  */
-final class LongRange implements RangeAnswer {
+final class LongRange implements RangeResult {
 
     private final Context context;
     private final RangeReader reader;
@@ -68,7 +68,7 @@ final class LongRange implements RangeAnswer {
     }
 
     /** Reads all of a short result, or the beginning of a long one. */
-    static RangeAnswer read(RangeReader reader, Context context) {
+    static RangeResult read(RangeReader reader, Context context) {
         LongRange range = new LongRange(context, reader);
         List<Found> records = new ArrayList<>();
         for (long bytes = 0; bytes < FlowLimits.WHOLE_BYTES; ) {
@@ -113,7 +113,7 @@ final class LongRange implements RangeAnswer {
     /** Keeps a part's outline if it can, and returns how many bytes the part takes in the message. */
     private long keep(Part part) {
         RangePart message = of(part);
-        kept.offer(message.outlineLength(), message::outline, part.behind());
+        kept.offer(message.outlineLength(), message::outline, part.after());
         return message.length();
     }
 
@@ -143,12 +143,12 @@ final class LongRange implements RangeAnswer {
         RangeResponse message = of(part).message();
         String records = message.getKvsList().stream().map(GatewayJson::text).collect(Collectors.joining(","));
         String separator = part.isFirst() ? "{\"kvs\":[" : records.isEmpty() ? "" : ",";
-        String behind = part.isLast()
+        String suffix = part.isLast()
                 ? "],"
                         + GatewayJson.text(message.toBuilder().clearKvs().build())
                                 .substring(1) + "\n"
                 : "";
-        return (separator + records + behind).getBytes(StandardCharsets.UTF_8);
+        return (separator + records + suffix).getBytes(StandardCharsets.UTF_8);
     }
 
     /** Restarts at the first record, without reading ahead. */
@@ -173,7 +173,7 @@ final class LongRange implements RangeAnswer {
     }
 
     private void close() {
-        kept.forget();
+        kept.discard();
         reader.close();
     }
 
@@ -201,10 +201,10 @@ final class LongRange implements RangeAnswer {
             if (next == null) {
                 reader.goTo(position);
                 Part part = reader.next(FlowLimits.PART_BYTES);
-                next = new Encoded<>(encoding.apply(part), part.behind());
+                next = new Encoded<>(encoding.apply(part), part.after());
             }
             before = position;
-            position = next.behind();
+            position = next.nextPosition();
             return before.isStart() ? beginning.apply(next.bytes()) : next.bytes();
         }
 
@@ -212,16 +212,16 @@ final class LongRange implements RangeAnswer {
             Encoded<Position> outline = kept.poll();
             byte[] part = outline == null ? null : PartOutline.fill(outline.bytes(), reader);
             if (outline == null || part == null) {
-                kept.forget();
+                kept.discard();
                 return null;
             }
-            return new Encoded<>(part, outline.behind());
+            return new Encoded<>(part, outline.nextPosition());
         }
 
         /** Also discards the kept parts, as the client reads nothing. */
         @Override
-        public boolean back() {
-            kept.forget();
+        public boolean rewind() {
+            kept.discard();
             position = before;
             return true;
         }

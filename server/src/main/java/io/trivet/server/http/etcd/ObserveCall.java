@@ -38,7 +38,7 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
     private @Nullable LeaderResponse next;
 
     /** The mod revision of the record that was sent last. */
-    private long lastTold;
+    private long lastSentRevision;
 
     /** Whether a message was dropped for lack of memory. It is read again once there is some. */
     private boolean wasDropped;
@@ -52,7 +52,7 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
             WatchService watches,
             MessageStream<LeaderRequest> stream,
             Duration leaderTimeout) {
-        this.leaderTimeout = LeaderNeed.isStated(request) ? leaderTimeout : null;
+        this.leaderTimeout = LeaderNeed.isRequested(request) ? leaderTimeout : null;
         this.request = request;
         this.elections = elections;
         this.watches = watches;
@@ -102,7 +102,7 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
                         stream.after(RETRY, this::read);
                     } else if (failure != null) {
                         stream.end(EtcdErrors.status(failure, true));
-                    } else if (leader != null && leader.getKv().getModRevision() != lastTold) {
+                    } else if (leader != null && leader.getKv().getModRevision() != lastSentRevision) {
                         next = leader;
                     }
                     stream.wake();
@@ -114,7 +114,7 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
         LeaderResponse taken = next;
         next = null;
         if (taken != null && stream.reserve(taken.getSerializedSize())) {
-            lastTold = taken.getKv().getModRevision();
+            lastSentRevision = taken.getKv().getModRevision();
             return taken;
         } else if (taken != null) {
             wasDropped = true;

@@ -5,7 +5,7 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.access.StepwiseDeletion;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.KeyRange;
@@ -38,19 +38,19 @@ final class RangeDeletions {
      * first outcome, and the maximum timeout limits the wait for the steps. Neither stops the deletion.
      */
     CompletableFuture<Outcome.RecordsDeleted> delete(Request request, KeyRange range) {
-        Request patient = request.withTimeout(request.limits().maxTimeout());
+        Request withMaxTimeout = request.withTimeout(request.limits().maxTimeout());
         Operation all = new Operation.DeleteRange(range, 0);
         CompletableFuture<Outcome> first =
-                writes.outcome(patient, new Command.Transaction(List.of(), List.of(all), List.of()));
+                writes.outcome(withMaxTimeout, new Command.Transaction(List.of(), List.of(all), List.of()));
         CompletableFuture<Outcome.RecordsDeleted> whole =
                 first.thenCompose(outcome -> StepwiseDeletion.isTooLarge(outcome)
-                        ? inSteps(patient, range, outcome.revision())
+                        ? inSteps(withMaxTimeout, range, outcome.revision())
                         : CompletableFuture.completedFuture(atOnce(outcome)));
-        return inTime(request, first).thenCompose(begun -> inTime(patient, whole));
+        return inTime(request, first).thenCompose(begun -> inTime(withMaxTimeout, whole));
     }
 
     private static Outcome.RecordsDeleted atOnce(Outcome outcome) {
-        Outcome.Transacted done = (Outcome.Transacted) ErrorAnswers.requirePossible(outcome);
+        Outcome.Transacted done = (Outcome.Transacted) ErrorResponses.requirePossible(outcome);
         return new Outcome.RecordsDeleted(
                 done.revision(), ((OperationResult.Deleted) done.results().get(0)).count());
     }

@@ -12,17 +12,17 @@ import io.trivet.statemachine.command.RangeFilter.Target;
 final class RangeFilters {
     private RangeFilters() {}
 
-    static RangeFilter of(RangeRequest asked) {
+    static RangeFilter of(RangeRequest message) {
         return new RangeFilter(
-                Math.max(0, asked.getLimit()),
-                order(asked.getSortOrder()),
-                target(asked.getSortTarget()),
-                Math.max(0, asked.getMinModRevision()),
-                Math.max(0, asked.getMaxModRevision()),
-                Math.max(0, asked.getMinCreateRevision()),
-                Math.max(0, asked.getMaxCreateRevision()),
-                asked.getKeysOnly(),
-                asked.getCountOnly());
+                Math.max(0, message.getLimit()),
+                order(message.getSortOrder()),
+                target(message.getSortTarget()),
+                Math.max(0, message.getMinModRevision()),
+                Math.max(0, message.getMaxModRevision()),
+                Math.max(0, message.getMinCreateRevision()),
+                Math.max(0, message.getMaxCreateRevision()),
+                message.getKeysOnly(),
+                message.getCountOnly());
     }
 
     private static Order order(SortOrder order) {

@@ -45,9 +45,9 @@ final class RoleCalls {
     private final TokenService tokens;
 
     private final AccountWrites accounts;
-    private final AnswerHeaders headers;
+    private final ResponseHeaders headers;
 
-    RoleCalls(TokenService tokens, AccountWrites accounts, AnswerHeaders headers) {
+    RoleCalls(TokenService tokens, AccountWrites accounts, ResponseHeaders headers) {
         this.tokens = tokens;
         this.accounts = accounts;
         this.headers = headers;
@@ -58,7 +58,7 @@ final class RoleCalls {
         methods.add(
                 auth.write("RoleAdd", "role/add"),
                 AuthRoleAddRequest.getDefaultInstance(),
-                (request, asked) -> change(request, asked.getName(), all -> added(all, asked.getName()))
+                (request, message) -> change(request, message.getName(), all -> added(all, message.getName()))
                         .thenApply(header -> AuthRoleAddResponse.newBuilder()
                                 .setHeader(header)
                                 .build()));
@@ -70,21 +70,21 @@ final class RoleCalls {
         methods.add(
                 auth.write("RoleDelete", "role/delete"),
                 AuthRoleDeleteRequest.getDefaultInstance(),
-                (request, asked) -> change(request, asked.getRole(), all -> deletion(all, asked.getRole()))
+                (request, message) -> change(request, message.getRole(), all -> deletion(all, message.getRole()))
                         .thenApply(header -> AuthRoleDeleteResponse.newBuilder()
                                 .setHeader(header)
                                 .build()));
         methods.add(
                 auth.write("RoleGrantPermission", "role/grant"),
                 AuthRoleGrantPermissionRequest.getDefaultInstance(),
-                (request, asked) -> change(request, asked.getName(), all -> granted(all, asked))
+                (request, message) -> change(request, message.getName(), all -> granted(all, message))
                         .thenApply(header -> AuthRoleGrantPermissionResponse.newBuilder()
                                 .setHeader(header)
                                 .build()));
         methods.add(
                 auth.write("RoleRevokePermission", "role/revoke"),
                 AuthRoleRevokePermissionRequest.getDefaultInstance(),
-                (request, asked) -> change(request, asked.getRole(), all -> revoked(all, asked))
+                (request, message) -> change(request, message.getRole(), all -> revoked(all, message))
                         .thenApply(header -> AuthRoleRevokePermissionResponse.newBuilder()
                                 .setHeader(header)
                                 .build()));
@@ -125,22 +125,22 @@ final class RoleCalls {
     }
 
     /** Replaces the permission for the same range, if the role has one. */
-    private static AccountChange granted(Accounts all, AuthRoleGrantPermissionRequest asked) {
-        if (!asked.hasPerm() || asked.getPerm().getPermType() == io.trivet.etcd.Permission.Type.UNRECOGNIZED) {
+    private static AccountChange granted(Accounts all, AuthRoleGrantPermissionRequest message) {
+        if (!message.hasPerm() || message.getPerm().getPermType() == io.trivet.etcd.Permission.Type.UNRECOGNIZED) {
             throw EtcdErrors.NO_PERMISSION.exception();
-        } else if (EtcdAccounts.allowsNothing(asked.getPerm())) {
+        } else if (EtcdAccounts.allowsNothing(message.getPerm())) {
             throw EtcdErrors.INVALID_MANAGEMENT.exception();
         }
-        Permission granted = EtcdAccounts.permission(asked.getPerm());
-        List<Permission> allow = without(keys(granted), role(all, asked.getName()));
+        Permission granted = EtcdAccounts.permission(message.getPerm());
+        List<Permission> allow = without(keys(granted), role(all, message.getName()));
         allow.add(granted);
         allow.sort(Comparator.comparing(permission -> keys(permission).start(), Arrays::compareUnsigned));
-        return put(asked.getName(), allow);
+        return put(message.getName(), allow);
     }
 
-    private static AccountChange revoked(Accounts all, AuthRoleRevokePermissionRequest asked) {
-        Role role = role(all, asked.getRole());
-        List<Permission> left = without(EtcdAccounts.range(asked.getKey(), asked.getRangeEnd()), role);
+    private static AccountChange revoked(Accounts all, AuthRoleRevokePermissionRequest message) {
+        Role role = role(all, message.getRole());
+        List<Permission> left = without(EtcdAccounts.range(message.getKey(), message.getRangeEnd()), role);
         if (left.size() == role.allow().size()) {
             throw EtcdErrors.PERMISSION_NOT_GRANTED.exception();
         }
@@ -159,14 +159,14 @@ final class RoleCalls {
     }
 
     /** Returns a role. Users may read their own roles. */
-    private CompletableFuture<AuthRoleGetResponse> get(Request request, AuthRoleGetRequest asked) {
+    private CompletableFuture<AuthRoleGetResponse> get(Request request, AuthRoleGetRequest message) {
         return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
             Token caller = all.tokens().get(request.authorization().caller().token());
             request.authorization()
                     .requireAdminOr(caller != null
                             && caller.login() != null
-                            && caller.login().roles().contains(asked.getRole()));
-            Role role = role(all, asked.getRole());
+                            && caller.login().roles().contains(message.getRole()));
+            Role role = role(all, message.getRole());
             List<Permission> allow =
                     role.name().equals(Role.ROOT) ? List.of(new Permission(Access.WRITE, KeyRange.ALL)) : role.allow();
             return AuthRoleGetResponse.newBuilder()
@@ -176,7 +176,7 @@ final class RoleCalls {
         });
     }
 
-    private CompletableFuture<AuthRoleListResponse> list(Request request, AuthRoleListRequest asked) {
+    private CompletableFuture<AuthRoleListResponse> list(Request request, AuthRoleListRequest message) {
         return tokens.latest(request.timeout(), request.executor())
                 .thenApply(all -> AuthRoleListResponse.newBuilder()
                         .setHeader(headers.now())

@@ -38,11 +38,10 @@ final class Transactions {
      * @param memory limits all nesting levels together, though never to less than the three full lists of one level
      * @throws StatusException when the transaction is not valid
      */
-    Command.Transaction transaction(TxnRequest asked, MemoryBudget memory) {
-        partsLeft =
-                Math.max(memory.mostTransactionParts(), 3L * request.limits().maxOperations());
-        Command.Transaction whole = translated(asked, request.limits().maxOperations());
-        WrittenKeys.requireDistinct(asked);
+    Command.Transaction transaction(TxnRequest message, MemoryBudget memory) {
+        partsLeft = Math.max(memory.maxTransactionParts(), 3L * request.limits().maxOperations());
+        Command.Transaction whole = translated(message, request.limits().maxOperations());
+        WrittenKeys.requireDistinct(message);
         return whole;
     }
 
@@ -50,103 +49,109 @@ final class Transactions {
      * @param allowed the limit of operations; as in etcd, the longest list of a level counts against it, and each
      *     nested transaction gets the rest
      */
-    private Command.Transaction translated(TxnRequest asked, int allowed) {
-        int left =
-                allowed - Math.max(asked.getCompareCount(), Math.max(asked.getSuccessCount(), asked.getFailureCount()));
-        partsLeft -= asked.getCompareCount() + asked.getSuccessCount() + asked.getFailureCount();
+    private Command.Transaction translated(TxnRequest message, int allowed) {
+        int left = allowed
+                - Math.max(message.getCompareCount(), Math.max(message.getSuccessCount(), message.getFailureCount()));
+        partsLeft -= message.getCompareCount() + message.getSuccessCount() + message.getFailureCount();
         if (left < 0) {
             throw EtcdErrors.TOO_MANY_OPERATIONS.exception();
         } else if (partsLeft < 0) {
             throw EtcdErrors.TOO_LARGE.exception();
         }
-        List<Comparison> compare = new ArrayList<>(asked.getCompareCount());
-        asked.getCompareList().forEach(one -> compare.add(comparison(one)));
+        List<Comparison> compare = new ArrayList<>(message.getCompareCount());
+        message.getCompareList().forEach(one -> compare.add(comparison(one)));
         return new Command.Transaction(
-                compare, operations(asked.getSuccessList(), left), operations(asked.getFailureList(), left));
+                compare, operations(message.getSuccessList(), left), operations(message.getFailureList(), left));
     }
 
-    private Comparison comparison(Compare asked) {
-        KeyRange range = KeyValues.checkedRange(asked.getKey(), asked.getRangeEnd());
-        Relation relation = switch (asked.getResult()) {
+    private Comparison comparison(Compare message) {
+        KeyRange range = KeyValues.checkedRange(message.getKey(), message.getRangeEnd());
+        Relation relation = switch (message.getResult()) {
             case EQUAL -> Relation.EQUAL;
             case GREATER -> Relation.GREATER;
             case LESS -> Relation.LESS;
             case NOT_EQUAL -> Relation.NOT_EQUAL;
             case UNRECOGNIZED -> throw EtcdErrors.UNKNOWN_COMPARISON.exception();
         };
-        return switch (asked.getTarget()) {
-            case VERSION -> new Comparison.NumberIs(range, Field.VERSION, relation, asked.getVersion());
-            case CREATE -> new Comparison.NumberIs(range, Field.CREATE_REVISION, relation, asked.getCreateRevision());
-            case MOD -> new Comparison.NumberIs(range, Field.MOD_REVISION, relation, asked.getModRevision());
-            case LEASE -> new Comparison.NumberIs(range, Field.LEASE, relation, asked.getLease());
+        return switch (message.getTarget()) {
+            case VERSION -> new Comparison.NumberIs(range, Field.VERSION, relation, message.getVersion());
+            case CREATE -> new Comparison.NumberIs(range, Field.CREATE_REVISION, relation, message.getCreateRevision());
+            case MOD -> new Comparison.NumberIs(range, Field.MOD_REVISION, relation, message.getModRevision());
+            case LEASE -> new Comparison.NumberIs(range, Field.LEASE, relation, message.getLease());
             case VALUE ->
-                new Comparison.ValueIs(range, relation, asked.getValue().toByteArray());
+                new Comparison.ValueIs(range, relation, message.getValue().toByteArray());
             case UNRECOGNIZED -> throw EtcdErrors.UNKNOWN_COMPARISON.exception();
         };
     }
 
-    private List<Operation> operations(List<RequestOp> asked, int left) {
-        List<Operation> operations = new ArrayList<>(asked.size());
-        asked.forEach(one -> operations.add(operation(one, left)));
+    private List<Operation> operations(List<RequestOp> message, int left) {
+        List<Operation> operations = new ArrayList<>(message.size());
+        message.forEach(one -> operations.add(operation(one, left)));
         return operations;
     }
 
-    private Operation operation(RequestOp asked, int left) {
-        return switch (asked.getRequestCase()) {
-            case REQUEST_RANGE -> select(asked.getRequestRange());
-            case REQUEST_PUT -> put(asked.getRequestPut());
-            case REQUEST_DELETE_RANGE -> delete(asked.getRequestDeleteRange());
-            case REQUEST_TXN -> new Operation.Nested(translated(asked.getRequestTxn(), left));
+    private Operation operation(RequestOp message, int left) {
+        return switch (message.getRequestCase()) {
+            case REQUEST_RANGE -> select(message.getRequestRange());
+            case REQUEST_PUT -> put(message.getRequestPut());
+            case REQUEST_DELETE_RANGE -> delete(message.getRequestDeleteRange());
+            case REQUEST_TXN -> new Operation.Nested(translated(message.getRequestTxn(), left));
             case REQUEST_NOT_SET -> throw EtcdErrors.KEY_NOT_FOUND.exception(); // the error that etcd returns
         };
     }
 
-    private Operation select(RangeRequest asked) {
+    private Operation select(RangeRequest message) {
         return new Operation.Select(
-                KeyValues.checkedRange(asked.getKey(), asked.getRangeEnd()),
-                Math.max(0, asked.getRevision()),
-                RangeFilters.of(asked));
+                KeyValues.checkedRange(message.getKey(), message.getRangeEnd()),
+                Math.max(0, message.getRevision()),
+                RangeFilters.of(message));
     }
 
-    Operation.Put put(PutRequest asked) {
-        byte[] key = KeyValues.key(request, asked.getKey());
-        if (asked.getIgnoreValue() && !asked.getValue().isEmpty()) {
+    Operation.Put put(PutRequest message) {
+        byte[] key = KeyValues.key(request, message.getKey());
+        if (message.getIgnoreValue() && !message.getValue().isEmpty()) {
             throw EtcdErrors.VALUE_PROVIDED.exception();
-        } else if (asked.getIgnoreLease() && asked.getLease() != 0) {
+        } else if (message.getIgnoreLease() && message.getLease() != 0) {
             throw EtcdErrors.LEASE_PROVIDED.exception();
         }
         return new Operation.Put(
-                key, KeyValues.value(request, asked.getValue()), KvCalls.CONTENT_TYPE, lifetime(asked), options(asked));
+                key,
+                KeyValues.value(request, message.getValue()),
+                KvCalls.CONTENT_TYPE,
+                lifetime(message),
+                options(message));
     }
 
-    private static Lifetime lifetime(PutRequest asked) {
-        if (asked.getIgnoreLease()) {
+    private static Lifetime lifetime(PutRequest message) {
+        if (message.getIgnoreLease()) {
             return Lifetime.KEPT;
         }
-        return asked.getLease() == 0 ? Lifetime.FOREVER : new Lifetime.OfLease(LeaseCalls.existing(asked.getLease()));
+        return message.getLease() == 0
+                ? Lifetime.FOREVER
+                : new Lifetime.OfLease(LeaseCalls.existing(message.getLease()));
     }
 
-    private static Set<Option> options(PutRequest asked) {
-        if (!asked.getIgnoreValue() && !asked.getIgnoreLease() && !asked.getPrevKv()) {
+    private static Set<Option> options(PutRequest message) {
+        if (!message.getIgnoreValue() && !message.getIgnoreLease() && !message.getPrevKv()) {
             return Set.of();
         }
         Set<Option> options = EnumSet.noneOf(Option.class);
-        if (asked.getIgnoreValue()) {
+        if (message.getIgnoreValue()) {
             options.add(Option.KEEP_VALUE);
         }
-        if (asked.getIgnoreLease()) {
+        if (message.getIgnoreLease()) {
             options.add(Option.MUST_EXIST);
         }
-        if (asked.getPrevKv()) {
+        if (message.getPrevKv()) {
             options.add(Option.RETURN_PREVIOUS);
         }
         return options;
     }
 
-    Operation delete(DeleteRangeRequest asked) {
-        KeyRange range = KeyValues.checkedRange(asked.getKey(), asked.getRangeEnd());
-        return asked.getRangeEnd().isEmpty()
-                ? new Operation.Delete(range.start(), asked.getPrevKv())
-                : new Operation.DeleteRange(range, 0, asked.getPrevKv());
+    Operation delete(DeleteRangeRequest message) {
+        KeyRange range = KeyValues.checkedRange(message.getKey(), message.getRangeEnd());
+        return message.getRangeEnd().isEmpty()
+                ? new Operation.Delete(range.start(), message.getPrevKv())
+                : new Operation.DeleteRange(range, 0, message.getPrevKv());
     }
 }

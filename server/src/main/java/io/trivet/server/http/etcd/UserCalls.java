@@ -45,9 +45,9 @@ final class UserCalls {
     private final Passwords passwords;
     private final TokenService tokens;
     private final AccountWrites accounts;
-    private final AnswerHeaders headers;
+    private final ResponseHeaders headers;
 
-    UserCalls(Passwords passwords, TokenService tokens, AccountWrites accounts, AnswerHeaders headers) {
+    UserCalls(Passwords passwords, TokenService tokens, AccountWrites accounts, ResponseHeaders headers) {
         this.passwords = passwords;
         this.tokens = tokens;
         this.accounts = accounts;
@@ -69,32 +69,34 @@ final class UserCalls {
         methods.add(
                 auth.write("UserDelete", "user/delete"),
                 AuthUserDeleteRequest.getDefaultInstance(),
-                (request, asked) -> change(request, asked.getName(), UserCalls::deletion)
+                (request, message) -> change(request, message.getName(), UserCalls::deletion)
                         .thenApply(header -> AuthUserDeleteResponse.newBuilder()
                                 .setHeader(header)
                                 .build()));
         methods.add(
                 auth.write("UserGrantRole", "user/grant"),
                 AuthUserGrantRoleRequest.getDefaultInstance(),
-                (request, asked) -> change(request, asked.getUser(), (all, user) -> granted(all, user, asked.getRole()))
+                (request, message) -> change(
+                                request, message.getUser(), (all, user) -> granted(all, user, message.getRole()))
                         .thenApply(header -> AuthUserGrantRoleResponse.newBuilder()
                                 .setHeader(header)
                                 .build()));
         methods.add(
                 auth.write("UserRevokeRole", "user/revoke"),
                 AuthUserRevokeRoleRequest.getDefaultInstance(),
-                (request, asked) -> change(request, asked.getName(), (all, user) -> revoked(all, user, asked.getRole()))
+                (request, message) -> change(
+                                request, message.getName(), (all, user) -> revoked(all, user, message.getRole()))
                         .thenApply(header -> AuthUserRevokeRoleResponse.newBuilder()
                                 .setHeader(header)
                                 .build()));
     }
 
-    private CompletableFuture<AuthUserAddResponse> add(Request request, AuthUserAddRequest asked) {
-        String name = asked.getName();
+    private CompletableFuture<AuthUserAddResponse> add(Request request, AuthUserAddRequest message) {
+        String name = message.getName();
         if (name.isEmpty()) {
             throw EtcdErrors.NO_USER.exception();
         }
-        String password = asked.getOptions().getNoPassword() ? "" : asked.getPassword();
+        String password = message.getOptions().getNoPassword() ? "" : message.getPassword();
         request.setSubjects(() -> List.of(Subject.ofAccount("user", name)));
         return passwords
                 .user(Secrets.newId(), name, password, address(request))
@@ -117,11 +119,11 @@ final class UserCalls {
 
     /** Changes a user's password, which revokes the user's previous secret. */
     private CompletableFuture<AuthUserChangePasswordResponse> changePassword(
-            Request request, AuthUserChangePasswordRequest asked) {
-        String name = asked.getName();
+            Request request, AuthUserChangePasswordRequest message) {
+        String name = message.getName();
         request.setSubjects(() -> List.of(Subject.ofAccount("user", name)));
         return tokens.latest(request.timeout(), request.executor())
-                .thenCompose(all -> passwords.user(user(all, name).id(), name, asked.getPassword(), address(request)))
+                .thenCompose(all -> passwords.user(user(all, name).id(), name, message.getPassword(), address(request)))
                 .thenComposeAsync(
                         made -> change(
                                 request,
@@ -138,19 +140,19 @@ final class UserCalls {
     }
 
     /** Returns a user's roles. Users may read their own. */
-    private CompletableFuture<AuthUserGetResponse> get(Request request, AuthUserGetRequest asked) {
+    private CompletableFuture<AuthUserGetResponse> get(Request request, AuthUserGetRequest message) {
         return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
-            Token user = all.user(asked.getName());
+            Token user = all.user(message.getName());
             String caller = request.authorization().caller().token();
             request.authorization().requireAdminOr(user != null && user.id().equals(caller));
             return AuthUserGetResponse.newBuilder()
                     .setHeader(headers.now())
-                    .addAllRoles(login(user(all, asked.getName())).roles())
+                    .addAllRoles(login(user(all, message.getName())).roles())
                     .build();
         });
     }
 
-    private CompletableFuture<AuthUserListResponse> list(Request request, AuthUserListRequest asked) {
+    private CompletableFuture<AuthUserListResponse> list(Request request, AuthUserListRequest message) {
         return tokens.latest(request.timeout(), request.executor())
                 .thenApply(all -> AuthUserListResponse.newBuilder()
                         .setHeader(headers.now())

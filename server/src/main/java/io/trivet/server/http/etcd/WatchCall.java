@@ -20,9 +20,9 @@ import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import io.trivet.server.http.etcd.rpc.LeaderNeed;
 import io.trivet.server.http.etcd.rpc.MessageStream;
-import io.trivet.server.http.etcd.rpc.OrderedAnswers;
+import io.trivet.server.http.etcd.rpc.OrderedResponses;
 import io.trivet.server.http.etcd.rpc.StreamedCall;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.watch.Watch;
@@ -69,10 +69,10 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     private final WatchService service;
     private final StreamAccess access;
     private final ClusterService cluster;
-    private final AnswerHeaders headers;
+    private final ResponseHeaders headers;
     private final MessageStream<WatchRequest> stream;
-    private final @Nullable Duration patience;
-    private final OrderedAnswers answers;
+    private final @Nullable Duration leaderTimeout;
+    private final OrderedResponses responses;
     private final Map<Long, WatchEvents> watches = new HashMap<>(2);
 
     /** The watches that may have something to send. Any thread may add to the queue. */
@@ -88,7 +88,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     private long latest;
 
     /** Whether the client has requested a progress notification for all watches. */
-    private boolean isProgressAsked;
+    private boolean isProgressRequested;
 
     /** The watches that are due for a progress notification. */
     private final Queue<WatchEvents> quiet = new ArrayDeque<>(0);
@@ -105,36 +105,36 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     private long nextId;
     private XnioExecutor.@Nullable Key timer;
 
-    /** @param leaderPatience how long a client that requires a leader waits for one */
+    /** @param maxLeaderWait how long a client that requires a leader waits for one */
     private WatchCall(
             Request request,
             Services services,
-            AnswerHeaders headers,
+            ResponseHeaders headers,
             MessageStream<WatchRequest> stream,
-            Duration leaderPatience) {
+            Duration maxLeaderWait) {
         this.request = request;
         this.service = services.watches();
         this.access = new StreamAccess(services);
         this.cluster = services.cluster();
         this.headers = headers;
         this.stream = stream;
-        this.patience = LeaderNeed.isStated(request) ? leaderPatience : null;
-        this.answers = new OrderedAnswers(stream);
+        this.leaderTimeout = LeaderNeed.isRequested(request) ? maxLeaderWait : null;
+        this.responses = new OrderedResponses(stream);
     }
 
-    static void addTo(EtcdMethods methods, Services services, AnswerHeaders headers, NodeConfig config) {
+    static void addTo(EtcdMethods methods, Services services, ResponseHeaders headers, NodeConfig config) {
         int keys = EtcdApi.rangeBytes(config.limits());
-        Duration leaderPatience = config.raft().maxStalenessForEtcdWatches();
+        Duration maxLeaderWait = config.raft().maxStalenessForEtcdWatches();
         methods.addStream(
                 new EtcdService("etcdserverpb.Watch", "/v3/", Rule.IN_HANDLER, keys).read("Watch", "watch"),
                 WatchRequest.getDefaultInstance(),
-                (request, stream) -> new WatchCall(request, services, headers, stream, leaderPatience));
+                (request, stream) -> new WatchCall(request, services, headers, stream, maxLeaderWait));
     }
 
     @Override
     public void received(WatchRequest message) {
         int bytes = message.getSerializedSize();
-        if (received.size() == OrderedAnswers.MAX_PENDING || receivedBytes + bytes > MAX_RECEIVED_BYTES) {
+        if (received.size() == OrderedResponses.MAX_PENDING || receivedBytes + bytes > MAX_RECEIVED_BYTES) {
             throw EtcdErrors.TOO_MANY_PENDING.exception();
         }
         Runnable handling = handling(message);
@@ -165,39 +165,39 @@ final class WatchCall implements StreamedCall<WatchRequest> {
             case CANCEL_REQUEST -> () -> cancel(message.getCancelRequest());
             case PROGRESS_REQUEST ->
                 () -> {
-                    isProgressAsked = true;
+                    isProgressRequested = true;
                     stream.wake();
                 };
             case REQUESTUNION_NOT_SET -> () -> {}; // from a newer client
         };
     }
 
-    private void create(WatchCreateRequest asked, CompletableFuture<Long> here) {
-        KeyRange range = KeyValues.watched(asked.getKey(), asked.getRangeEnd());
+    private void create(WatchCreateRequest createRequest, CompletableFuture<Long> here) {
+        KeyRange range = KeyValues.watched(createRequest.getKey(), createRequest.getRangeEnd());
         isBeginning = true;
-        access.decide(request, now -> open(now, asked, range, here))
+        access.decide(request, now -> open(now, createRequest, range, here))
                 .whenComplete((watch, failure) -> stream.execute(() -> {
                     isBeginning = false;
-                    begin(asked, watch, failure);
+                    begin(createRequest, watch, failure);
                     handleReceived();
                 }));
     }
 
     /** @param now the request with its client's current permissions */
     private CompletableFuture<Watch> open(
-            Request now, WatchCreateRequest asked, KeyRange range, CompletableFuture<Long> here) {
-        long first = asked.getStartRevision();
+            Request now, WatchCreateRequest createRequest, KeyRange range, CompletableFuture<Long> here) {
+        long first = createRequest.getStartRevision();
         if (first < 0) {
             throw EtcdErrors.COMPACTED.exception();
         }
         now.authorization().require(Access.READ, range);
         if (range.isEmpty()) {
             throw EtcdErrors.EMPTY_WATCH.exception();
-        } else if (asked.getWatchId() != 0 && watches.containsKey(asked.getWatchId())) {
+        } else if (createRequest.getWatchId() != 0 && watches.containsKey(createRequest.getWatchId())) {
             throw EtcdErrors.DUPLICATE_WATCH.exception();
         }
-        var wanted = io.trivet.server.service.watch.WatchRequest.resumable(range, first, asked.getPrevKv());
-        return service.openHere(wanted, watcher(now, range, watches.isEmpty()), patience, here);
+        var wanted = io.trivet.server.service.watch.WatchRequest.resumable(range, first, createRequest.getPrevKv());
+        return service.openHere(wanted, watcher(now, range, watches.isEmpty()), leaderTimeout, here);
     }
 
     /**
@@ -210,9 +210,9 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         return new Watcher(() -> lasting.mayStillRead(keys), isFirst && request.ownsConnection());
     }
 
-    private long newId(WatchCreateRequest asked) {
-        if (asked.getWatchId() != 0) {
-            return asked.getWatchId();
+    private long newId(WatchCreateRequest createRequest) {
+        if (createRequest.getWatchId() != 0) {
+            return createRequest.getWatchId();
         }
         while (watches.containsKey(nextId)) {
             nextId++;
@@ -220,19 +220,19 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         return nextId++;
     }
 
-    private void begin(WatchCreateRequest asked, @Nullable Watch watch, @Nullable Throwable failure) {
+    private void begin(WatchCreateRequest createRequest, @Nullable Watch watch, @Nullable Throwable failure) {
         if (watch == null) {
-            refuse(asked, Objects.requireNonNull(failure));
+            refuse(createRequest, Objects.requireNonNull(failure));
         } else if (isClosed) {
             watch.close();
         } else {
-            begin(new WatchEvents(newId(asked), asked, headers, watch, stream));
+            begin(new WatchEvents(newId(createRequest), createRequest, headers, watch, stream));
         }
     }
 
     private void begin(WatchEvents events) {
         watches.put(events.id(), events);
-        answers.add(created(events.id(), events.revision()));
+        responses.add(created(events.id(), events.revision()));
         ready.add(events);
         if (timer == null) {
             timer = stream.after(PROGRESS_INTERVAL, this::tick);
@@ -255,18 +255,18 @@ final class WatchCall implements StreamedCall<WatchRequest> {
      * Refuses a watch. One whose start revision is compacted is created and then cancelled, so that its client lists
      * again, and keeps the stream for other watches.
      */
-    private void refuse(WatchCreateRequest asked, Throwable failure) {
+    private void refuse(WatchCreateRequest createRequest, Throwable failure) {
         GrpcStatus status = status(failure);
         if (Failure.of(failure) instanceof Failure.Compacted past) {
-            long id = newId(asked);
-            answers.add(created(id, service.revision()));
-            answers.add(compacted(id, past));
+            long id = newId(createRequest);
+            responses.add(created(id, service.revision()));
+            responses.add(compacted(id, past));
         } else if (status.equals(EtcdErrors.TOO_MANY_REQUESTS)) {
             refuseForLackOfRoom();
         } else if (status.code() == Code.UNAVAILABLE) {
             stream.end(status);
         } else {
-            answers.add(refused(status.text()));
+            responses.add(refused(status.text()));
         }
     }
 
@@ -279,7 +279,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         if (watches.isEmpty()) {
             stream.end(full);
         } else if (cluster.members().size() == 1) {
-            answers.add(refused(full.text()));
+            responses.add(refused(full.text()));
         } else {
             isBeginning = true; // clients match responses to watches by their order
             stream.after(STAY_WHEN_FULL, () -> stream.end(full));
@@ -298,16 +298,16 @@ final class WatchCall implements StreamedCall<WatchRequest> {
      * Whether the call continues after its client has lost the permission for a watch. A client without a token may
      * have other watches from before it needed one.
      */
-    private boolean mayGoOn() {
-        return hasToken() ? !request.authorization().hasEnded() : !watches.isEmpty();
+    private boolean mayContinue() {
+        return hasToken() ? !request.authorization().hasLostAccess() : !watches.isEmpty();
     }
 
-    private void cancel(WatchCancelRequest asked) {
-        WatchEvents events = watches.remove(asked.getWatchId());
+    private void cancel(WatchCancelRequest createRequest) {
+        WatchEvents events = watches.remove(createRequest.getWatchId());
         if (events != null) {
             events.close();
 
-            answers.add(cancelled(events.id(), "").build());
+            responses.add(cancelled(events.id(), "").build());
         }
     }
 
@@ -327,36 +327,36 @@ final class WatchCall implements StreamedCall<WatchRequest> {
      * later events up to that revision. While a watch lags, the notification for all watches has to wait.
      */
     private @Nullable WatchResponse progress() {
-        if (!isProgressAsked && quiet.isEmpty()) {
+        if (!isProgressRequested && quiet.isEmpty()) {
             return null;
         }
         long revision = service.position();
-        if (isProgressAsked && !watches.isEmpty() && haveAllTold(revision)) {
+        if (isProgressRequested && !watches.isEmpty() && haveAllSent(revision)) {
             if (revision >= latest) {
-                isProgressAsked = false;
+                isProgressRequested = false;
                 return response(NO_ID, revision).build();
             }
             service.whenInStep(stream::wake); // not all watches have received the latest revision yet
         }
         for (WatchEvents events = quiet.poll(); events != null; events = quiet.poll()) {
-            if (watches.get(events.id()) == events && events.hasTold(revision) && revision >= latest) {
-                events.tellProgress(revision);
+            if (watches.get(events.id()) == events && events.hasSent(revision) && revision >= latest) {
+                events.progressSent(revision);
                 return response(events.id(), revision).build();
             }
         }
         return null;
     }
 
-    private boolean haveAllTold(long revision) {
+    private boolean haveAllSent(long revision) {
         for (WatchEvents events : watches.values()) {
-            if (!events.hasTold(revision)) {
+            if (!events.hasSent(revision)) {
                 return false;
             }
         }
         return true;
     }
 
-    private void isReady(WatchEvents events) {
+    private void markReady(WatchEvents events) {
         ready.add(events);
         stream.wake();
     }
@@ -364,9 +364,9 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     @Override
     public @Nullable Message next() {
 
-        Message answer = unfinished == null ? answers.next() : null;
-        if (answer != null) {
-            return answer;
+        Message response = unfinished == null ? responses.next() : null;
+        if (response != null) {
+            return response;
         }
         while (true) {
             WatchEvents events = unfinished != null ? unfinished : waiting != null ? waiting : ready.poll();
@@ -401,7 +401,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
 
     private @Nullable WatchResponse next(WatchEvents events) {
         try {
-            return events.next(() -> isReady(events));
+            return events.next(() -> markReady(events));
         } catch (FailureException e) {
             if (events.rest() > 0) {
                 throw e; // no error can be sent within a message: the call is aborted, and its client resumes it
@@ -410,7 +410,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
             events.close();
             if (e.failure() instanceof Failure.Compacted past) {
                 return compacted(events.id(), past);
-            } else if (ErrorAnswers.isRefusal(e) && mayGoOn()) {
+            } else if (ErrorResponses.isRefusal(e) && mayContinue()) {
                 return cancelled(events.id(), EtcdErrors.PERMISSION_DENIED.text())
                         .build();
             }
@@ -421,7 +421,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
 
     private void tick() {
         for (WatchEvents events : watches.values()) {
-            if (events.wantsProgress() || service.mustTell(events.heard())) {
+            if (events.wantsProgress() || service.mustSendProgress(events.lastSent())) {
                 quiet.add(events);
             }
             events.beginInterval();

@@ -33,8 +33,8 @@ final class WatchEvents {
     private static final int MESSAGE_BYTES = 1 << 20;
 
     private final long id;
-    private final WatchCreateRequest asked;
-    private final AnswerHeaders headers;
+    private final WatchCreateRequest createRequest;
+    private final ResponseHeaders headers;
     private final Watch watch;
 
     private final MessageStream<?> stream;
@@ -50,18 +50,19 @@ final class WatchEvents {
     private boolean awaitsMemory;
 
     /** The last revision that the client was sent. It resumes the watch after this one at another node. */
-    private long heard;
+    private long lastSent;
 
-    private boolean hasToldInInterval;
+    private boolean hasSentInInterval;
 
     /** @param watch is closed with this object */
-    WatchEvents(long id, WatchCreateRequest asked, AnswerHeaders headers, Watch watch, MessageStream<?> stream) {
+    WatchEvents(
+            long id, WatchCreateRequest createRequest, ResponseHeaders headers, Watch watch, MessageStream<?> stream) {
         this.stream = stream;
         this.id = id;
-        this.asked = asked;
+        this.createRequest = createRequest;
         this.headers = headers;
         this.watch = watch;
-        this.heard = asked.getStartRevision() == 0 ? watch.revision() : asked.getStartRevision() - 1;
+        this.lastSent = createRequest.getStartRevision() == 0 ? watch.revision() : createRequest.getStartRevision() - 1;
     }
 
     long id() {
@@ -84,7 +85,7 @@ final class WatchEvents {
     }
 
     private boolean isFragmented() {
-        return asked.getFragment() && length.join() > MESSAGE_BYTES;
+        return createRequest.getFragment() && length.join() > MESSAGE_BYTES;
     }
 
     /** Whether {@link #next} has just returned null for lack of memory. The stream is then woken, and not {@code ready}. */
@@ -93,8 +94,8 @@ final class WatchEvents {
     }
 
     /** The last revision that the client was sent. */
-    long heard() {
-        return heard;
+    long lastSent() {
+        return lastSent;
     }
 
     /**
@@ -149,15 +150,15 @@ final class WatchEvents {
         }
         if (revision == longRevision) {
             long bytes = bytesInStream(events);
-            long unsent = isInParts() ? left : heard < revision ? length.join() : 0;
+            long unsent = isInParts() ? left : lastSent < revision ? length.join() : 0;
             if (bytes > unsent) {
                 throw changed();
             }
             left = unsent - bytes;
             message.setFragment(isInParts() && isFragmented());
         }
-        heard = Math.max(heard, isInParts() ? revision - 1 : revision);
-        hasToldInInterval = true;
+        lastSent = Math.max(lastSent, isInParts() ? revision - 1 : revision);
+        hasSentInInterval = true;
         return message.build();
     }
 
@@ -187,14 +188,14 @@ final class WatchEvents {
         int bytes = 0;
         boolean isRecreated = change.kind() == Kind.RECREATE;
         boolean isDeleted = isRecreated || !change.kind().leavesRecord();
-        if (isDeleted && change.hasPrevious() && !asked.getFiltersList().contains(FilterType.NODELETE)) {
+        if (isDeleted && change.hasPrevious() && !createRequest.getFiltersList().contains(FilterType.NODELETE)) {
             KeyValue gone = KeyValue.newBuilder()
                     .setKey(UnsafeByteOperations.unsafeWrap(change.key()))
                     .setModRevision(change.revision())
                     .build();
             bytes += add(change, Event.newBuilder().setType(EventType.DELETE).setKv(gone), true, events);
         }
-        RecordFields record = asked.getFiltersList().contains(FilterType.NOPUT) ? null : change.fields();
+        RecordFields record = createRequest.getFiltersList().contains(FilterType.NOPUT) ? null : change.fields();
         if (record != null) {
             bytes += add(change, Event.newBuilder().setKv(KeyValues.of(change.key(), record)), !isRecreated, events);
         }
@@ -203,7 +204,7 @@ final class WatchEvents {
 
     /** @param follows whether the change's previous record is also the event's previous record */
     private int add(KeyChange change, Event.Builder event, boolean follows, Consumer<Event> events) {
-        RecordFields before = follows && asked.getPrevKv() ? change.previousFields() : null;
+        RecordFields before = follows && createRequest.getPrevKv() ? change.previousFields() : null;
         if (before != null) {
             event.setPrevKv(KeyValues.of(change.key(), before));
         }
@@ -213,24 +214,24 @@ final class WatchEvents {
     }
 
     /** Whether the client was sent everything up to a revision, and the watch starts no later than that revision. */
-    boolean hasTold(long revision) {
+    boolean hasSent(long revision) {
         return !isInParts()
-                && revision >= Math.max(watch.revision(), asked.getStartRevision())
+                && revision >= Math.max(watch.revision(), createRequest.getStartRevision())
                 && watch.reached() >= revision;
     }
 
     /** Records that the client is being sent a progress notification. */
-    void tellProgress(long revision) {
-        heard = revision;
+    void progressSent(long revision) {
+        lastSent = revision;
     }
 
     /** Whether the client has asked for progress notifications, and was sent no change in this interval. */
     boolean wantsProgress() {
-        return asked.getProgressNotify() && !hasToldInInterval;
+        return createRequest.getProgressNotify() && !hasSentInInterval;
     }
 
     void beginInterval() {
-        hasToldInInterval = false;
+        hasSentInInterval = false;
     }
 
     void close() {

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Tracks each request from its head to the end of its response. Thread-safe; no method blocks. */
 public final class RequestLoad {
-    private static final double LEAST_SHOWN = 0.05; // requests per second
+    private static final double MIN_SHOWN_RATE = 0.05; // requests per second
 
     private final Scheduler scheduler;
     private final String nodeId;
@@ -62,10 +62,10 @@ public final class RequestLoad {
     }
 
     /** Called when the response is about to be sent. */
-    public void answering(HttpServerExchange exchange, Response response) {
+    public void responding(HttpServerExchange exchange, Response response) {
         endPhase(exchange, Wait.STORE);
         if (response.body() instanceof Body.Pushed) {
-            Request.expectToLast(exchange);
+            Request.expectLongRunning(exchange);
         }
     }
 
@@ -79,7 +79,7 @@ public final class RequestLoad {
     public void ended(HttpServerExchange exchange, Caller caller, String route, String path, int status, long nanos) {
         counts.count(caller, () -> Subject.of(exchange, path));
         TimedRequest thread = exchange.getAttachment(Request.THREAD);
-        if (thread != null && nanos >= slowNanos && !thread.lasts()) {
+        if (thread != null && nanos >= slowNanos && !thread.isLongRunning()) {
             thread.end(Wait.CLIENT, nanos);
             slow.add(() -> new SlowRequest(
                     Instant.now().truncatedTo(ChronoUnit.MILLIS),
@@ -122,7 +122,7 @@ public final class RequestLoad {
         addClients(body.putArray("refused_clients"), refusals);
         ArrayNode prefixes = body.putArray("prefixes");
         counts.prefixes().stream()
-                .filter(rate -> rate.perSecond() >= LEAST_SHOWN)
+                .filter(rate -> rate.perSecond() >= MIN_SHOWN_RATE)
                 .forEach(rate -> {
                     ObjectNode prefix = prefixes.addObject();
                     RecordJson.put(prefix, "prefix", rate.item().array());
@@ -135,7 +135,7 @@ public final class RequestLoad {
 
     private static void addClients(ArrayNode clients, RequestCounts counts) {
         counts.clients().stream()
-                .filter(rate -> rate.perSecond() >= LEAST_SHOWN)
+                .filter(rate -> rate.perSecond() >= MIN_SHOWN_RATE)
                 .forEach(rate -> {
                     ObjectNode client =
                             clients.addObject().put("address", rate.item().address());

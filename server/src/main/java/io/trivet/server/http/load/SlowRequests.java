@@ -54,7 +54,7 @@ final class SlowRequests {
             return;
         }
         if (others++ == 0) {
-            scheduler.at(now + SECOND, this::tellOthers);
+            scheduler.at(now + SECOND, this::logOthers);
         }
     }
 
@@ -80,11 +80,11 @@ final class SlowRequests {
         }
     }
 
-    private synchronized void tellOthers() {
+    private synchronized void logOthers() {
         if (write("slow requests without a line: " + others)) {
             others = 0;
         } else {
-            scheduler.at(scheduler.nanoTime() + SECOND, this::tellOthers);
+            scheduler.at(scheduler.nanoTime() + SECOND, this::logOthers);
         }
     }
 }

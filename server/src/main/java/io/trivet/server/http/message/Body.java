@@ -57,7 +57,7 @@ public sealed interface Body {
          * Makes {@link #next} return the previous part again, with the same bytes, so that the memory held for a client
          * that reads nothing can be released. Returns false if that is not possible.
          */
-        default boolean back() {
+        default boolean rewind() {
             return false;
         }
 

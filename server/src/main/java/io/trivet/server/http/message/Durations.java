@@ -11,7 +11,7 @@ public final class Durations {
     private Durations() {}
 
     /** @throws ProblemException 400 when the text is not a duration, or is outside the range */
-    public static Duration parse(String name, String text, Duration least, Duration most) {
+    public static Duration parse(String name, String text, Duration min, Duration max) {
         Matcher matcher = FORM.matcher(text);
         if (matcher.matches()) {
             long amount = Long.parseLong(matcher.group(1));
@@ -21,13 +21,13 @@ public final class Durations {
                 case "m" -> Duration.ofMinutes(amount);
                 default -> Duration.ofHours(amount);
             };
-            if (duration.compareTo(least) >= 0 && duration.compareTo(most) <= 0) {
+            if (duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0) {
                 return duration;
             }
         }
-        throw ErrorAnswers.badRequest(
+        throw ErrorResponses.badRequest(
                 "invalid_parameter",
-                name + " must be a duration such as 1500ms or 2s, from " + least.toMillis() + "ms to " + most.toMillis()
+                name + " must be a duration such as 1500ms or 2s, from " + min.toMillis() + "ms to " + max.toMillis()
                         + "ms, but is '" + text + "'");
     }
 }

@@ -30,7 +30,7 @@ public final class EntityTags {
     /** Parses the condition of a write. At most one of the two headers may be present. */
     public static Condition condition(@Nullable String ifMatch, @Nullable String ifNoneMatch) {
         if (ifMatch != null && ifNoneMatch != null) {
-            throw ErrorAnswers.badRequest("conflicting_headers", "give either If-Match or If-None-Match");
+            throw ErrorResponses.badRequest("conflicting_headers", "give either If-Match or If-None-Match");
         } else if (ifMatch != null) {
             // Strong comparison: a weak tag matches nothing.
             return isAny(ifMatch)
@@ -84,7 +84,7 @@ public final class EntityTags {
     private static ProblemException malformed(String name, String header) {
         Matcher number = NUMBER.matcher(header);
         String example = number.find() ? number.group() : "12";
-        return ErrorAnswers.badRequest(
+        return ErrorResponses.badRequest(
                 "invalid_header",
                 name + " must be * alone, or entity tags in double quotes: " + name + ": \"" + example + "\"");
     }

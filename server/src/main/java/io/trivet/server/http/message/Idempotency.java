@@ -38,7 +38,8 @@ public final class Idempotency {
             key = key.substring(1, key.length() - 1);
         }
         if (!KEY.matcher(key).matches()) {
-            throw ErrorAnswers.badRequest("invalid_header", HEADER + " must have 1 to 255 visible characters of ASCII");
+            throw ErrorResponses.badRequest(
+                    "invalid_header", HEADER + " must have 1 to 255 visible characters of ASCII");
         }
         // The command and the lock hold all that distinguishes a request, except for its method and its sender.
         MessageDigest digest = Sha256.digest();
@@ -54,18 +55,18 @@ public final class Idempotency {
      * @param headers receives {@code Kv-Revision}, and {@code Idempotency-Replayed} for a replay
      * @throws ProblemException when the write could not be applied
      */
-    public static Outcome requireDone(Outcome ended, Map<String, String> headers) {
-        Outcome outcome = unwrapped(ended, headers);
+    public static Outcome requireDone(Outcome result, Map<String, String> headers) {
+        Outcome outcome = unwrapped(result, headers);
         if (outcome instanceof Outcome.KeyReused) {
-            throw ErrorAnswers.keyReused(headers);
+            throw ErrorResponses.keyReused(headers);
         }
-        return ErrorAnswers.requirePossible(outcome, headers);
+        return ErrorResponses.requirePossible(outcome, headers);
     }
 
     /** Like {@link #requireDone}, but returns any outcome and does not throw. */
-    public static Outcome unwrapped(Outcome ended, Map<String, String> headers) {
-        Outcome outcome = ended;
-        if (ended instanceof Outcome.Replayed replayed) {
+    public static Outcome unwrapped(Outcome result, Map<String, String> headers) {
+        Outcome outcome = result;
+        if (result instanceof Outcome.Replayed replayed) {
             headers.put("Idempotency-Replayed", "true");
             outcome = replayed.before();
         }

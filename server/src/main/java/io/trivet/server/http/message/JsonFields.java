@@ -90,6 +90,6 @@ public final class JsonFields {
     private ProblemException malformed(String detail) {
         String expected =
                 names.stream().map(name -> "\"" + name + "\":\"…\"").collect(Collectors.joining(",", "{", "}"));
-        return ErrorAnswers.badRequest("invalid_json", detail + "; expected " + expected);
+        return ErrorResponses.badRequest("invalid_json", detail + "; expected " + expected);
     }
 }

@@ -26,14 +26,14 @@ public final class JsonObject {
             .build();
 
     /** The fields that hold bytes, keyed by the name of their base64 form. */
-    private static final Map<String, String> OF_BASE64 = Stream.of("key", "value", "prefix", "start", "end")
+    private static final Map<String, String> BY_BASE64_NAME = Stream.of("key", "value", "prefix", "start", "end")
             .collect(Collectors.toUnmodifiableMap(name -> name + "_base64", name -> name));
 
-    private final String place;
+    private final String path;
     private final JsonNode fields;
 
-    private JsonObject(String place, JsonNode fields) {
-        this.place = place;
+    private JsonObject(String path, JsonNode fields) {
+        this.path = path;
         this.fields = fields;
     }
 
@@ -43,24 +43,24 @@ public final class JsonObject {
     }
 
     private static ProblemException malformed(String detail) {
-        return ErrorAnswers.badRequest("invalid_json", detail);
+        return ErrorResponses.badRequest("invalid_json", detail);
     }
 
     /** Creates the error for a field, with its path, for example {@code then[2].value}. */
     public ProblemException wrong(String name, String what) {
-        String at = place.isEmpty() ? name : name.isEmpty() ? place : place + "." + name;
+        String at = path.isEmpty() ? name : name.isEmpty() ? path : path + "." + name;
         return malformed(at + " " + what);
     }
 
     /** @throws ProblemException when there is a field other than these and their base64 forms */
     public void requireOnly(Set<String> names) {
-        for (Iterator<String> there = fields.fieldNames(); there.hasNext(); ) {
-            String name = there.next();
-            if (!names.contains(OF_BASE64.getOrDefault(name, name))) {
+        for (Iterator<String> present = fields.fieldNames(); present.hasNext(); ) {
+            String name = present.next();
+            if (!names.contains(BY_BASE64_NAME.getOrDefault(name, name))) {
                 Set<String> known = new TreeSet<>(names);
                 names.stream()
                         .map(plain -> plain + "_base64")
-                        .filter(OF_BASE64::containsKey)
+                        .filter(BY_BASE64_NAME::containsKey)
                         .forEach(known::add);
                 throw wrong(JsonMistakes.excerpt(name), "is not known here; known are " + String.join(", ", known));
             }
@@ -91,7 +91,7 @@ public final class JsonObject {
     @Nullable JsonObject object(String name) {
         JsonNode object = fields.get(name);
         return object != null && object.isObject()
-                ? new JsonObject(place.isEmpty() ? name : place + "." + name, object)
+                ? new JsonObject(path.isEmpty() ? name : path + "." + name, object)
                 : null;
     }
 
@@ -147,17 +147,17 @@ public final class JsonObject {
     }
 
     /** @return the number, or {@code absent} when it is missing */
-    long number(String name, long least, long most, long absent) {
+    long number(String name, long min, long max, long absent) {
         JsonNode number = fields.get(name);
         if (number == null) {
             return absent;
         }
         boolean fits = number.canConvertToExactIntegral() // 7.0 too, which some languages write for 7
                 && number.canConvertToLong()
-                && number.longValue() >= least
-                && number.longValue() <= most;
+                && number.longValue() >= min
+                && number.longValue() <= max;
         if (!fits) {
-            throw wrong(name, "must be a whole number from " + least + " to " + most);
+            throw wrong(name, "must be a whole number from " + min + " to " + max);
         }
         return number.longValue();
     }

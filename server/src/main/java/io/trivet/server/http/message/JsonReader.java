@@ -54,10 +54,10 @@ final class JsonReader {
                                     + parsers.streamReadConstraints().getMaxNumberLength() + " digits"
                             : "the JSON is nested too deeply");
         } catch (JsonProcessingException e) {
-            String said = String.valueOf(e.getOriginalMessage());
+            String message = String.valueOf(e.getOriginalMessage());
             throw malformed.apply(
-                    said.startsWith("Duplicate field")
-                            ? "a field is given twice: " + JsonMistakes.excerpt(said.substring(16))
+                    message.startsWith("Duplicate field")
+                            ? "a field is given twice: " + JsonMistakes.excerpt(message.substring(16))
                             : JsonMistakes.inObject(text, e));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

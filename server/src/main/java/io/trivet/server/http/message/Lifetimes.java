@@ -22,7 +22,7 @@ public final class Lifetimes {
         String ttl = request.singleHeader(TTL);
         String lease = request.singleHeader(LEASE);
         if (ttl != null && lease != null) {
-            throw ErrorAnswers.badRequest("conflicting_headers", TTL + " does not go with " + LEASE);
+            throw ErrorResponses.badRequest("conflicting_headers", TTL + " does not go with " + LEASE);
         }
         return of(TTL, ttl, lease);
     }
@@ -53,7 +53,7 @@ public final class Lifetimes {
     /** @throws ProblemException 404 if the text is not an id, as there is no such lease */
     public static long leaseId(String text) {
         if (!ID.matcher(text).matches()) {
-            throw ErrorAnswers.leaseNotFound();
+            throw ErrorResponses.leaseNotFound();
         }
         return Long.parseLong(text, 16);
     }

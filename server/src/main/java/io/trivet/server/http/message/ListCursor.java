@@ -70,7 +70,7 @@ public record ListCursor(ListRequest request, Consistency consistency) {
                     maxBytes);
             return new ListCursor(request, (flags & STALE) != 0 ? Consistency.STALE : Consistency.LINEARIZABLE);
         } catch (IllegalArgumentException | ArithmeticException | StoreException e) {
-            throw ErrorAnswers.badRequest(
+            throw ErrorResponses.badRequest(
                     "invalid_cursor", "the cursor is not one that a list has given, or is cut short");
         }
     }

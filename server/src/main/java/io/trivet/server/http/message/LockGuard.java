@@ -25,7 +25,7 @@ public final class LockGuard {
         }
         Matcher matcher = FORM.matcher(header.strip());
         if (!matcher.matches()) {
-            throw ErrorAnswers.badRequest(
+            throw ErrorResponses.badRequest(
                     "invalid_header",
                     HEADER
                             + " must be the key of a lock, encoded as in a path, and its token, such as jobs/nightly;token=43");

@@ -13,9 +13,9 @@ import java.util.Set;
  *
  * @param lifetime how long the lock is held after the grant or a renewal
  * @param ttl the lifetime as the client wrote it; empty with a lease
- * @param patience how long to wait for the lock
+ * @param waitTimeout how long to wait for the lock
  */
-public record LockJson(Lifetime lifetime, String ttl, byte[] value, String contentType, Duration patience) {
+public record LockJson(Lifetime lifetime, String ttl, byte[] value, String contentType, Duration waitTimeout) {
 
     /** @throws ProblemException 400 when the body is anything else, or 413 for a value that is too long */
     public static LockJson parse(Request request) {

@@ -30,9 +30,9 @@ public final class Parameters {
         parameters.values.forEach((name, all) -> {
             boolean isRepeated = known.contains(name + REPEATED);
             if (!isRepeated && !known.contains(name)) {
-                throw ErrorAnswers.badRequest("unknown_parameter", "the parameter '" + name + "' is not known here");
+                throw ErrorResponses.badRequest("unknown_parameter", "the parameter '" + name + "' is not known here");
             } else if (all.size() > 1 && !isRepeated) {
-                throw ErrorAnswers.badRequest("duplicate_parameter", "the parameter " + name + " is given twice");
+                throw ErrorResponses.badRequest("duplicate_parameter", "the parameter " + name + " is given twice");
             }
         });
         return parameters;
@@ -68,7 +68,7 @@ public final class Parameters {
     private static String text(byte[] bytes, String what) {
         String text = Json.text(bytes);
         if (text == null) {
-            throw ErrorAnswers.badRequest("invalid_parameter", "the " + what + " is not UTF-8");
+            throw ErrorResponses.badRequest("invalid_parameter", "the " + what + " is not UTF-8");
         }
         return text;
     }

@@ -60,7 +60,7 @@ public final class PercentEncoding {
         if (percent + 2 >= raw.length()
                 || !HexFormat.isHexDigit(raw.charAt(percent + 1))
                 || !HexFormat.isHexDigit(raw.charAt(percent + 2))) {
-            throw ErrorAnswers.badRequest(
+            throw ErrorResponses.badRequest(
                     "bad_percent_encoding", "a percent sign must be followed by two hexadecimal digits");
         }
         return HexFormat.fromHexDigits(raw, percent + 1, percent + 3);

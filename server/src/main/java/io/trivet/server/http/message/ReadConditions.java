@@ -45,7 +45,7 @@ public record ReadConditions(@Nullable String header, Condition ifMatch, Conditi
      */
     public boolean isNotModified(long modRevision, Map<String, String> headers) {
         if (!ifMatch.holds(modRevision)) {
-            throw ErrorAnswers.preconditionFailed(EntityTags.refusal(header), headers);
+            throw ErrorResponses.preconditionFailed(EntityTags.refusal(header), headers);
         }
         return !ifNoneMatch.holds(modRevision);
     }

@@ -147,10 +147,10 @@ public final class Request {
     /** Checks a key that does not come from the path, and returns it. */
     public byte[] checkedKey(byte[] bytes) {
         if (bytes.length == 0) {
-            throw ErrorAnswers.emptyKey("a key has at least one byte");
+            throw ErrorResponses.emptyKey("a key has at least one byte");
         }
         if (bytes.length > limits.maxKeyBytes()) {
-            throw ErrorAnswers.keyTooLong(limits.maxKeyBytes());
+            throw ErrorResponses.keyTooLong(limits.maxKeyBytes());
         }
         return bytes;
     }
@@ -158,7 +158,7 @@ public final class Request {
     /** Checks a value that is not the whole body, and returns it. */
     public byte[] checkedValue(byte[] bytes) {
         if (bytes.length > limits.maxValueBytes()) {
-            throw ErrorAnswers.tooLarge("a value has at most " + limits.maxValueBytes() + " bytes");
+            throw ErrorResponses.tooLarge("a value has at most " + limits.maxValueBytes() + " bytes");
         }
         return bytes;
     }
@@ -172,14 +172,14 @@ public final class Request {
     public byte[] checkedPrefix(byte[] bytes) {
         checkedKey(bytes);
         if (bytes.length > limits.maxKeyBytes() - REVISION_DIGITS) {
-            throw ErrorAnswers.keyTooLong(limits.maxKeyBytes() - REVISION_DIGITS);
+            throw ErrorResponses.keyTooLong(limits.maxKeyBytes() - REVISION_DIGITS);
         }
         return bytes;
     }
 
     public String checkedContentType(String type) {
         if (type.length() > limits.maxContentTypeBytes()) {
-            throw ErrorAnswers.badRequest(
+            throw ErrorResponses.badRequest(
                     "content_type_too_long",
                     "a content type has at most " + limits.maxContentTypeBytes() + " characters");
         }
@@ -199,7 +199,7 @@ public final class Request {
     public @Nullable String singleHeader(String name) {
         HeaderValues values = exchange.getRequestHeaders().get(new HttpString(name));
         if (values != null && values.size() > 1) {
-            throw ErrorAnswers.badRequest("duplicate_header", "the header " + name + " is given twice");
+            throw ErrorResponses.badRequest("duplicate_header", "the header " + name + " is given twice");
         }
         return values == null ? null : values.getFirst();
     }
@@ -242,7 +242,7 @@ public final class Request {
             return null;
         }
         if (options.revision() != 0) {
-            throw ErrorAnswers.badRequest(
+            throw ErrorResponses.badRequest(
                     "conflicting_parameters", "the past does not change: wait does not go with revision");
         }
         // A cache would make other clients wait for this response too.
@@ -258,7 +258,7 @@ public final class Request {
     public long fencingToken() {
         String text = parameters.text("token");
         if (text == null) {
-            throw ErrorAnswers.badRequest(
+            throw ErrorResponses.badRequest(
                     "missing_parameter", "token is missing, which is in the response that granted the lock");
         }
         return revision("token", text);
@@ -269,7 +269,7 @@ public final class Request {
      * its response.
      */
     public WaitingClient waitingClient() {
-        expectToLast(exchange);
+        expectLongRunning(exchange);
         Flow.of(exchange).probe();
         return new WaitingClient(Flow.of(exchange).departure(), authorization::isCurrent, this::tryStay);
     }
@@ -304,21 +304,21 @@ public final class Request {
                         () -> Flow.memory(exchange).reserveTransaction(parts))
                 .thenAccept(isGranted -> {
                     if (!isGranted) {
-                        throw ErrorAnswers.overloaded("too many large transactions are under way on this node");
+                        throw ErrorResponses.overloaded("too many large transactions are under way on this node");
                     }
                 });
     }
 
     /** Keeps this request out of the slow-request log, as it is expected to take long. */
-    public void expectToLast() {
-        expectToLast(exchange);
+    public void expectLongRunning() {
+        expectLongRunning(exchange);
     }
 
     /** Keeps a request out of the slow-request log, as its client has asked for a response that takes long. */
-    public static void expectToLast(HttpServerExchange exchange) {
+    public static void expectLongRunning(HttpServerExchange exchange) {
         TimedRequest thread = exchange.getAttachment(THREAD);
         if (thread != null) {
-            thread.expectToLast();
+            thread.markLongRunning();
         }
     }
 
@@ -331,7 +331,7 @@ public final class Request {
         Consistency consistency = consistency();
         String maxStale = parameters.text("max_stale");
         if (maxStale != null && consistency != Consistency.STALE) {
-            throw ErrorAnswers.badRequest("conflicting_parameters", "max_stale goes with consistency=stale only");
+            throw ErrorResponses.badRequest("conflicting_parameters", "max_stale goes with consistency=stale only");
         }
         return new ReadOptions(
                 consistency,
@@ -349,7 +349,7 @@ public final class Request {
         } else if (text.equals("stale")) {
             return Consistency.STALE;
         }
-        throw ErrorAnswers.badRequest(
+        throw ErrorResponses.badRequest(
                 "invalid_parameter", "consistency must be linearizable or stale, but is '" + text + "'");
     }
 
@@ -364,7 +364,7 @@ public final class Request {
             return 0;
         }
         if (!text.matches("[1-9][0-9]{0,17}")) {
-            throw ErrorAnswers.badRequest("invalid_parameter", name + " must be a revision, a whole number from 1");
+            throw ErrorResponses.badRequest("invalid_parameter", name + " must be a revision, a whole number from 1");
         }
         return Long.parseLong(text);
     }

@@ -68,10 +68,10 @@ public final class TransactionJson {
         List<JsonObject> then = body.objects("then");
         List<JsonObject> otherwise = body.objects("else");
         List<JsonObject> compare = body.objects("compare");
-        int most = request.limits().maxOperations();
-        if (compare.size() + then.size() + otherwise.size() > most) {
-            throw ErrorAnswers.badRequest(
-                    "too_many_operations", "a transaction has at most " + most + " comparisons and operations");
+        int max = request.limits().maxOperations();
+        if (compare.size() + then.size() + otherwise.size() > max) {
+            throw ErrorResponses.badRequest(
+                    "too_many_operations", "a transaction has at most " + max + " comparisons and operations");
         }
         TransactionJson parser = new TransactionJson(request);
         return new Command.Transaction(
@@ -131,7 +131,7 @@ public final class TransactionJson {
                     ? keys.add(ByteBuffer.wrap(put.key()))
                     : !(operation instanceof Operation.Append append) || prefixes.add(ByteBuffer.wrap(append.prefix()));
             if (!isNew) {
-                throw ErrorAnswers.badRequest("duplicate_key", "a key is put twice in the same list of operations");
+                throw ErrorResponses.badRequest("duplicate_key", "a key is put twice in the same list of operations");
             }
             all.add(operation);
         }
@@ -162,8 +162,8 @@ public final class TransactionJson {
                 return delete(json);
             case "list":
                 json.requireOnly(Set.of("op", "prefix", "start", "end", "limit", "keys_only", "reverse"));
-                int most = request.limits().maxPageEntries();
-                int limit = (int) json.number("limit", 1, most, Math.min(most, DEFAULT_LIMIT));
+                int max = request.limits().maxPageEntries();
+                int limit = (int) json.number("limit", 1, max, Math.min(max, DEFAULT_LIMIT));
                 KeyRange range = range(json);
                 return new Operation.ListRange(
                         range == null ? KeyRange.ALL : range, limit, json.flag("reverse"), !json.flag("keys_only"));

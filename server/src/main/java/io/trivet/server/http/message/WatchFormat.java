@@ -84,7 +84,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, KeyV
     }
 
     public byte[] problem(Throwable failure) {
-        ObjectNode problem = ErrorAnswers.json(failure);
+        ObjectNode problem = ErrorResponses.json(failure);
         return message("problem", NO_ID, events ? problem : Json.object().set("problem", problem));
     }
 
@@ -94,7 +94,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, KeyV
     }
 
     /** The keep-alive message that is sent while the initial state is incomplete. */
-    public byte[] alive(long revision) {
+    public byte[] keepAlive(long revision) {
         return events ? text(":\n\n") : state(revision, List.of());
     }
 

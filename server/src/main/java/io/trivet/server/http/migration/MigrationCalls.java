@@ -17,7 +17,7 @@ import io.trivet.server.http.access.Services;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
 import io.trivet.server.migration.EtcdAccounts;
@@ -58,9 +58,9 @@ public final class MigrationCalls {
     private final Scheduler scheduler;
 
     /** The highest revision that a status or a step has reported, and since when. Guarded by this. */
-    private long toldRevision = -1;
+    private long reportedRevision = -1;
 
-    private long toldSince;
+    private long reportedSince;
 
     public MigrationCalls(Services services, NodeConfig config) {
         this.keys = services.keys();
@@ -77,7 +77,7 @@ public final class MigrationCalls {
         methods.add(
                 migration.read("Status"),
                 MigrationStatusRequest.getDefaultInstance(),
-                (request, asked) -> keys.whenFresh(
+                (request, message) -> keys.whenFresh(
                         ReadOptions.linearizable(request.timeout()),
                         request.executor(),
                         readers,
@@ -111,30 +111,30 @@ public final class MigrationCalls {
     }
 
     private synchronized long unchangedMillis(long revision) {
-        if (revision > toldRevision) {
-            toldRevision = revision;
-            toldSince = scheduler.nanoTime();
+        if (revision > reportedRevision) {
+            reportedRevision = revision;
+            reportedSince = scheduler.nanoTime();
         }
-        return TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime() - toldSince);
+        return TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime() - reportedSince);
     }
 
-    private CompletableFuture<MigrationResponse> step(Request request, MigrationRequest asked) {
+    private CompletableFuture<MigrationResponse> step(Request request, MigrationRequest message) {
         MigrationStep step;
         try {
-            step = step(asked);
+            step = step(message);
         } catch (IllegalArgumentException e) {
             throw new GrpcStatus(GrpcStatus.Code.INVALID_ARGUMENT, String.valueOf(e.getMessage())).exception();
         }
         request.setSubjects(() -> List.of(Subject.none()));
-        return writes.write(request, new Command.Migrate(asked.getSource(), step), null, null)
+        return writes.write(request, new Command.Migrate(message.getSource(), step), null, null)
                 .thenApply(outcome -> {
                     Result result = result(outcome);
                     unchangedMillis(outcome.revision());
-                    if (result == Result.DONE && asked.hasBegin()) {
+                    if (result == Result.DONE && message.hasBegin()) {
                         LOG.info(
                                 "a copy of etcd begins at revision {}; clients cannot write until the migration is finished",
                                 outcome.revision());
-                    } else if (result == Result.DONE && asked.hasFinish()) {
+                    } else if (result == Result.DONE && message.hasFinish()) {
                         LOG.info("the migration from etcd is finished at revision {}", outcome.revision());
                     }
                     return MigrationResponse.newBuilder().setResult(result).build();
@@ -148,33 +148,33 @@ public final class MigrationCalls {
         } else if (reason == Outcome.Reason.MIGRATION_DIFFERS || reason == Outcome.Reason.TOO_LARGE) {
             return Result.COPY_AGAIN;
         }
-        ErrorAnswers.requirePossible(outcome);
+        ErrorResponses.requirePossible(outcome);
         return Result.DONE;
     }
 
-    private MigrationStep step(MigrationRequest asked) {
-        return switch (asked.getStepCase()) {
-            case BEGIN -> new MigrationStep.Begin(revision(asked.getBegin()));
+    private MigrationStep step(MigrationRequest message) {
+        return switch (message.getStepCase()) {
+            case BEGIN -> new MigrationStep.Begin(revision(message.getBegin()));
             case COPY ->
                 new MigrationStep.Copy(
-                        position(asked.getCopy().getFrom()),
-                        position(asked.getCopy().getTo()),
-                        records(asked.getCopy().getRecordsList()));
-            case FOLLOW -> new MigrationStep.Follow(records(asked.getFollow().getChangesList()));
+                        position(message.getCopy().getFrom()),
+                        position(message.getCopy().getTo()),
+                        records(message.getCopy().getRecordsList()));
+            case FOLLOW -> new MigrationStep.Follow(records(message.getFollow().getChangesList()));
             case RECALL ->
                 new MigrationStep.Recall(
-                        asked.getRecall().getRevision(),
-                        asked.getRecall().getKeysList().stream()
+                        message.getRecall().getRevision(),
+                        message.getRecall().getKeysList().stream()
                                 .map(ByteString::toByteArray)
                                 .toList());
             case LEASES ->
-                new MigrationStep.SetLeases(asked.getLeases().getLeasesList().stream()
+                new MigrationStep.SetLeases(message.getLeases().getLeasesList().stream()
                         .map(MigrationCalls::lease)
                         .toList());
             case FINISH ->
                 new MigrationStep.Finish(
-                        asked.getFinish().getRevision(),
-                        EtcdAccounts.changes(asked.getFinish().getAccounts()));
+                        message.getFinish().getRevision(),
+                        EtcdAccounts.changes(message.getFinish().getAccounts()));
             case ABORT -> new MigrationStep.Abort();
             case STEP_NOT_SET -> throw new IllegalArgumentException("this node does not know the step");
         };

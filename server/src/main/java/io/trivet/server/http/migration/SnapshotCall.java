@@ -7,8 +7,8 @@ import io.trivet.etcd.SnapshotResponse;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
-import io.trivet.server.http.answer.AnswerLimits;
-import io.trivet.server.http.answer.BackupAnswer;
+import io.trivet.server.http.answer.BackupResponse;
+import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.GatewayJson;
@@ -42,13 +42,13 @@ public final class SnapshotCall {
 
     private final BackupService backups;
     private final ClusterService cluster;
-    private final AnswerLimits limits;
+    private final ResponseLimits limits;
 
     /** @param idleTimeout how long a client may read nothing */
     public SnapshotCall(Services services, Duration idleTimeout) {
         this.backups = services.backups();
         this.cluster = services.cluster();
-        this.limits = new AnswerLimits(services.scheduler(), idleTimeout);
+        this.limits = new ResponseLimits(services.scheduler(), idleTimeout);
     }
 
     public void addTo(EtcdMethods methods) {
@@ -69,12 +69,12 @@ public final class SnapshotCall {
         }
         Authorization authorization = request.authorization();
         return backups.begin(isStale ? Consistency.STALE : Consistency.LINEARIZABLE, request.timeout())
-                .thenApply(backup -> BackupAnswer.allowed(backup, authorization))
+                .thenApply(backup -> BackupResponse.allowed(backup, authorization))
                 .thenApply(backup -> new Response(200, Map.of(), mediaType, new Body.Pushed(exchange -> {
                     if (mediaType.equals(GrpcMessages.MEDIA_TYPE)) {
                         GrpcMessages.endWith(exchange, GrpcStatus.OK);
                     }
-                    BackupAnswer.send(
+                    BackupResponse.send(
                             exchange,
                             backup,
                             out -> backup.convert(records -> write(new EtcdSnapshot(records), out, encoding)),

@@ -10,7 +10,7 @@ public final class IntegrityJson {
     private IntegrityJson() {}
 
     public static void write(Integrity integrity, ObjectNode member) {
-        if (integrity.isDamaged()) {
+        if (integrity.isCorrupt()) {
             member.put("damaged", true);
         }
         if (integrity.check().index() > 0) {
@@ -37,9 +37,9 @@ public final class IntegrityJson {
     }
 
     private static void write(Repair repair, ObjectNode json) {
-        json.put("damage", repair.damage().kind().apiName())
-                .put("detail", repair.damage().detail())
-                .put("found", repair.damage().found().toString())
+        json.put("damage", repair.corruption().kind().apiName())
+                .put("detail", repair.corruption().detail())
+                .put("found", repair.corruption().found().toString())
                 .put("repaired", repair.repaired().toString())
                 .put("action", repair.action());
         if (!repair.aside().isEmpty()) {

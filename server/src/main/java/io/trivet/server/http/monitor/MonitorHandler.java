@@ -2,7 +2,7 @@ package io.trivet.server.http.monitor;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
@@ -76,9 +76,9 @@ public final class MonitorHandler {
     public CompletableFuture<Response> history(Request request) {
         String after = request.parameters().text("after");
         if (after != null && !after.matches("[0-9]{1,15}")) {
-            throw ErrorAnswers.badRequest("invalid_parameter", "after must be a Unix time in milliseconds");
+            throw ErrorResponses.badRequest("invalid_parameter", "after must be a Unix time in milliseconds");
         }
-        return answer(() -> history(monitor.past(Instant.ofEpochMilli(after == null ? 0 : Long.parseLong(after)))));
+        return respond(() -> history(monitor.past(Instant.ofEpochMilli(after == null ? 0 : Long.parseLong(after)))));
     }
 
     private ObjectNode history(Monitor.Past past) {
@@ -107,9 +107,9 @@ public final class MonitorHandler {
 
     /** @param points null where the node was not a member */
     private static void addFigures(ObjectNode member, List<@Nullable Figures> points) {
-        ArrayNode answered = member.putArray("answered");
+        ArrayNode responded = member.putArray("answered");
         for (Figures point : points) {
-            answered.add(point == null ? null : Boolean.valueOf(point.hasAnswered()));
+            responded.add(point == null ? null : Boolean.valueOf(point.hasResponded()));
         }
         for (Figure figure : Figure.values()) {
             ArrayNode values = member.putArray(figure.name().toLowerCase(Locale.ROOT));
@@ -130,22 +130,22 @@ public final class MonitorHandler {
 
     /** {@code GET /v1/cluster/load}. */
     public CompletableFuture<Response> load(Request ignored) {
-        return answer(() -> {
+        return respond(() -> {
             ObjectNode body = Json.object();
             ArrayNode nodes = body.putArray("nodes");
             monitor.loads()
-                    .forEach(told -> nodes.addObject()
-                            .put("time", told.time().toString())
-                            .setAll(told.load()));
+                    .forEach(report -> nodes.addObject()
+                            .put("time", report.time().toString())
+                            .setAll(report.load()));
             return body;
         });
     }
 
-    private CompletableFuture<Response> answer(Supplier<ObjectNode> body) {
+    private CompletableFuture<Response> respond(Supplier<ObjectNode> body) {
         try {
             return CompletableFuture.supplyAsync(() -> Response.json(body.get()), executor);
         } catch (RejectedExecutionException e) {
-            throw ErrorAnswers.overloaded("too many requests for the history and the load are under way");
+            throw ErrorResponses.overloaded("too many requests for the history and the load are under way");
         }
     }
 }

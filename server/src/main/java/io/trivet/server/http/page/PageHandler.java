@@ -1,6 +1,6 @@
 package io.trivet.server.http.page;
 
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.undertow.server.HttpServerExchange;
@@ -82,7 +82,7 @@ public final class PageHandler {
             "no-referrer");
 
     /** The responses for all files. They are kept in memory, as the JAR may be replaced while the node runs. */
-    private static final Map<String, Response> ANSWERS =
+    private static final Map<String, Response> RESPONSES =
             FILES.stream().collect(Collectors.toUnmodifiableMap(Function.identity(), PageHandler::load));
 
     private PageHandler() {}
@@ -94,26 +94,26 @@ public final class PageHandler {
     }
 
     public static CompletableFuture<Response> index(Request request) {
-        return answer(INDEX);
+        return respond(INDEX);
     }
 
     public static CompletableFuture<Response> file(Request request) {
-        return answer(request.keyText());
+        return respond(request.keyText());
     }
 
-    private static CompletableFuture<Response> answer(String file) {
-        Response answer = ANSWERS.get(file);
-        if (answer == null) {
-            throw ErrorAnswers.noSuchRoute(PATH + file);
+    private static CompletableFuture<Response> respond(String file) {
+        Response response = RESPONSES.get(file);
+        if (response == null) {
+            throw ErrorResponses.noSuchRoute(PATH + file);
         }
-        return CompletableFuture.completedFuture(answer);
+        return CompletableFuture.completedFuture(response);
     }
 
     /** Redirects {@code /ui}, and a browser's request for {@code /}, to the page; null for all other requests. */
     public static @Nullable Response redirect(HttpServerExchange exchange, String path) {
-        boolean leads = path.equals("/ui") || (path.equals("/") && asksForPage(exchange));
+        boolean redirects = path.equals("/ui") || (path.equals("/") && asksForPage(exchange));
         // A proxy may have put the node below some path, so this is relative.
-        return leads ? Response.empty(302, Map.of("Location", "ui/")) : null;
+        return redirects ? Response.empty(302, Map.of("Location", "ui/")) : null;
     }
 
     private static boolean asksForPage(HttpServerExchange exchange) {

@@ -2,7 +2,7 @@ package io.trivet.server.http.v1;
 
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.message.Durations;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
@@ -30,7 +30,7 @@ public final class ArchiveHandler {
     public CompletableFuture<Response> log(Request request) {
         Instant time = Instant.now();
         ReadOptions options = request.readOptions();
-        request.expectToLast(); // when this is slow, so are the requests that people wait for
+        request.expectLongRunning(); // when this is slow, so are the requests that people wait for
         return services.log().read(after(request), options, request.executor(), page -> response(page, time, options));
     }
 
@@ -39,7 +39,7 @@ public final class ArchiveHandler {
         if (after == null) {
             return OptionalLong.empty();
         } else if (!after.matches("[0-9]{1,18}")) {
-            throw ErrorAnswers.badRequest("invalid_parameter", "after must be a log index, a whole number from 0");
+            throw ErrorResponses.badRequest("invalid_parameter", "after must be a log index, a whole number from 0");
         }
         return OptionalLong.of(Long.parseLong(after));
     }
@@ -48,7 +48,7 @@ public final class ArchiveHandler {
         Map<String, String> headers = new LinkedHashMap<>(Map.of("Kv-Revision", String.valueOf(page.revision())));
         KvHandler.putConsistency(headers, options.consistency(), services.keys().staleness());
         byte[] body = LogPageFormat.encode(
-                services.cluster().clusterId(), services.cluster().formation().id(), time, page);
+                services.cluster().clusterId(), services.cluster().incarnation().id(), time, page);
         return new Response(200, headers, "application/octet-stream", body);
     }
 
@@ -59,10 +59,10 @@ public final class ArchiveHandler {
         String age = json.text("age");
         String timeline = json.text("timeline");
         if (timeline != null && !timeline.matches("[\\w.=/-]{1,512}")) {
-            throw ErrorAnswers.badRequest(
+            throw ErrorResponses.badRequest(
                     "invalid_parameter", "timeline must be an ID as trivet archive list shows it");
         }
-        request.expectToLast();
+        request.expectLongRunning();
         return services.archive()
                 .report(incarnation, timeline, age == null ? null : Durations.parse("age", age, Duration.ZERO, MAX_AGE))
                 .thenApply(done -> Response.empty(204, Map.of()));

@@ -50,8 +50,8 @@ public final class ClusterHandler {
                 .put("level", status.level());
         ArrayNode members = body.putArray("members");
         status.members().forEach(view -> member(members.addObject(), view, status.behind(view)));
-        if (cluster.formation().takeover() != null) {
-            body.set("takeover", TakeoverHandler.decided(cluster.formation()));
+        if (cluster.incarnation().takeover() != null) {
+            body.set("takeover", TakeoverHandler.decided(cluster.incarnation()));
         }
         monitor.addArchive(body);
         monitor.addAlerts(body.putArray("alerts"), status);

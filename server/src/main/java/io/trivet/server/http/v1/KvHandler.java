@@ -2,7 +2,7 @@ package io.trivet.server.http.v1;
 
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.EntityTags;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.Lifetimes;
 import io.trivet.server.http.message.ReadConditions;
@@ -74,7 +74,7 @@ public final class KvHandler {
         Map<String, String> headers = readHeaders(read);
         KeyRecord record = read.record();
         if (record == null) {
-            throw ErrorAnswers.keyNotFound(headers);
+            throw ErrorResponses.keyNotFound(headers);
         }
         if (conditions.isNotModified(record.modRevision(), headers)) {
             return Response.empty(304, headers);
@@ -140,9 +140,9 @@ public final class KvHandler {
         return request.checkedContentType(type);
     }
 
-    private static Response written(Outcome ended, Request request) {
+    private static Response written(Outcome result, Request request) {
         Map<String, String> headers = new LinkedHashMap<>();
-        Outcome outcome = Idempotency.requireDone(ended, headers);
+        Outcome outcome = Idempotency.requireDone(result, headers);
         if (outcome instanceof Outcome.Written written) {
             headers.put("ETag", EntityTags.of(written.revision()));
             return Response.empty(written.created() ? 201 : 204, headers);
@@ -153,7 +153,7 @@ public final class KvHandler {
             if (failed.modRevision() != 0) {
                 headers.put("ETag", EntityTags.of(failed.modRevision()));
             }
-            throw ErrorAnswers.preconditionFailed(EntityTags.refusal(request.header("If-Match")), headers);
+            throw ErrorResponses.preconditionFailed(EntityTags.refusal(request.header("If-Match")), headers);
         }
         throw new AssertionError(outcome);
     }

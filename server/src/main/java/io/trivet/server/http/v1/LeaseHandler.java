@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.Body;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.JsonFields;
@@ -65,7 +65,7 @@ public final class LeaseHandler {
     public CompletableFuture<Response> keepAlive(Request request) {
         String path = request.keyText();
         if (!path.endsWith(KEEPALIVE)) {
-            throw ErrorAnswers.noSuchRoute(PATH + "/" + path);
+            throw ErrorResponses.noSuchRoute(PATH + "/" + path);
         }
         long id = Lifetimes.leaseId(path.substring(0, path.length() - KEEPALIVE.length()));
         return write(request, new Command.RenewLease(id), (outcome, headers) -> {
@@ -74,8 +74,8 @@ public final class LeaseHandler {
         });
     }
 
-    public CompletableFuture<Response> end(Request request) {
-        return write(request, new Command.EndLease(id(request)), (outcome, headers) -> {
+    public CompletableFuture<Response> revoke(Request request) {
+        return write(request, new Command.RevokeLease(id(request)), (outcome, headers) -> {
             headers.put("Kv-Deleted", String.valueOf(((Outcome.RecordsDeleted) outcome).records()));
             return Response.empty(204, headers);
         });
@@ -87,9 +87,9 @@ public final class LeaseHandler {
 
     private CompletableFuture<Response> write(
             Request request, Command command, BiFunction<Outcome, Map<String, String>, Response> response) {
-        return writes.write(request, command).thenApply(ended -> {
+        return writes.write(request, command).thenApply(result -> {
             Map<String, String> headers = new LinkedHashMap<>();
-            return response.apply(Idempotency.requireDone(ended, headers), headers);
+            return response.apply(Idempotency.requireDone(result, headers), headers);
         });
     }
 
@@ -106,12 +106,12 @@ public final class LeaseHandler {
      */
     private Response got(@Nullable LeaseKeys found, Authorization authorization) {
         if (found == null) {
-            throw ErrorAnswers.leaseNotFound();
+            throw ErrorResponses.leaseNotFound();
         } else if (!authorization.allows(Access.READ, found.keys())) {
             throw authorization.mayNotReadLease();
         }
         ObjectNode json = json(found.lease());
-        if (LeaseService.areLast(found.keys())) {
+        if (LeaseService.isLastPage(found.keys())) {
             json.putArray("keys");
             found.keys().forEach(key -> RecordJson.add(json, "keys", key));
             return Response.json(200, headers(), json);
@@ -170,7 +170,7 @@ public final class LeaseHandler {
                 text.append(separator).append(key);
                 separator = ",";
             }
-            page = leases.keysBehind(found.lease().id(), page.get(page.size() - 1));
+            page = leases.keysAfter(found.lease().id(), page.get(page.size() - 1));
         }
 
         private void endArray(StringBuilder text) {

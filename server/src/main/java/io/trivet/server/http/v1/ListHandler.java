@@ -7,7 +7,7 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.http.message.Body;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.ListCursor;
 import io.trivet.server.http.message.Parameters;
@@ -74,11 +74,11 @@ public final class ListHandler {
         boolean lines = acceptsLines(request);
         Parameters parameters = request.parameters();
         String cursor = parameters.text("cursor");
-        int mostEntries = request.limits().maxPageEntries();
+        int maxEntries = request.limits().maxPageEntries();
         long limit = lines
                 ? limit(parameters, Long.MAX_VALUE, Long.MAX_VALUE)
-                : limit(parameters, mostEntries, Math.min(mostEntries, DEFAULT_LIMIT));
-        int pageLimit = (int) Math.min(limit, mostEntries);
+                : limit(parameters, maxEntries, Math.min(maxEntries, DEFAULT_LIMIT));
+        int pageLimit = (int) Math.min(limit, maxEntries);
         ReadOptions options = request.readOptions();
         ListRequest list;
         if (cursor != null) {
@@ -106,8 +106,8 @@ public final class ListHandler {
         if (cursor != null) {
             page = page.exceptionallyCompose(failure -> CompletableFuture.failedFuture(withNewCursor(failure, asked)));
         }
-        return page.thenApply(
-                first -> lines && asked.detail() != Detail.COUNT ? stream(asked, first, limit) : answer(asked, first));
+        return page.thenApply(first ->
+                lines && asked.detail() != Detail.COUNT ? stream(asked, first, limit) : pageResponse(asked, first));
     }
 
     /**
@@ -119,14 +119,14 @@ public final class ListHandler {
     }
 
     /** @param absent the default when the parameter is missing */
-    static long limit(Parameters parameters, long most, long absent) {
+    static long limit(Parameters parameters, long max, long absent) {
         String text = parameters.text("limit");
         if (text == null) {
             return absent;
-        } else if (!text.matches("[1-9][0-9]{0,17}") || Long.parseLong(text) > most) {
-            throw ErrorAnswers.badRequest(
+        } else if (!text.matches("[1-9][0-9]{0,17}") || Long.parseLong(text) > max) {
+            throw ErrorResponses.badRequest(
                     "invalid_parameter",
-                    "limit must be a whole number from 1" + (most == Long.MAX_VALUE ? "" : " to " + most) + ", but is '"
+                    "limit must be a whole number from 1" + (max == Long.MAX_VALUE ? "" : " to " + max) + ", but is '"
                             + text + "'");
         }
         return Long.parseLong(text);
@@ -135,7 +135,7 @@ public final class ListHandler {
     private static void refuse(Parameters parameters, List<String> names, String with) {
         for (String name : names) {
             if (parameters.bytes(name) != null) {
-                throw ErrorAnswers.badRequest("conflicting_parameters", name + " does not go with " + with);
+                throw ErrorResponses.badRequest("conflicting_parameters", name + " does not go with " + with);
             }
         }
     }
@@ -150,9 +150,9 @@ public final class ListHandler {
         Folding folding = Folding.NONE;
         if (delimiter != null) {
             if (prefix == null) {
-                throw ErrorAnswers.badRequest("missing_parameter", "delimiter needs a prefix, which may be empty");
+                throw ErrorResponses.badRequest("missing_parameter", "delimiter needs a prefix, which may be empty");
             } else if (delimiter.length == 0) {
-                throw ErrorAnswers.badRequest("invalid_parameter", "a delimiter has at least one byte");
+                throw ErrorResponses.badRequest("invalid_parameter", "a delimiter has at least one byte");
             }
             folding = new Folding(prefix.length, delimiter);
         }
@@ -166,12 +166,12 @@ public final class ListHandler {
         byte[] start = parameters.bytes("start");
         byte[] end = parameters.bytes("end");
         if (prefix != null && (start != null || end != null)) {
-            throw ErrorAnswers.badRequest("conflicting_parameters", "give a prefix, or start and end");
+            throw ErrorResponses.badRequest("conflicting_parameters", "give a prefix, or start and end");
         } else if (prefix != null) {
             return KeyRange.ofPrefix(prefix);
         } else if (end != null && end.length == 0) {
             // Probably an unset variable in the client's script. The response would be an empty list.
-            throw ErrorAnswers.badRequest(
+            throw ErrorResponses.badRequest(
                     "missing_parameter",
                     "end is empty, and no key is before that; leave it out to go on to the last key");
         }
@@ -185,7 +185,7 @@ public final class ListHandler {
         } else if (text.equals("true")) {
             return true;
         }
-        throw ErrorAnswers.badRequest("invalid_parameter", name + " must be true or false, but is '" + text + "'");
+        throw ErrorResponses.badRequest("invalid_parameter", name + " must be true or false, but is '" + text + "'");
     }
 
     /**
@@ -196,7 +196,7 @@ public final class ListHandler {
         Throwable cause = Threads.unwrap(failure);
         if (cause instanceof FailureException e && e.failure() instanceof Failure.Compacted compacted) {
             String cursor = cursor(list, list.range(), 0, Consistency.LINEARIZABLE);
-            return ErrorAnswers.cursorCompacted(
+            return ErrorResponses.cursorCompacted(
                     compacted.detail() + "; the cursor here goes on with today's data", cursor);
         }
         return cause;
@@ -212,7 +212,7 @@ public final class ListHandler {
                 range, revision, list.reverse(), list.detail(), list.folding(), list.limit(), list.maxBytes());
     }
 
-    private Response answer(ListRequest list, KvList read) {
+    private Response pageResponse(ListRequest list, KvList read) {
         return Response.json(200, headers(read), json -> write(json, list, read));
     }
 
@@ -303,7 +303,7 @@ public final class ListHandler {
             } catch (FailureException e) {
                 hasEnded = true;
                 ObjectNode problem = Json.object();
-                problem.set("problem", ErrorAnswers.json(e));
+                problem.set("problem", ErrorResponses.json(e));
                 return Json.line(problem);
             }
         }

@@ -1,7 +1,7 @@
 package io.trivet.server.http.v1;
 
 import io.trivet.server.http.access.ClientWrites;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.JsonFields;
 import io.trivet.server.http.message.Lifetimes;
@@ -56,12 +56,12 @@ public final class LockHandler {
         LockService.Request wanted = wanted(request, key, asked);
         request.authorization().require(Access.WRITE, KeyRange.ofKey(key));
         ReadOptions options = request.readOptions(ReadOptions.Consistency.LINEARIZABLE, 0);
-        return locks.lock(wanted, asked.patience(), options, client, request.executor())
-                .thenApply(ended -> {
+        return locks.lock(wanted, asked.waitTimeout(), options, client, request.executor())
+                .thenApply(result -> {
                     Map<String, String> headers = new LinkedHashMap<>();
-                    Outcome outcome = requireDone(ended, headers);
+                    Outcome outcome = requireDone(result, headers);
                     if (outcome instanceof Outcome.LockHeld held) {
-                        throw ErrorAnswers.lockHeld(headers, LockJson.holder(held.record(), keys.clusterMillis()));
+                        throw ErrorResponses.lockHeld(headers, LockJson.holder(held.record(), keys.clusterMillis()));
                     }
                     return Response.json(200, headers, LockJson.of(key, (Outcome.Locked) outcome));
                 });
@@ -103,9 +103,9 @@ public final class LockHandler {
                 : JsonFields.parse(request.body(), "ttl").text("ttl");
         long millis = ttl.isEmpty() ? 0 : Lifetimes.ttlMillis("ttl", ttl);
         Command renew = new Command.RenewLock(key, request.fencingToken(), millis, ttl);
-        return renewLock(request, renew, key).thenApply(ended -> {
+        return renewLock(request, renew, key).thenApply(result -> {
             Map<String, String> headers = new LinkedHashMap<>();
-            Outcome outcome = requireDone(ended, headers);
+            Outcome outcome = requireDone(result, headers);
             Outcome.Locked renewed = outcome instanceof Outcome.Leased leased
                     ? new Outcome.Locked(leased.revision(), request.fencingToken(), leased.ttl())
                     : (Outcome.Locked) outcome;
@@ -115,10 +115,10 @@ public final class LockHandler {
 
     private CompletableFuture<Outcome> renewLock(Request request, Command renew, byte[] key) {
         return writes.write(request, renew)
-                .thenCompose(ended ->
-                        ended instanceof Outcome.NotPossible notPossible && notPossible.reason() == Reason.LOCK_OF_LEASE
-                                ? renewLease(request, renew, key)
-                                : CompletableFuture.completedFuture(ended));
+                .thenCompose(result -> result instanceof Outcome.NotPossible notPossible
+                                && notPossible.reason() == Reason.LOCK_OF_LEASE
+                        ? renewLease(request, renew, key)
+                        : CompletableFuture.completedFuture(result));
     }
 
     /** Renews the lease to which a lock is attached, if the caller may do that. */
@@ -139,19 +139,19 @@ public final class LockHandler {
 
     public CompletableFuture<Response> unlock(Request request) {
         Command unlock = LockService.unlock(request.key(), request.fencingToken());
-        return writes.write(request, unlock).thenApply(ended -> {
+        return writes.write(request, unlock).thenApply(result -> {
             Map<String, String> headers = new LinkedHashMap<>();
-            if (!((Outcome.Transacted) requireDone(ended, headers)).succeeded()) {
-                throw ErrorAnswers.lockLost(headers);
+            if (!((Outcome.Transacted) requireDone(result, headers)).succeeded()) {
+                throw ErrorResponses.lockLost(headers);
             }
             return Response.empty(204, headers);
         });
     }
 
-    private static Outcome requireDone(Outcome ended, Map<String, String> headers) {
-        Outcome outcome = Idempotency.unwrapped(ended, headers);
+    private static Outcome requireDone(Outcome result, Map<String, String> headers) {
+        Outcome outcome = Idempotency.unwrapped(result, headers);
         if (outcome instanceof Outcome.NotPossible notPossible && notPossible.reason() == Reason.LOCK_LOST) {
-            throw ErrorAnswers.lockLost(headers);
+            throw ErrorResponses.lockLost(headers);
         }
         return Idempotency.requireDone(outcome, headers);
     }

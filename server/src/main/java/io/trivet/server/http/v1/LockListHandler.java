@@ -42,8 +42,8 @@ public final class LockListHandler {
 
     public CompletableFuture<Response> get(Request request) {
         Parameters parameters = request.parameters();
-        int most = request.limits().maxPageEntries();
-        int limit = (int) ListHandler.limit(parameters, most, Math.min(most, ListHandler.DEFAULT_LIMIT));
+        int max = request.limits().maxPageEntries();
+        int limit = (int) ListHandler.limit(parameters, max, Math.min(max, ListHandler.DEFAULT_LIMIT));
         LockQuery query =
                 new LockQuery(ListHandler.range(parameters), readable(request.authorization()), limit, MAX_ROWS);
         ReadOptions options = request.readOptions();

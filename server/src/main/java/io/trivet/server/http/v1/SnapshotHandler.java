@@ -2,8 +2,8 @@ package io.trivet.server.http.v1;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.http.access.Services;
-import io.trivet.server.http.answer.AnswerLimits;
-import io.trivet.server.http.answer.BackupAnswer;
+import io.trivet.server.http.answer.BackupResponse;
+import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
@@ -19,19 +19,20 @@ import java.util.concurrent.CompletableFuture;
 /** {@code /v1/snapshot}: the whole store as one file. */
 public final class SnapshotHandler {
     private final BackupService backups;
-    private final AnswerLimits limits;
+    private final ResponseLimits limits;
 
     /** @param idleTimeout how long a client may read nothing */
     public SnapshotHandler(Services services, Duration idleTimeout) {
         this.backups = services.backups();
-        this.limits = new AnswerLimits(services.scheduler(), idleTimeout);
+        this.limits = new ResponseLimits(services.scheduler(), idleTimeout);
     }
 
     public CompletableFuture<Response> get(Request request) {
         Consistency consistency = request.readOptions().consistency();
         Authorization authorization = request.authorization();
         return backups.begin(consistency, request.timeout())
-                .thenApply(backup -> response(BackupAnswer.allowed(backup, authorization), consistency, authorization));
+                .thenApply(
+                        backup -> response(BackupResponse.allowed(backup, authorization), consistency, authorization));
     }
 
     private Response response(Backup backup, Consistency consistency, Authorization authorization) {
@@ -45,7 +46,7 @@ public final class SnapshotHandler {
         KvHandler.putConsistency(headers, consistency, backup.staleness());
         Body body = new Body.Pushed(exchange -> {
             exchange.setResponseContentLength(backup.length());
-            BackupAnswer.send(exchange, backup, backup::writeTo, authorization, limits);
+            BackupResponse.send(exchange, backup, backup::writeTo, authorization, limits);
         });
         return new Response(200, headers, "application/octet-stream", body);
     }

@@ -1,7 +1,7 @@
 package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.trivet.server.folder.Formation;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.JsonObject;
@@ -26,7 +26,7 @@ public final class TakeoverHandler {
     }
 
     public CompletableFuture<Response> plan(Request request) {
-        request.expectToLast();
+        request.expectLongRunning();
         return cluster.planTakeover(request.authorization().token())
                 .thenApply(planned -> Response.json(planned(planned)));
     }
@@ -36,26 +36,28 @@ public final class TakeoverHandler {
         body.requireOnly(Set.of(LOST));
         Set<String> lost = new LinkedHashSet<>(body.requiredTexts(LOST));
         request.setSubjects(() -> lost.stream().map(Subject::ofMember).toList());
-        request.expectToLast();
+        request.expectLongRunning();
         return cluster.takeOver(lost, request.authorization().token())
                 .thenApply(decided -> Response.json(decided(decided)));
     }
 
-    /** @param formation a cluster incarnation that began with a takeover */
-    static ObjectNode decided(Formation formation) {
+    /** @param incarnation a cluster incarnation that began with a takeover */
+    static ObjectNode decided(Incarnation incarnation) {
         return Json.object()
-                .put("id", formation.id())
-                .put("time", Objects.requireNonNull(formation.takeover()).time().toString())
-                .setAll(planned(formation));
+                .put("id", incarnation.id())
+                .put(
+                        "time",
+                        Objects.requireNonNull(incarnation.takeover()).time().toString())
+                .setAll(planned(incarnation));
     }
 
-    private static ObjectNode planned(Formation formation) {
-        Takeover takeover = Objects.requireNonNull(formation.takeover());
+    private static ObjectNode planned(Incarnation incarnation) {
+        Takeover takeover = Objects.requireNonNull(incarnation.takeover());
         ObjectNode json = Json.object()
                 .put("newest", takeover.source())
                 .put("revision", takeover.revision())
                 .put("age_seconds", takeover.age().toMillis() / 1000.0);
-        formation.members().stream().map(Member::id).forEach(json.putArray("members")::add);
+        incarnation.members().stream().map(Member::id).forEach(json.putArray("members")::add);
         takeover.lost().forEach(json.putArray(LOST)::add);
         takeover.reasons().forEach(json.putObject("lost_reasons")::put);
         return json;

@@ -2,7 +2,7 @@ package io.trivet.server.http.v1;
 
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.EntityTags;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.Lifetimes;
 import io.trivet.server.http.message.PercentEncoding;
@@ -68,7 +68,7 @@ public final class TransactionHandler {
     public CompletableFuture<Response> deleteRange(Request request) {
         KeyRange range = ListHandler.range(request.parameters());
         if (range.start().length == 0 && range.end() == null) { // otherwise an unset shell variable could empty a store
-            throw ErrorAnswers.badRequest(
+            throw ErrorResponses.badRequest(
                     "missing_parameter", "say what to delete: prefix, start or end; start=%00 deletes everything");
         }
         int limit = (int) ListHandler.limit(request.parameters(), MAX_DELETED, 0);

@@ -1,7 +1,7 @@
 package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Parameters;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.server.http.message.Request;
@@ -51,7 +51,7 @@ public final class UsageHandler {
         if (text == null) {
             return UsageQuery.DEFAULT_DEPTH;
         } else if (!text.matches("0|[1-9][0-9]?") || Integer.parseInt(text) > UsageQuery.MAX_DEPTH) {
-            throw ErrorAnswers.badRequest(
+            throw ErrorResponses.badRequest(
                     "invalid_parameter",
                     "depth must be a whole number from 0 to " + UsageQuery.MAX_DEPTH + ", but is '" + text + "'");
         }

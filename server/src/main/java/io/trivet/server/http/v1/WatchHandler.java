@@ -2,9 +2,9 @@ package io.trivet.server.http.v1;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.http.access.Services;
-import io.trivet.server.http.answer.AnswerLimits;
+import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.message.Body;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Parameters;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** {@code GET /v1/watch}: streams changes as they happen. */
 public final class WatchHandler {
     private static final String EVENTS = "text/event-stream";
-    private static final Set<Integer> WILL_PASS = Set.of(429, 503, 504);
+    private static final Set<Integer> TRANSIENT_STATUSES = Set.of(429, 503, 504);
     private static final byte[] RETRY = "retry: 1000\n\n".getBytes(StandardCharsets.US_ASCII);
 
     /** The limit of keys and prefixes per watch. There may be thousands of watches, each with this many. */
@@ -44,14 +44,14 @@ public final class WatchHandler {
 
     private final WatchService watches;
     private final KeyValueService keys;
-    private final AnswerLimits limits;
+    private final ResponseLimits limits;
     private final Duration progressInterval;
 
-    public WatchHandler(Services services, AnswerLimits limits) {
+    public WatchHandler(Services services, ResponseLimits limits) {
         this.watches = services.watches();
         this.keys = services.keys();
         this.limits = limits;
-        Duration half = limits.patience().dividedBy(2);
+        Duration half = limits.idleTimeout().dividedBy(2);
         this.progressInterval = half.compareTo(MAX_PROGRESS_INTERVAL) < 0 ? half : MAX_PROGRESS_INTERVAL;
     }
 
@@ -80,7 +80,7 @@ public final class WatchHandler {
         Set<ByteBuffer> prefixes = new LinkedHashSet<>();
         parameters.all("prefix").forEach(prefix -> prefixes.add(ByteBuffer.wrap(prefix)));
         if (keys.size() + prefixes.size() > MAX_KEYS) {
-            throw ErrorAnswers.badRequest(
+            throw ErrorResponses.badRequest(
                     "invalid_parameter",
                     "a watch has at most " + MAX_KEYS + " keys and prefixes; watch a range, or have several watches");
         }
@@ -93,7 +93,7 @@ public final class WatchHandler {
             authorization.require(Access.READ, range);
             return new WatchedKeys(keys, prefixes, range);
         } else if (hasRange) {
-            throw ErrorAnswers.badRequest("conflicting_parameters", "give keys and prefixes, or start and end");
+            throw ErrorResponses.badRequest("conflicting_parameters", "give keys and prefixes, or start and end");
         }
         return new WatchedKeys(keys, prefixes, null);
     }
@@ -105,7 +105,7 @@ public final class WatchHandler {
     private static Start start(Request request) {
         String from = request.parameters().text("from");
         if (from != null && isWithState(request.parameters())) {
-            throw ErrorAnswers.badRequest(
+            throw ErrorResponses.badRequest(
                     "conflicting_parameters", "initial begins with what there is now; it does not go with from");
         } else if (lastId(request) != null) {
             return Start.BEHIND;
@@ -140,11 +140,11 @@ public final class WatchHandler {
         return until.equals("now") ? WatchRequest.NOW : number("until", "now", until, 1);
     }
 
-    private static long number(String name, @Nullable String word, @Nullable String text, long least) {
-        if (text == null || !text.matches("0|[1-9][0-9]{0,17}") || Long.parseLong(text) < least) {
-            throw ErrorAnswers.badRequest(
+    private static long number(String name, @Nullable String word, @Nullable String text, long min) {
+        if (text == null || !text.matches("0|[1-9][0-9]{0,17}") || Long.parseLong(text) < min) {
+            throw ErrorResponses.badRequest(
                     "invalid_parameter",
-                    name + " must be a revision, a whole number from " + least + (word == null ? "" : ", or " + word)
+                    name + " must be a revision, a whole number from " + min + (word == null ? "" : ", or " + word)
                             + ", but is '" + text + "'");
         }
         return Long.parseLong(text);
@@ -155,8 +155,8 @@ public final class WatchHandler {
      * error is sent to it as an empty stream.
      */
     public static Response forBrowser(HttpServerExchange exchange, Response response) {
-        boolean passes = WILL_PASS.contains(response.status());
-        return passes && acceptsEventsAlone(exchange)
+        boolean isTransient = TRANSIENT_STATUSES.contains(response.status());
+        return isTransient && acceptsEventsAlone(exchange)
                 ? new Response(200, Map.of("X-Accel-Buffering", "no"), EVENTS, RETRY)
                 : response;
     }

@@ -119,7 +119,7 @@ final class WatchMessages {
     byte[] progress() {
         long reached = watch.reached();
         if (reached < 0) {
-            return format.alive(watch.revision());
+            return format.keepAlive(watch.revision());
         } else if (unfinished > 0) {
             return format.changes(unfinished, List.of(), true);
         }

@@ -1,8 +1,8 @@
 package io.trivet.server.http.v1;
 
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.answer.MessageSender;
+import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.answer.Sender;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.transport.IoThreads;
@@ -18,7 +18,7 @@ import org.xnio.XnioIoThread;
  */
 final class WatchStream implements Sender.Source {
     /** How long a failed watch waits for its client to read the rest of a message before it is aborted. */
-    private static final Duration FAREWELL = Duration.ofSeconds(1);
+    private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(1);
 
     private static final byte[] NOTHING = {};
 
@@ -40,7 +40,7 @@ final class WatchStream implements Sender.Source {
             HttpServerExchange exchange,
             Watch watch,
             WatchMessages messages,
-            AnswerLimits limits,
+            ResponseLimits limits,
             Duration progressInterval) {
         this.scheduler = limits.scheduler();
         this.thread = exchange.getIoThread();
@@ -60,7 +60,7 @@ final class WatchStream implements Sender.Source {
             HttpServerExchange exchange,
             Watch watch,
             WatchMessages messages,
-            AnswerLimits limits,
+            ResponseLimits limits,
             Duration progressInterval) {
         new WatchStream(exchange, watch, messages, limits, progressInterval).sender.start();
     }
@@ -85,7 +85,7 @@ final class WatchStream implements Sender.Source {
     private void ready() {
         sender.wake();
         if (watch.hasFailed()) {
-            sender.cutOffAfter(FAREWELL);
+            sender.abortAfter(ABORT_TIMEOUT);
         }
     }
 

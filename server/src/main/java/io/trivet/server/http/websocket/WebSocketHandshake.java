@@ -29,7 +29,7 @@ public final class WebSocketHandshake {
     private WebSocketHandshake() {}
 
     /** Whether a request is a handshake. */
-    public static boolean isAsked(HttpServerExchange exchange) {
+    public static boolean isHandshake(HttpServerExchange exchange) {
         return isOfAnyVersion(exchange)
                 && hasVersion(exchange)
                 && exchange.getRequestHeaders().contains(Headers.SEC_WEB_SOCKET_KEY);
@@ -69,7 +69,7 @@ public final class WebSocketHandshake {
     }
 
     /** @param opened receives the WebSocket on the I/O thread, unless the connection closes first */
-    static void answer(HttpServerExchange exchange, Consumer<WebSocketChannel> opened) {
+    static void accept(HttpServerExchange exchange, Consumer<WebSocketChannel> opened) {
         if (!exchange.getConnection().isOpen()) {
             return; // the request has ended with its connection
         }

@@ -38,7 +38,7 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
     /** The unfinished receptions: a message, and a ping between its frames. */
     private final Set<Reception> unfinished = new HashSet<>();
 
-    private boolean isAnsweringPing;
+    private boolean isSendingPong;
 
     /**
      * The latest ping that arrived while a pong was being sent. Earlier ones need no pong (RFC 6455, 5.5.3), and would
@@ -77,7 +77,7 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
             case TEXT, BINARY -> received.accept(payload);
             case PING -> {
                 ping = payload;
-                answerPing(channel);
+                sendPong(channel);
             }
             case CLOSE -> {
                 closing.run();
@@ -89,11 +89,11 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
         }
     }
 
-    private void answerPing(WebSocketChannel channel) {
+    private void sendPong(WebSocketChannel channel) {
         ByteBuffer latest = ping;
-        if (latest != null && !isAnsweringPing) {
+        if (latest != null && !isSendingPong) {
             ping = null;
-            isAnsweringPing = true;
+            isSendingPong = true;
             WebSockets.sendPong(latest, channel, this);
         }
     }
@@ -101,8 +101,8 @@ final class WebSocketReceiver implements ChannelListener<WebSocketChannel>, WebS
     /** Called when the socket has accepted a pong. */
     @Override
     public void complete(WebSocketChannel channel, @Nullable Void ignored) {
-        isAnsweringPing = false;
-        answerPing(channel);
+        isSendingPong = false;
+        sendPong(channel);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.trivet.server.http.websocket;
 
 import com.google.common.primitives.Bytes;
-import io.trivet.server.http.answer.AnswerLimits;
+import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.answer.Sender;
 import io.trivet.server.http.answer.Unread;
 import io.trivet.server.http.connection.Flow;
@@ -31,7 +31,7 @@ public final class WebSocketSender extends Sender {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketSender.class);
 
     /** How long a client may take to close its side once the WebSocket is closed. */
-    private static final Duration FAREWELL = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final WebSocketReceiver receiver;
 
@@ -57,26 +57,26 @@ public final class WebSocketSender extends Sender {
     private boolean isClosed;
 
     /**
-     * @param exchange a request for which {@link WebSocketHandshake#isAsked} holds
+     * @param exchange a request for which {@link WebSocketHandshake#isHandshake} holds
      * @param maxBytes the maximum size of a client's message; a longer one closes the connection
      * @param received handles each message of the client, and must not block
      */
     public WebSocketSender(
             HttpServerExchange exchange,
-            AnswerLimits limits,
+            ResponseLimits limits,
             Source source,
             int maxBytes,
             Consumer<ByteBuffer> received) {
         super(exchange, limits, source);
-        this.unread = new Unread(exchange, this::noteProgress, this::cutOff);
+        this.unread = new Unread(exchange, this::noteProgress, this::abort);
         this.receiver =
-                new WebSocketReceiver(maxBytes, Flow.transfers(exchange), received, () -> cutOffAfter(FAREWELL));
+                new WebSocketReceiver(maxBytes, Flow.transfers(exchange), received, () -> abortAfter(CLOSE_TIMEOUT));
     }
 
     @Override
     public void start() {
         RequestEnd.then(exchange, () -> execute(this::close));
-        execute(() -> WebSocketHandshake.answer(exchange, opened -> {
+        execute(() -> WebSocketHandshake.accept(exchange, opened -> {
             channel = opened;
             opened.getReceiveSetter().set(receiver);
             opened.resumeReceives();
@@ -99,11 +99,11 @@ public final class WebSocketSender extends Sender {
                 write(message, part);
             } else if (source.hasEnded()) {
                 channel.sendClose(); // without a code, which Vitastor would mistake for a message
-                cutOffAfter(FAREWELL);
+                abortAfter(CLOSE_TIMEOUT);
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("a WebSocket was aborted", e);
-            cutOff();
+            abort();
         } finally {
             endReservation();
         }
@@ -179,7 +179,7 @@ public final class WebSocketSender extends Sender {
     }
 
     @Override
-    public void cutOff() {
+    public void abort() {
         IoUtils.safeClose(channel == null ? exchange.getConnection() : channel);
     }
 

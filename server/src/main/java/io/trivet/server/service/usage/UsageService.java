@@ -112,7 +112,7 @@ public final class UsageService implements AutoCloseable {
         if (stopping) {
             throw FailureException.stopping();
         } else if (!client.allowed().getAsBoolean()) {
-            throw FailureException.tokenEnded();
+            throw FailureException.tokenInvalidated();
         } else if (deadline.hasPassed() || client.hasLeft()) {
             throw late();
         }

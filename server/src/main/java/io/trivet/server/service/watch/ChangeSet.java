@@ -77,7 +77,7 @@ public final class ChangeSet {
         return known != null && known.stream().anyMatch(change -> keys.contains(change.key()));
     }
 
-    synchronized void forget() {
+    synchronized void evict() {
         changes = null;
     }
 

@@ -77,7 +77,7 @@ final class LiveChanges implements ChangeListener {
     }
 
     @Override
-    public boolean isAwaiting() {
+    public boolean wantsChanges() {
         return active;
     }
 
@@ -108,13 +108,13 @@ final class LiveChanges implements ChangeListener {
             ChangeSet set = new ChangeSet(revision, false);
             if (set.revision() > position) {
                 skipTo(set.revision() - 1);
-                tell(set, index.find(revision));
+                deliver(set, index.find(revision));
                 position = set.revision();
             }
         }
     }
 
-    private void tell(ChangeSet set, Set<Watch> watching) {
+    private void deliver(ChangeSet set, Set<Watch> watching) {
         if (set.bytes() <= RecentChanges.MAX_SET_BYTES) {
             recent.add(List.of(set));
             watching.forEach(watch -> watch.add(set));

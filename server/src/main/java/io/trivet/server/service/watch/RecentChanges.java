@@ -34,7 +34,7 @@ final class RecentChanges {
     private void removeFirst() {
         ChangeSet first = sets.remove();
         bytes -= first.bytes();
-        first.forget();
+        first.evict();
     }
 
     Deque<ChangeSet> sets() {

@@ -72,13 +72,13 @@ final class Resumptions {
                     thread.execute(this::step);
                     return;
                 }
-                end();
+                finish();
                 if (found != null) {
                     result.complete(found);
                 }
             } catch (RuntimeException | Error e) { // otherwise its watches would wait for ever
                 result.completeExceptionally(e);
-                end();
+                finish();
             }
         }
 
@@ -93,7 +93,7 @@ final class Resumptions {
             return scan.result();
         }
 
-        private void end() {
+        private void finish() {
             running.remove(range);
             if (view != null) {
                 view.close();

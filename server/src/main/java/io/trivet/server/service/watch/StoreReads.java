@@ -72,7 +72,7 @@ final class StoreReads {
     }
 
     /** Frees the pages. A watch that still needs one reads it again. */
-    void forgetPages() {
+    void evictPages() {
         synchronized (pages) {
             pages.clear();
         }
@@ -187,10 +187,10 @@ final class StoreReads {
         Set<Watch> refused = group.stream()
                 .filter(watch -> watch.position().revision() <= compactedRevision)
                 .collect(Collectors.toSet());
-        take(refused).forEach(watch -> resumeOrEnd(watch, compactedRevision));
+        take(refused).forEach(watch -> resumeOrFail(watch, compactedRevision));
     }
 
-    private void resumeOrEnd(Watch watch, long compactedRevision) {
+    private void resumeOrFail(Watch watch, long compactedRevision) {
         WatchRequest.Resumption resumption = watch.resumption();
         if (resumption == null) {
             watch.compacted(compactedRevision);

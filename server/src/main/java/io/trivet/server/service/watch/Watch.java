@@ -63,7 +63,7 @@ public final class Watch implements AutoCloseable {
     private Runnable ready = () -> {};
 
     /** The message to deliver before all others. */
-    private @Nullable Message greeting;
+    private @Nullable Message firstMessage;
 
     private final Deque<ChangeSet> pending = new ArrayDeque<>(1);
     private Phase phase = Phase.BEHIND;
@@ -71,9 +71,9 @@ public final class Watch implements AutoCloseable {
     private long first;
 
     /** The last revision delivered to the client. */
-    private long lastTold;
+    private long lastDelivered;
 
-    private long partlyTold;
+    private long partlyDelivered;
 
     /** The view of the revision that is sent in parts, kept until the client has all of them. */
     private RevisionViews.@Nullable View view;
@@ -88,7 +88,7 @@ public final class Watch implements AutoCloseable {
     private @Nullable List<KeyRange> unlisted;
 
     private @Nullable ChangeSet page;
-    private List<KeyRange> behindPage = List.of();
+    private List<KeyRange> rangesAfterPage = List.of();
     private boolean listing;
 
     /** Whether the client has received everything and waits for more. */
@@ -111,11 +111,11 @@ public final class Watch implements AutoCloseable {
         this.first = start.first();
         this.isBehind = first <= start.newest();
         this.position = new ChangePosition(first, 0);
-        this.lastTold = first - 1;
+        this.lastDelivered = first - 1;
         if (start.isReset()) {
-            greeting = new Reset();
+            firstMessage = new Reset();
         } else if (request.start() == Start.NOW && !request.withState()) {
-            greeting = new Begun(start.newest());
+            firstMessage = new Begun(start.newest());
         }
         if (start.withState()) {
             unlisted = start.newest() == 0 ? List.of() : request.keys().ranges();
@@ -178,8 +178,8 @@ public final class Watch implements AutoCloseable {
      */
     public synchronized @Nullable Message poll(Runnable whenReady, Gate gate) {
         ready = whenReady;
-        Message next = greeting;
-        greeting = null;
+        Message next = firstMessage;
+        firstMessage = null;
         if (failure != null) {
             throw failure;
         } else if (next != null) {
@@ -201,8 +201,8 @@ public final class Watch implements AutoCloseable {
                     return null;
                 }
                 pending.remove();
-                partlyTold = next.more() ? next.revision() : 0;
-                lastTold = next.more() ? lastTold : next.revision();
+                partlyDelivered = next.more() ? next.revision() : 0;
+                lastDelivered = next.more() ? lastDelivered : next.revision();
                 backlog = Math.max(0, backlog - 1);
                 isBehind &= phase != Phase.LIVE || backlog > 0;
                 releaseView();
@@ -228,7 +228,7 @@ public final class Watch implements AutoCloseable {
 
     /** Whether the client has received the start of a revision, but not its end. */
     synchronized boolean hasPartOf(long revision) {
-        return partlyTold == revision;
+        return partlyDelivered == revision;
     }
 
     private @Nullable Message pollState(List<KeyRange> left, Gate gate) {
@@ -239,7 +239,7 @@ public final class Watch implements AutoCloseable {
         }
         page = null;
         if (records != null) {
-            unlisted = behindPage;
+            unlisted = rangesAfterPage;
             return new State(revision(), records);
         } else if (left.isEmpty()) {
             unlisted = null;
@@ -257,7 +257,7 @@ public final class Watch implements AutoCloseable {
     synchronized void listed(@Nullable ChangeSet records, List<KeyRange> rest) {
         listing = false;
         page = records;
-        behindPage = rest;
+        rangesAfterPage = rest;
         if (records == null) {
             unlisted = rest;
         }
@@ -269,9 +269,9 @@ public final class Watch implements AutoCloseable {
         if (unlisted != null) {
             return -1;
         } else if (!pending.isEmpty()) {
-            return lastTold;
+            return lastDelivered;
         }
-        long before = Math.max(lastTold, position.revision() - 1);
+        long before = Math.max(lastDelivered, position.revision() - 1);
         return phase == Phase.LIVE ? Math.max(before, live.position()) : before;
     }
 
@@ -368,7 +368,7 @@ public final class Watch implements AutoCloseable {
         if (request.start() == Start.OLDEST && position.equals(new ChangePosition(first, 0))) {
             first = compactedRevision + 1;
             position = new ChangePosition(first, 0);
-            lastTold = compactedRevision;
+            lastDelivered = compactedRevision;
             phase = Phase.BEHIND;
             read();
         } else {

@@ -39,9 +39,9 @@ public final class WatchQuota {
         add(1, watcher);
     }
 
-    synchronized void giveBack(WatchedKeys keys, Watcher watcher) {
+    synchronized void release(WatchedKeys keys, Watcher watcher) {
         add(-1, watcher);
-        memory.giveBack(bytes(keys));
+        memory.release(bytes(keys));
     }
 
     private void add(int count, Watcher watcher) {

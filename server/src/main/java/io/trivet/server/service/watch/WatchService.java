@@ -33,8 +33,8 @@ public final class WatchService implements AutoCloseable {
     private final Store store;
     private final WatchQuota quota;
     private final Throttle warnings;
-    private final long maxUntold;
-    private final Duration patience;
+    private final long maxUnreported;
+    private final Duration leaderTimeout;
     private final StoreReads reads;
     private final LiveChanges live;
     private final TimerThread timer;
@@ -53,13 +53,13 @@ public final class WatchService implements AutoCloseable {
     /**
      * The conditions under which a watch fails.
      *
-     * @param patience how long this node may be without a leader; null for no limit
+     * @param leaderTimeout how long this node may be without a leader; null for no limit
      */
-    private record Terms(Watcher watcher, @Nullable Duration patience) {}
+    private record Terms(Watcher watcher, @Nullable Duration leaderTimeout) {}
 
     /**
      * @param retained the minimum number of revisions that are retained
-     * @param patience how long this node may be without a leader before the watches of {@link #open} fail
+     * @param leaderTimeout how long this node may be without a leader before the watches of {@link #open} fail
      */
     public WatchService(
             Scheduler scheduler,
@@ -67,15 +67,15 @@ public final class WatchService implements AutoCloseable {
             Store store,
             WatchQuota quota,
             long retained,
-            Duration patience,
+            Duration leaderTimeout,
             Metrics metrics) {
         this.scheduler = scheduler;
         this.keys = keys;
         this.store = store;
         this.quota = quota;
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
-        this.maxUntold = retained / 4;
-        this.patience = patience;
+        this.maxUnreported = retained / 4;
+        this.leaderTimeout = leaderTimeout;
         long bytes = Math.min(MAX_CHANGE_BYTES, keys.memory().budget().changeBytes());
         this.reads = new StoreReads(scheduler, keys, store, bytes / 3);
         this.live = new LiveChanges(scheduler, store::revision, reads, bytes - bytes / 3, this::rewritten);
@@ -96,7 +96,7 @@ public final class WatchService implements AutoCloseable {
     public CompletableFuture<Watch> open(WatchRequest request, Watcher watcher, Duration timeout, Executor thread) {
         // The revision is read on the thread that confirms it: a write that the client sends meanwhile comes after it.
         return keys.whenFresh(ReadOptions.linearizable(timeout), thread, Runnable::run, store::revision)
-                .thenApplyAsync(newest -> begin(request, newest, new Terms(watcher, patience)), thread);
+                .thenApplyAsync(newest -> begin(request, newest, new Terms(watcher, leaderTimeout)), thread);
     }
 
     /**
@@ -111,13 +111,13 @@ public final class WatchService implements AutoCloseable {
      * Opens a watch at this node's revision when the request arrived. So the watch delivers each write that its client
      * sends after the request, even if the client does not wait for the response. Needs no leader.
      *
-     * @param patience how long this node may be without a leader before the watch fails; null for no limit
+     * @param leaderTimeout how long this node may be without a leader before the watch fails; null for no limit
      * @param here what {@link #here} returned at that time; the result completes as that future does
      * @return the watch, which the caller must close; or fails with {@link FailureException}
      */
     public CompletableFuture<Watch> openHere(
-            WatchRequest request, Watcher watcher, @Nullable Duration patience, CompletableFuture<Long> here) {
-        Terms terms = new Terms(watcher, patience);
+            WatchRequest request, Watcher watcher, @Nullable Duration leaderTimeout, CompletableFuture<Long> here) {
+        Terms terms = new Terms(watcher, leaderTimeout);
         return lacksLeader(terms)
                 ? keys.counted(CompletableFuture.failedFuture(withoutLeader()))
                 : here.thenApply(newest -> begin(request, newest, terms));
@@ -147,15 +147,15 @@ public final class WatchService implements AutoCloseable {
      * Whether an idle watch must send its progress unrequested. That is so only until the cluster's level lets it
      * resume at a compacted revision; see {@link Resumptions}.
      *
-     * @param told the last revision sent to the client
+     * @param lastSent the last revision sent to the client
      */
-    public boolean mustTell(long told) {
-        return store.level() < Level.AUTOMATIC_COMPACTION && position() - told > maxUntold;
+    public boolean mustSendProgress(long lastSent) {
+        return store.level() < Level.AUTOMATIC_COMPACTION && position() - lastSent > maxUnreported;
     }
 
     private Watch begin(WatchRequest request, long newest, Terms terms) {
         if (!terms.watcher().allowed().getAsBoolean()) {
-            throw FailureException.tokenEnded();
+            throw FailureException.tokenInvalidated();
         }
         long firstChange = request.resumption() == null ? store.firstChange() : store.clientCompacted() + 1;
         WatchStart start = WatchStart.of(request, newest, store.compactedRevision(), firstChange);
@@ -182,10 +182,10 @@ public final class WatchService implements AutoCloseable {
     private void closed(Watch watch) {
         Terms terms = open.remove(watch);
         if (terms != null) {
-            quota.giveBack(watch.keys(), terms.watcher());
+            quota.release(watch.keys(), terms.watcher());
             live.remove(watch);
             if (open.isEmpty()) {
-                reads.forgetPages();
+                reads.evictPages();
             }
         }
     }
@@ -212,14 +212,14 @@ public final class WatchService implements AutoCloseable {
     }
 
     private boolean lacksLeader(Terms terms) {
-        Duration patience = terms.patience();
-        if (patience == null) {
+        Duration leaderTimeout = terms.leaderTimeout();
+        if (leaderTimeout == null) {
             return false;
         }
         Duration staleness = keys.staleness();
         return staleness != null
-                && staleness.compareTo(patience) > 0
-                && scheduler.nanoTime() - awakeSince > patience.toNanos();
+                && staleness.compareTo(leaderTimeout) > 0
+                && scheduler.nanoTime() - awakeSince > leaderTimeout.toNanos();
     }
 
     private static FailureException withoutLeader() {
@@ -229,7 +229,7 @@ public final class WatchService implements AutoCloseable {
     private void checkAllowed() {
         open.forEach((watch, terms) -> {
             if (!terms.watcher().allowed().getAsBoolean()) {
-                watch.fail(FailureException.tokenEnded());
+                watch.fail(FailureException.tokenInvalidated());
             }
         });
     }

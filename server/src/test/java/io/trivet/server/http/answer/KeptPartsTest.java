@@ -38,8 +38,8 @@ class KeptPartsTest {
     private static List<Integer> takeAll(KeptParts<Integer> kept) {
         List<Integer> lengths = new ArrayList<>();
         for (Encoded<Integer> part = kept.poll(); part != null; part = kept.poll()) {
-            assertArrayEquals(bytes(part.behind()), part.bytes());
-            lengths.add(part.behind());
+            assertArrayEquals(bytes(part.nextPosition()), part.bytes());
+            lengths.add(part.nextPosition());
         }
         return lengths;
     }

@@ -183,7 +183,7 @@ class LongRangeTest {
                 all.writeBytes(parts.next());
             }
             byte[] first = parts.next();
-            assertTrue(parts.back());
+            assertTrue(parts.rewind());
             assertArrayEquals(first, parts.next());
             all.writeBytes(first);
             all.writeBytes(rest(parts));
@@ -205,7 +205,7 @@ class LongRangeTest {
 
             assertTrue(parts.next().length < 2 * FlowLimits.PART_BYTES);
             assertTrue(target == RangeRequest.SortTarget.VALUE || sorts.used() < RECORDS * VALUE_BYTES / 5);
-            assertTrue(parts.back());
+            assertTrue(parts.rewind());
             RangeResponse sorted = decode(rest(parts));
             assertEquals(all.stream().sorted(order).limit(RECORDS - 1).toList(), sorted.getKvsList());
             assertEquals(RECORDS, sorted.getCount());
@@ -243,7 +243,7 @@ class LongRangeTest {
         PartMemory memory = memory(PLENTY);
         Body.Parts quiet = parts(ALL, memory);
         quiet.next();
-        quiet.back();
+        quiet.rewind();
         parts(ALL, memory).close();
         Body.Parts other = parts(ALL, memory);
         long before = valuesRead();
@@ -293,7 +293,7 @@ class LongRangeTest {
                         new ReadOptions(Consistency.STALE, null, 0, request.getRevision(), TIMEOUT),
                         Runnable::run,
                         reader -> LongRange.read(reader, context))
-                .thenCompose(RangeAnswer::overGrpc)
+                .thenCompose(RangeResult::overGrpc)
                 .join()
                 .body();
     }

@@ -104,7 +104,7 @@ class UsageServiceTest {
     @Test
     void when_clientLeavesOrLosesItsToken_orTheNodeStops_then_theScanEnds() {
         int[] steps = {0};
-        assertFails(FailureException.tokenEnded().getMessage(), scan(() -> steps[0]++ < 2));
+        assertFails(FailureException.tokenInvalidated().getMessage(), scan(() -> steps[0]++ < 2));
         assertFails("not ready", scan(() -> departure.complete(null)));
         service.close();
         assertFails(FailureException.stopping().getMessage(), scan(() -> true));

@@ -23,7 +23,7 @@ class WatchQuotaTest {
                 quota.take(keys, watcher);
             }
         } catch (FailureException full) {
-            quota.giveBack(keys, watcher);
+            quota.release(keys, watcher);
             quota.take(keys, watcher);
             assertThrows(FailureException.class, () -> quota.take(keys, watcher));
         }

@@ -147,10 +147,10 @@ class WatchServiceTest {
             watch.poll(() -> {});
             watch.poll(() -> {});
             log.apply(Collections.nCopies(300, new Command.Put(new byte[1], new byte[0], "", Condition.ALWAYS)));
-            Poll.until(() -> service.mustTell(1));
+            Poll.until(() -> service.mustSendProgress(1));
 
             log.apply(List.of(new Command.RaiseLevel(Level.AUTOMATIC_COMPACTION)));
-            assertFalse(service.mustTell(1));
+            assertFalse(service.mustSendProgress(1));
         }
     }
 

@@ -41,7 +41,7 @@ class EtcdctlTakeoverIT {
         long seed = Seed.announce("EtcdctlTakeoverIT").value();
         try (Sites sites = Sites.one(parent, nodes -> ClusterSpec.of(name, nodes))) {
             sites.complete();
-            URI last = sites.left().get(0).http();
+            URI last = sites.survivors().get(0).http();
             String endpoints = ClientAccess.to(sites.cluster()).endpoints();
             Etcdctl watch = start(endpoints, "watch", "session", "--rev=1");
             Etcdctl holder = start(endpoints, "lock", "--ttl=" + TTL, "printer");
@@ -58,7 +58,9 @@ class EtcdctlTakeoverIT {
             // etcdctl asks for a leader, so it ends for that reason if the takeover is slow.
             assertTrue(watch.errors().contains(COMPACTED) || watch.errors().contains("no leader"), watch::errors);
             ClusterView view = Poll.untilPresent(
-                    "the node answers", Clusters.PATIENCE, sites.left().get(0).client()::cluster);
+                    "the node answers",
+                    Clusters.PATIENCE,
+                    sites.survivors().get(0).client()::cluster);
             Etcdctl resumed = start(
                     endpoints, "watch", "session", "--rev=" + (view.takeover().revision() + 1));
             Poll.until("the watch from the next revision has ended", () -> !resumed.runs());

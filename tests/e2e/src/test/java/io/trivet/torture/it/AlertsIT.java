@@ -44,7 +44,7 @@ class AlertsIT {
     }
 
     private static Set<String> found(String pattern, String file) throws IOException {
-        String text = Files.readString(ProjectRoot.find().folder().resolve(file));
+        String text = Files.readString(ProjectRoot.find().directory().resolve(file));
         return Pattern.compile(pattern, Pattern.MULTILINE)
                 .matcher(text)
                 .results()

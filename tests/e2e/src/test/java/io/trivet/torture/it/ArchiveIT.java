@@ -81,7 +81,7 @@ class ArchiveIT {
                 cluster.nodes().stream().map(node -> node.http().toString()).collect(Collectors.joining(",")));
         String command = page("Archive continuously").blocks().get(1).strip();
         ProcessBuilder builder = new ProcessBuilder("bash", "-c", "exec bin/" + command + " --interval 200ms")
-                .directory(ProjectRoot.find().folder().toFile())
+                .directory(ProjectRoot.find().directory().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         directory.resolve("archiver.log").toFile()));

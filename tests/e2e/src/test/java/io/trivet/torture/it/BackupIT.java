@@ -101,7 +101,7 @@ class BackupIT {
                 IN_FLIGHT,
                 i -> node.client().getAsync(keys.get(i), local).whenComplete((reply, failure) -> {
                     if (reply == null || !expected.allows(keys.get(i), reply)) {
-                        String text = reply instanceof Reply.Answered answer ? " \"" + answer.text() + "\"" : "";
+                        String text = reply instanceof Reply.Response answer ? " \"" + answer.text() + "\"" : "";
                         wrong.add(keys.get(i) + " through " + node.id() + " is " + reply + text + ", but "
                                 + expected.describe(keys.get(i)));
                     }
@@ -116,7 +116,7 @@ class BackupIT {
                 410,
                 node.client().get("hot/0", ReadOptions.atRevision(revision)).status());
         Reply write = node.client().put("after", "restore", WriteOptions.PLAIN);
-        long etag = write instanceof Reply.Answered answer ? answer.etag() : 0;
+        long etag = write instanceof Reply.Response answer ? answer.etag() : 0;
         assertEquals(revision + BUMP + 1, etag, () -> "revision of the first write, which was answered " + write);
     }
 

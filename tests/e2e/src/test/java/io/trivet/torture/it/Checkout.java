@@ -27,7 +27,7 @@ record Checkout(Path root, List<Integer> ports) {
     static Checkout withServer(Path root) throws IOException {
         Checkout checkout = of(root);
         Files.createSymbolicLink(
-                root.resolve("cli"), ProjectRoot.find().folder().resolve("cli"));
+                root.resolve("cli"), ProjectRoot.find().directory().resolve("cli"));
         return checkout;
     }
 
@@ -61,15 +61,15 @@ record Checkout(Path root, List<Integer> ports) {
                     read -r < "data/$node/end" ;;
                   *) printf '%s\\n' "$@" ;;
                 esac
-                """.replace("JDK", System.getProperty("java.home"))
-                                .replace("PROJECT", ProjectRoot.find().folder().toString()));
+                """.replace("JDK", System.getProperty("java.home")).replace(
+                                "PROJECT", ProjectRoot.find().directory().toString()));
         checkout.player("curl", "echo \"$*\" >> curl.log\nprintf '\\n200'\n");
         checkout.player("ps", "exit 1\n");
         return checkout;
     }
 
     private static Checkout of(Path root) throws IOException {
-        Path project = ProjectRoot.find().folder();
+        Path project = ProjectRoot.find().directory();
         List<Integer> ports = FreePorts.some(PORTS.size());
         for (String folder : List.of("bin", "conf")) {
             Files.createDirectories(root.resolve(folder));

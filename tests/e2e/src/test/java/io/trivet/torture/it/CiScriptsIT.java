@@ -126,7 +126,7 @@ class CiScriptsIT {
                 "REPOSITORY",
                 repository.toString(),
                 "PROJECT",
-                ProjectRoot.find().folder().toString());
+                ProjectRoot.find().directory().toString());
         return Tool.run(Clusters.PATIENCE, folders, List.of("bash", "-c", "cd \"$REPOSITORY\" && " + command));
     }
 }

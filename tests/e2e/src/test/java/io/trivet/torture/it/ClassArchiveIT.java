@@ -30,7 +30,7 @@ class ClassArchiveIT {
     @Test
     @EnabledForJreRange(min = JRE.JAVA_25)
     void when_theJvmIsTrained_then_itHasServedKubernetes_overTls() {
-        for (String type : List.of("TransactionAnswer", "LongRange", "WatchCall")) {
+        for (String type : List.of("TransactionResponse", "LongRange", "WatchCall")) {
             assertIsArchived("io.trivet.server.http.etcd." + type, "bin/trivet", "--version");
         }
         assertIsArchived("io.trivet.server.transport.TlsSource", "bin/trivet", "--version");

@@ -59,7 +59,7 @@ class ClientCompatibilityIT {
 
     /** The JAR that the build uses. Its directory may also have those of earlier versions. */
     private static Path client(ProjectRoot build) throws IOException {
-        Path lib = build.folder().resolve("cli/target/lib");
+        Path lib = build.directory().resolve("cli/target/lib");
         try (JarFile main = new JarFile(lib.resolve("trivet.jar").toFile())) {
             String classPath = main.getManifest().getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
             return Stream.of(classPath.split(" ", -1))

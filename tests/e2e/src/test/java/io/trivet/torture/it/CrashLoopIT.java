@@ -84,7 +84,7 @@ class CrashLoopIT {
         RecordingClient client = new RecordingClient(node, history);
         for (int attempt = 0; !enough.get(); attempt++) {
             Reply read = client.get(key, ReadOptions.LINEARIZABLE);
-            if (read instanceof Reply.Answered now && (now.status() == 200 || now.status() == 404)) {
+            if (read instanceof Reply.Response now && (now.status() == 200 || now.status() == 404)) {
                 long next = (now.status() == 404 ? 0 : number(now.text())) + 1;
                 String value = next + " by " + owner + "." + attempt;
                 client.put(key, value, WriteOptions.PLAIN.when(now.etag()));
@@ -100,7 +100,7 @@ class CrashLoopIT {
             long acknowledged = steps(key, history.appliedWrites());
             long unknown = steps(key, history.writes(Outcome.UNKNOWN));
             Reply reply = new RecordingClient(node, history).get(key, ReadOptions.LINEARIZABLE);
-            long value = reply instanceof Reply.Answered answer && answer.ok() ? number(answer.text()) : -1;
+            long value = reply instanceof Reply.Response answer && answer.ok() ? number(answer.text()) : -1;
             assertTrue(
                     value >= acknowledged && value <= acknowledged + unknown,
                     () -> key + " is " + value + " (" + reply + ") after " + acknowledged + " acknowledged steps and "

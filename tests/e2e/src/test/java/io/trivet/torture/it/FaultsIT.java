@@ -136,7 +136,7 @@ class FaultsIT {
             AtomicInteger number = new AtomicInteger();
             Poll.until("a write is refused", () -> {
                 Reply reply = other.put("full" + number.incrementAndGet(), "x", HASTY);
-                return reply instanceof Reply.Answered answer && answer.status() == OUT_OF_SPACE;
+                return reply instanceof Reply.Response answer && answer.status() == OUT_OF_SPACE;
             });
             Poll.until(
                     "a deletion is done", () -> other.delete("before0", HASTY).ok());

@@ -29,7 +29,7 @@ class InodesIT {
             disk.takeInodes();
             Poll.until("writes get 507", () -> put(node).status() == 507);
             Reply refused = put(node);
-            assertTrue(refused instanceof Reply.Answered answer && answer.text().contains("inodes"), refused::toString);
+            assertTrue(refused instanceof Reply.Response answer && answer.text().contains("inodes"), refused::toString);
             assertTrue(node.client().delete("k", WriteOptions.PLAIN).ok());
 
             disk.freeInodes();

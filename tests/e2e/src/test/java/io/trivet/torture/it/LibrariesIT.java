@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Projects outside the checkout get the libraries from Maven, as the manual says. */
 @Tag("release:api")
 class LibrariesIT {
-    private static final Path ROOT = ProjectRoot.find().folder();
+    private static final Path ROOT = ProjectRoot.find().directory();
 
     @TempDir
     private Path directory;

@@ -36,7 +36,7 @@ class MoveClusterIT {
                 Clusters.layOut(ClusterSpec.of("move", 2 * SIZE).steady())) {
             List<NodeProcess> before = cluster.nodes().subList(0, SIZE);
             List<NodeProcess> after = cluster.nodes().subList(SIZE, 2 * SIZE);
-            cluster.found(SIZE, LIMIT);
+            cluster.form(SIZE, LIMIT);
             for (NodeProcess node : after) {
                 listOnly(node, List.of(before.get(0), before.get(1), before.get(2), node));
                 node.start();
@@ -56,7 +56,7 @@ class MoveClusterIT {
             for (NodeProcess node : after) {
                 Reply found = node.client().get("moving");
                 assertTrue(
-                        found instanceof Reply.Answered answer && answer.text().equals("v" + last), found::toString);
+                        found instanceof Reply.Response answer && answer.text().equals("v" + last), found::toString);
             }
             for (NodeProcess node : before) {
                 assertEquals(7, node.awaitExit(LIMIT).orElseThrow(), "the exit code of a removed member");

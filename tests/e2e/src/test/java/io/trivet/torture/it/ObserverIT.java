@@ -33,7 +33,7 @@ class ObserverIT {
             for (NodeProcess observer : observers) {
                 Reply found = observer.client().get("k");
                 assertTrue(
-                        found instanceof Reply.Answered answer && answer.text().equals("v" + WRITES), found::toString);
+                        found instanceof Reply.Response answer && answer.text().equals("v" + WRITES), found::toString);
             }
 
             for (NodeProcess observer : observers) {
@@ -47,7 +47,7 @@ class ObserverIT {
 
     /** As {@code etcdctl endpoint status} shows it. */
     private static boolean isLearner(NodeProcess node) {
-        assertTrue(node.client().get("k") instanceof Reply.Answered);
+        assertTrue(node.client().get("k") instanceof Reply.Response);
         return Tool.of("curl", "-sSf", "-d", "{}", node.http() + "/v3/maintenance/status")
                 .checked()
                 .output()

@@ -47,7 +47,7 @@ class OlderCopyIT {
         DataFiles.keepCopy(b);
         Clusters.revive(cluster);
         c.kill9();
-        DataFiles.loseMarks(c); // or it would know that B has come further
+        DataFiles.loseAcknowledgedPositions(c); // or it would know that B has come further
         leaders.forEach(Steps::lead);
         put(a, "owner", "bob");
         assertEquals("bob", get(a, "owner"));

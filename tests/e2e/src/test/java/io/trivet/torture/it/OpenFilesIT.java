@@ -92,7 +92,7 @@ class OpenFilesIT {
     private static void write(LocalCluster cluster, NodeProcess node, String key) {
         Poll.until(node.id() + " takes a write", () -> {
             cluster.nodes().forEach(any -> assertTrue(any.alive(), any::logTail));
-            return node.client().setMessageAsync(key, VALUE).join() instanceof Reply.Answered answer
+            return node.client().setMessageAsync(key, VALUE).join() instanceof Reply.Response answer
                     && answer.status() == 200;
         });
     }

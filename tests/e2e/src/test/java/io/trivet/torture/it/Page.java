@@ -69,6 +69,6 @@ public record Page(List<String> blocks) {
 
     private static List<String> lines(String file) {
         return Unchecked.get(
-                () -> Files.readAllLines(ProjectRoot.find().folder().resolve(file)));
+                () -> Files.readAllLines(ProjectRoot.find().directory().resolve(file)));
     }
 }

@@ -82,7 +82,7 @@ class RepairIT {
             node.start();
 
             assertEquals("kept", get(node, "k9"));
-            assertEquals(404, ((Reply.Answered) node.client().get("k10")).status());
+            assertEquals(404, ((Reply.Response) node.client().get("k10")).status());
             assertTrue(Restarts.revision(cluster) > used + 999_000_000);
         }
     }
@@ -111,7 +111,7 @@ class RepairIT {
                     .client()
                     .remove(cluster.nodes().get(1).id());
             assertTrue(
-                    reply instanceof Reply.Answered answer && "quorum_at_risk".equals(answer.code()), reply::toString);
+                    reply instanceof Reply.Response answer && "quorum_at_risk".equals(answer.code()), reply::toString);
         }
     }
 

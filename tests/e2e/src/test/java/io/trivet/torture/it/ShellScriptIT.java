@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("release:tools")
 @EnabledOnOs(OS.LINUX)
 class ShellScriptIT {
-    private static final Path BIN = ProjectRoot.find().folder().resolve("bin");
+    private static final Path BIN = ProjectRoot.find().directory().resolve("bin");
     private static final String NOISY = "export TRIVET_JAVA_OPTS=-Xlog:gc JAVA_TOOL_OPTIONS=-verbose:class; ";
 
     @TempDir

@@ -74,7 +74,7 @@ class SickLeaderIT {
             awaitOtherLeader(sick, other, "k");
             Poll.until(
                     sick + " says why it is not ready",
-                    () -> sick.client().call("GET", "/readyz") instanceof Reply.Answered answer
+                    () -> sick.client().call("GET", "/readyz") instanceof Reply.Response answer
                             && answer.text().contains("its disk hangs"));
             Poll.until(
                     "the status has it", () -> trivet(other, "status").output().contains(sick + ": its disk hangs"));
@@ -106,7 +106,7 @@ class SickLeaderIT {
     }
 
     private static boolean says(NodeProcess node, String probe, String text) {
-        return node.client().call("GET", probe) instanceof Reply.Answered answer
+        return node.client().call("GET", probe) instanceof Reply.Response answer
                 && answer.text().contains(text);
     }
 

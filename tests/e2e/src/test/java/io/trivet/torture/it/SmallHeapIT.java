@@ -73,7 +73,7 @@ class SmallHeapIT {
 
     private static boolean says(Reply reply, String message) {
         try {
-            return reply instanceof Reply.Answered answer
+            return reply instanceof Reply.Response answer
                     && answer.status() == 200
                     && message.equals(
                             JSON.readTree(answer.body()).path("message").textValue());

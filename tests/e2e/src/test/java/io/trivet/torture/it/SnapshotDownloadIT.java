@@ -54,7 +54,7 @@ class SnapshotDownloadIT {
             awaitNoSpace(follower);
             assertTrue(follower.dataDir().toFile().getUsableSpace() > (MIN_FREE_MIB - 2) << 20, "nothing has arrived");
             assertEquals(1, follower.logged(NO_SPACE), follower::logTail);
-            String readiness = ((Reply.Answered) follower.client().call("GET", "/readyz")).text();
+            String readiness = ((Reply.Response) follower.client().call("GET", "/readyz")).text();
             assertTrue(readiness.startsWith("not ready: loading its data, 0 of 2"), readiness);
 
             follower.kill9();

@@ -21,11 +21,11 @@ final class Steps {
     private Steps() {}
 
     /** Repeats a call until the response has a status from 200 to 299. */
-    static Reply.Answered done(String what, Supplier<Reply> call) {
+    static Reply.Response done(String what, Supplier<Reply> call) {
         return Poll.untilPresent(
                 what,
                 Clusters.PATIENCE,
-                () -> call.get() instanceof Reply.Answered answer && answer.ok()
+                () -> call.get() instanceof Reply.Response answer && answer.ok()
                         ? Optional.of(answer)
                         : Optional.empty());
     }

@@ -54,9 +54,9 @@ class TakeoverIT {
             run.loseAndTakeOver(node ->
                     disaster.run(0, Map.of("LOST", sites.lostIds(), "ENDPOINT", node.http(), TOKEN, tokenFile(node))));
             Verdict.assertNone("only the last writes are lost", run.check());
-            Steps.assertSound(sites.left());
+            Steps.assertSound(sites.survivors());
 
-            NodeProcess node = sites.left().get(0);
+            NodeProcess node = sites.survivors().get(0);
             ClusterView view = Poll.untilPresent(node + " answers", Clusters.PATIENCE, node.client()::cluster);
             Path missing = folder.resolve("missing.ndjson");
             Path data = sites.lost().get(0).dataDir();
@@ -121,7 +121,7 @@ class TakeoverIT {
     }
 
     private static boolean has(NodeProcess node, String value) {
-        return node.client().get("key") instanceof Reply.Answered answer
+        return node.client().get("key") instanceof Reply.Response answer
                 && answer.text().equals(value);
     }
 }

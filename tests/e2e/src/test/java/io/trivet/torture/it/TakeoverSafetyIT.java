@@ -45,7 +45,7 @@ class TakeoverSafetyIT {
     private static LocalCluster start(ClusterSpec spec, int voters) {
         LocalCluster cluster = Clusters.layOut(spec);
         try {
-            cluster.found(voters, Clusters.PATIENCE);
+            cluster.form(voters, Clusters.PATIENCE);
             cluster.nodes().stream().skip(voters).forEach(node -> cluster.join(node, true, Clusters.PATIENCE));
             return cluster;
         } catch (RuntimeException e) {
@@ -63,11 +63,11 @@ class TakeoverSafetyIT {
     }
 
     /** The response to a plan, once it is neither a failure of the node nor a request to wait. */
-    private static Reply.Answered plan(KvClient client) {
+    private static Reply.Response plan(KvClient client) {
         return Poll.untilPresent(
                 "a plan or a refusal",
                 Clusters.PATIENCE,
-                () -> client.call("GET", PLAN) instanceof Reply.Answered answer
+                () -> client.call("GET", PLAN) instanceof Reply.Response answer
                                 && answer.status() < 500
                                 && !"not_settled".equals(answer.code())
                         ? Optional.of(answer)
@@ -226,15 +226,15 @@ class TakeoverSafetyIT {
                     "--set", "raft.tls.key=" + key,
                     "--set", "raft.tls.ca=" + folder.resolve("ca.crt")));
 
-            Reply.Answered refused = plan(observer.client());
+            Reply.Response refused = plan(observer.client());
             assertTrue(refused.text().contains("these members run, but cannot be asked: node1 ("), refused::text);
 
             voter.kill9();
             assertEquals(200, plan(observer.client()).status());
             Files.copy(folder.resolve(voter.id() + ".key"), key, StandardCopyOption.REPLACE_EXISTING);
 
-            Reply.Answered halfReplaced =
-                    (Reply.Answered) observer.client().post(PLAN, Map.of("lost", List.of(voter.id())));
+            Reply.Response halfReplaced =
+                    (Reply.Response) observer.client().post(PLAN, Map.of("lost", List.of(voter.id())));
             assertTrue(halfReplaced.text().contains("node2 could not restart"), halfReplaced::text);
             assertFalse(
                     Files.readString(observer.dataDir().resolve("node.json")).contains("\"takeover\""));
@@ -249,7 +249,7 @@ class TakeoverSafetyIT {
         try (LocalCluster cluster = Clusters.layOut(spec)) {
             NodeProcess voter = cluster.nodes().get(0);
             NodeProcess survivor = cluster.nodes().get(1);
-            cluster.found(1, Clusters.PATIENCE);
+            cluster.form(1, Clusters.PATIENCE);
             voter.kill9();
             voter.start(List.of("--set", "raft.snapshot_log_entries=5"));
             SnapshotFiles.awaitMore(List.of(voter), 2, () -> put(voter, "k", "early"));

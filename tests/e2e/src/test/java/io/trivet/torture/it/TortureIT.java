@@ -83,7 +83,7 @@ class TortureIT {
     @MethodSource("upgradedReleases")
     @Tag("release:upgrades")
     void when_aReleaseIsUpgradedUnderLoad_then_everyCheckHolds(Release release) throws Exception {
-        String directory = release.build().folder().toString();
+        String directory = release.build().directory().toString();
         if (release.level() < Level.NEWEST) {
             tortureWithEverything("--upgrade-from", directory, "--hold-level");
         } else {

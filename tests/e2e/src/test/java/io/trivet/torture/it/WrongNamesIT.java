@@ -74,7 +74,7 @@ class WrongNamesIT {
                 "tells its status",
                 Clusters.PATIENCE,
                 () -> asked.client().cluster().isPresent());
-        Reply.Answered status = (Reply.Answered) asked.client().call("GET", "/v1/cluster");
+        Reply.Response status = (Reply.Response) asked.client().call("GET", "/v1/cluster");
         return status.json().findValuesAsText("role").stream()
                 .filter("unreachable"::equals)
                 .count();

@@ -26,10 +26,10 @@ public final class Cluster {
     /** The first moment of the year 2026. */
     private static final long EPOCH_MILLIS = 1_767_225_600_000L;
 
-    private static final int MOST_LATENCY_NANOS = (int) Duration.ofMillis(1).toNanos();
+    private static final int MAX_LATENCY_NANOS = (int) Duration.ofMillis(1).toNanos();
 
     /** A process that keeps running while its name resolves to another machine. */
-    private record Orphan(Machine machine, SimulatedNode node, CompletableFuture<Void> end) {}
+    private record Orphan(Machine machine, SimulatedNode node, CompletableFuture<Void> exit) {}
 
     private final EventLoop loop;
     private final Network network;
@@ -38,7 +38,7 @@ public final class Cluster {
     private final List<Machine> machines = new ArrayList<>();
     private final Map<Integer, SimulatedLog> logs = new HashMap<>();
     private final List<@Nullable SimulatedNode> nodes = new ArrayList<>();
-    private final List<CompletableFuture<Void>> ends = new ArrayList<>();
+    private final List<CompletableFuture<Void>> exits = new ArrayList<>();
     private final List<Long> successions = new ArrayList<>();
     private final long[] shifts;
 
@@ -58,9 +58,9 @@ public final class Cluster {
         for (int id = 0; id < size; id++) {
             members.add(new RaftMember(loop, network, members, id, size));
             nodes.add(null);
-            ends.add(new CompletableFuture<>());
+            exits.add(new CompletableFuture<>());
         }
-        List<DataDirectory> formed = SimulatedStart.form(members);
+        List<SimulatedDirectory> formed = SimulatedStart.form(members);
         for (int id = 0; id < size; id++) {
             machines.add(new Machine(
                     loop,
@@ -117,7 +117,7 @@ public final class Cluster {
         Store store = stores.empty(secondStores.get(id) ? size() + id : id);
         Snapshot snapshot = member.snapshot();
         if (snapshot != null) {
-            store.replaceWith(snapshot.folder());
+            store.replaceWith(snapshot.directory());
         }
         SimulatedLog log = new SimulatedLog(
                 scheduler,
@@ -130,7 +130,7 @@ public final class Cluster {
                 () -> successions.add(loop.now()));
         logs.put(id, log);
         nodes.set(id, SimulatedNode.start(scheduler, log, store));
-        ends.set(id, new CompletableFuture<>());
+        exits.set(id, new CompletableFuture<>());
         SimulatedMembers guards = new SimulatedMembers(machines.get(id), member, log, store);
         log.start(guards);
         loop.trace("n" + id, "starts");
@@ -144,7 +144,7 @@ public final class Cluster {
             boolean hasLed = members.get(id).isLeader();
             machines.get(id).crash();
             nodes.set(id, null);
-            ends.get(id).complete(null);
+            exits.get(id).complete(null);
             if (hasLed && loop.random().nextInt(4) > 0) { // the others notice by their closed connections
                 int next = (id + 1 + loop.random().nextInt(size() - 1)) % size();
                 loop.after(50 * latency(), () -> members.get(next).campaign());
@@ -154,17 +154,17 @@ public final class Cluster {
 
     /**
      * Gives a running node's name to a machine with an empty volume, as the forced deletion of a pod does. The process lives on with its own
-     * connections and some of its clients, until {@link #endOrphan}. Does nothing while there is such a process.
+     * connections and some of its clients, until {@link #killOrphan}. Does nothing while there is such a process.
      */
     public void orphan(int id) {
         SimulatedNode node = nodes.get(id);
         if (node != null && orphan == null) {
             loop.trace("n" + id, "loses its name to an empty node, and runs on");
-            orphan = new Orphan(machines.get(id), node, ends.get(id));
+            orphan = new Orphan(machines.get(id), node, exits.get(id));
             members.set(id, new RaftMember(loop, network, members, id, size()));
             machines.set(id, machines.get(id).replacement(members.get(id)));
             nodes.set(id, null);
-            ends.set(id, new CompletableFuture<>());
+            exits.set(id, new CompletableFuture<>());
             logs.remove(id);
             secondStores.flip(id);
             start(id);
@@ -176,11 +176,11 @@ public final class Cluster {
         return orphan == null ? null : orphan.machine().identity().instance();
     }
 
-    public void endOrphan() {
+    public void killOrphan() {
         if (orphan != null) {
             orphan.machine().trace("ends its earlier process");
             orphan.machine().retire();
-            orphan.end().complete(null);
+            orphan.exit().complete(null);
             orphan = null;
         }
     }
@@ -211,15 +211,18 @@ public final class Cluster {
     }
 
     /** Drops all messages to a node, or from it, or both. */
-    public void isolate(int id, boolean isDeaf, boolean isMute) {
+    public void isolate(int id, boolean dropsInbound, boolean dropsOutbound) {
         loop.trace(
                 "n" + id,
-                "is cut off" + (isDeaf && isMute ? "" : isDeaf ? ": it receives nothing" : ": it is not heard"));
+                "is cut off"
+                        + (dropsInbound && dropsOutbound
+                                ? ""
+                                : dropsInbound ? ": it receives nothing" : ": it is not heard"));
         for (int other = 0; other < size(); other++) {
-            if (isDeaf) {
+            if (dropsInbound) {
                 network.cut(other, id);
             }
-            if (isMute) {
+            if (dropsOutbound) {
                 network.cut(id, other);
             }
         }
@@ -294,7 +297,7 @@ public final class Cluster {
                     node.store().appliedTerm(),
                     members.get(id).configurationAt(node.store().appliedIndex()));
             loop.trace("n" + id, "takes a snapshot at index " + snapshot.index());
-            node.store().checkpoint(snapshot.folder());
+            node.store().checkpoint(snapshot.directory());
             members.get(id).compact(snapshot);
         }
     }
@@ -317,7 +320,7 @@ public final class Cluster {
      *     the call
      */
     public <T> CompletableFuture<T> call(int id, Function<SimulatedNode, CompletableFuture<T>> call) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        CompletableFuture<T> response = new CompletableFuture<>();
         loop.after(latency(), () -> {
             Orphan earlier = orphan != null
                             && orphan.machine().member().id() == id
@@ -326,27 +329,28 @@ public final class Cluster {
                     : null;
             SimulatedNode node = earlier == null ? nodes.get(id) : earlier.node();
             if (node == null) {
-                answer.completeExceptionally(FailureException.noLeader("the node does not run"));
+                response.completeExceptionally(FailureException.noLeader("the node does not run"));
                 return;
             }
             // Not FailureException.unknown, which a sabotage changes.
-            FailureException ended = new FailureException(new Failure.Unknown("the node has ended before it answered"));
-            (earlier == null ? ends.get(id) : earlier.end())
-                    .thenRun(() -> loop.after(latency(), () -> answer.completeExceptionally(ended)));
+            FailureException crashed =
+                    new FailureException(new Failure.Unknown("the node has ended before it answered"));
+            (earlier == null ? exits.get(id) : earlier.exit())
+                    .thenRun(() -> loop.after(latency(), () -> response.completeExceptionally(crashed)));
             node.client()
                     .execute(() -> call.apply(node)
                             .whenComplete((value, failure) -> loop.after(latency(), () -> {
                                 if (failure == null) {
-                                    answer.complete(value);
+                                    response.complete(value);
                                 } else {
-                                    answer.completeExceptionally(failure);
+                                    response.completeExceptionally(failure);
                                 }
                             })));
         });
-        return answer;
+        return response;
     }
 
     private long latency() {
-        return loop.random().nextInt(MOST_LATENCY_NANOS);
+        return loop.random().nextInt(MAX_LATENCY_NANOS);
     }
 }

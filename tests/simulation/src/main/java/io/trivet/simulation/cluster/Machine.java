@@ -10,8 +10,8 @@ import io.trivet.server.raft.identity.Greeting;
 import io.trivet.server.raft.identity.Identity;
 import io.trivet.server.raft.identity.IdentityCheck;
 import io.trivet.server.raft.peer.Newcomer;
+import io.trivet.server.raft.repair.AcknowledgedPosition;
 import io.trivet.server.raft.repair.DonorReport;
-import io.trivet.server.raft.repair.Mark;
 import io.trivet.server.transport.WrongPeerException;
 import io.trivet.simulation.engine.EventLoop;
 import io.trivet.simulation.engine.Network;
@@ -38,18 +38,18 @@ public final class Machine {
     private final RaftMember member;
     private final NodeConfig config;
     private final IdentityCheck identities;
-    private DataDirectory directory;
+    private SimulatedDirectory directory;
 
     /** The directories that it has lost, and that may return. */
-    private List<DataDirectory> lost = new ArrayList<>();
+    private List<SimulatedDirectory> lost = new ArrayList<>();
 
     private int instances;
     private @Nullable SimulatedMembers members;
 
     /** The node's own directory while an empty one replaces it; otherwise null. */
-    private @Nullable DataDirectory unmounted;
+    private @Nullable SimulatedDirectory unmounted;
 
-    private boolean isDamaged;
+    private boolean isCorrupt;
     private @Nullable SimulatedStart starting;
 
     /** Null unless the node starts or runs. */
@@ -61,7 +61,7 @@ public final class Machine {
             List<Machine> all,
             RaftMember member,
             NodeConfig config,
-            DataDirectory directory) {
+            SimulatedDirectory directory) {
         this.loop = loop;
         this.network = network;
         this.all = all;
@@ -138,12 +138,12 @@ public final class Machine {
         SimulatedStart start = new SimulatedStart(scheduler, this, directory);
         starting = start;
         CompletableFuture<Void> started = start.run().thenAccept(admitted -> {
-            if (directory.identity().formation() == null) {
+            if (directory.identity().incarnation() == null) {
                 requireNoVote(admitted.identity());
             }
             starting = null;
             directory = admitted;
-            isDamaged = false;
+            isCorrupt = false;
             unmounted = null;
             member.load(admitted.raft());
             members = run.get();
@@ -226,7 +226,7 @@ public final class Machine {
                         files.applied(),
                         member.applied(),
                         member.configuration().voters().all(),
-                        Mark.NONE),
+                        AcknowledgedPosition.NONE),
                 files);
     }
 
@@ -238,7 +238,7 @@ public final class Machine {
 
     void crash() {
         if (starting != null) {
-            directory = starting.end();
+            directory = starting.kill();
         } else if (process != null) {
             member.crash();
             directory = directory.with(member.files());
@@ -248,8 +248,8 @@ public final class Machine {
         members = null;
     }
 
-    DataDirectory emptyDirectory() {
-        return DataDirectory.empty(member.id(), "instance " + member.id() + "." + ++instances);
+    SimulatedDirectory emptyDirectory() {
+        return SimulatedDirectory.empty(member.id(), "instance " + member.id() + "." + ++instances);
     }
 
     /** Gives a stopped node an empty volume. */
@@ -267,21 +267,21 @@ public final class Machine {
         swap(lost.remove(lostVolumes().indexOf(instance)));
     }
 
-    private void swap(DataDirectory other) {
+    private void swap(SimulatedDirectory other) {
         trace("has the volume of " + other.identity().instance());
         lost.add(directory);
         directory = other;
     }
 
     private boolean mayFail() {
-        return !isOn() && all.stream().noneMatch(machine -> machine.isDamaged || machine.unmounted != null);
+        return !isOn() && all.stream().noneMatch(machine -> machine.isCorrupt || machine.unmounted != null);
     }
 
     /** Deletes or corrupts a file of a stopped node, unless any node has yet to recover from a fault of its disk. */
-    public void damage(RaftFiles.Fault fault) {
+    public void injectFault(RaftFiles.Fault fault) {
         if (mayFail()) {
             trace("has a fault of its files: " + fault);
-            isDamaged = true;
+            isCorrupt = true;
             directory = directory.with(directory.raft().after(fault));
         }
     }
@@ -294,13 +294,13 @@ public final class Machine {
         if (mayFail()) {
             trace("has an empty directory in place of its own");
             unmounted = directory;
-            directory = DataDirectory.empty(member.id(), "instance without a disk");
+            directory = SimulatedDirectory.empty(member.id(), "instance without a disk");
         }
     }
 
     /** Kills a node that has started without its disk, and gives it its directory back. */
     public void mount() {
-        DataDirectory own = unmounted;
+        SimulatedDirectory own = unmounted;
         if (own != null) {
             trace("has its directory again");
             crash();

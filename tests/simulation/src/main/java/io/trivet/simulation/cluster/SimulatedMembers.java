@@ -63,7 +63,7 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
         this.member = member;
         this.store = store;
         identity = machine.identity();
-        members = new Members(store, Objects.requireNonNull(identity.formation()), identity.instance(), config);
+        members = new Members(store, Objects.requireNonNull(identity.incarnation()), identity.instance(), config);
         identities = new IdentityCheck(config, machine::identity);
         identities.admitted(members::counted);
         TimerThread thread = scheduler.timer("raft-members");

@@ -39,7 +39,7 @@ public record SimulatedNode(
     /** Shared, because nothing here reads the metrics, and creating them is slow. */
     private static final Metrics METRICS = new Metrics();
 
-    private static final int MOST = 1_000;
+    private static final int LIMIT = 1_000;
     private static final NodeConfig.Retention RETENTION =
             new NodeConfig.Retention(100, Duration.ofSeconds(3), Duration.ofSeconds(1));
 
@@ -53,7 +53,7 @@ public record SimulatedNode(
                 log,
                 store,
                 workers,
-                MOST,
+                LIMIT,
                 new NodeMemory(scheduler, MemoryBudget.ofHeap(512 << 20)),
                 (message, cause) -> {
                     throw new IllegalStateException(message, cause);
@@ -62,14 +62,14 @@ public record SimulatedNode(
         ListService lists = new ListService(scheduler, keys, store, 2);
         new Retention(scheduler, log, store, RETENTION, new Space(Long.MAX_VALUE, false)).start();
         new Expiry(scheduler, log, store, METRICS).start();
-        WaitService waits = new WaitService(scheduler, keys, store, workers, MOST, METRICS);
-        LockService locks = new LockService(scheduler, keys, log, store, workers, MOST, METRICS);
+        WaitService waits = new WaitService(scheduler, keys, store, workers, LIMIT, METRICS);
+        LockService locks = new LockService(scheduler, keys, log, store, workers, LIMIT, METRICS);
         LeaseService leases = new LeaseService(keys, store, workers);
         WatchService watches = new WatchService(
                 scheduler,
                 keys,
                 store,
-                new WatchQuota(MOST, MOST, new Quota(Long.MAX_VALUE)),
+                new WatchQuota(LIMIT, LIMIT, new Quota(Long.MAX_VALUE)),
                 RETENTION.revisions(),
                 Duration.ofSeconds(11),
                 METRICS);

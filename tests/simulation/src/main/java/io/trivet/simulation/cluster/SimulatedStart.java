@@ -16,9 +16,9 @@ import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.Responses;
 import io.trivet.server.raft.rejoin.RemovedDirectory;
 import io.trivet.server.raft.repair.DonorReport;
+import io.trivet.server.raft.repair.HardState;
 import io.trivet.server.raft.repair.Inspection;
 import io.trivet.server.raft.repair.NotYetException;
-import io.trivet.server.raft.repair.Promises;
 import io.trivet.server.raft.repair.RepairPlan;
 import io.trivet.server.raft.repair.RepairRules;
 import io.trivet.server.raft.storage.RaftMeta;
@@ -58,9 +58,9 @@ final class SimulatedStart {
     private final SimulatedScheduler scheduler;
     private final NodeConfig config;
     private final Machine machine;
-    private DataDirectory directory;
+    private SimulatedDirectory directory;
 
-    SimulatedStart(SimulatedScheduler scheduler, Machine machine, DataDirectory directory) {
+    SimulatedStart(SimulatedScheduler scheduler, Machine machine, SimulatedDirectory directory) {
         this.scheduler = scheduler;
         this.config = machine.config();
         this.machine = machine;
@@ -99,9 +99,9 @@ final class SimulatedStart {
      * Forms a cluster of new nodes. They exchange their introductions instantly, so that a run has a leader before its
      * first step.
      */
-    static List<DataDirectory> form(List<RaftMember> all) {
-        List<DataDirectory> formed = new ArrayList<>();
-        all.forEach(member -> formed.add(DataDirectory.empty(member.id(), "instance " + member.id())));
+    static List<SimulatedDirectory> form(List<RaftMember> all) {
+        List<SimulatedDirectory> formed = new ArrayList<>();
+        all.forEach(member -> formed.add(SimulatedDirectory.empty(member.id(), "instance " + member.id())));
         for (int id = 0; id < all.size(); id++) {
             NodeConfig config = config(id, all, false);
             Map<NodeConfig.Member, Introduction> others = new LinkedHashMap<>();
@@ -114,13 +114,13 @@ final class SimulatedStart {
             NodeIdentity self = formed.get(id).identity();
             JoinRules.Step step =
                     new JoinRules(config, self, ROOT).next(new Responses<>(others, Map.of()), "formation");
-            formed.set(id, new DataDirectory(Objects.requireNonNull(step.admitted()), RaftFiles.EMPTY));
+            formed.set(id, new SimulatedDirectory(Objects.requireNonNull(step.admitted()), RaftFiles.EMPTY));
         }
         return formed;
     }
 
     /** Completes with the directory from which the node may run, at once if it need ask no member. Fails with a {@link Refusal}. */
-    CompletableFuture<DataDirectory> run() {
+    CompletableFuture<SimulatedDirectory> run() {
         return CompletableFuture.completedFuture(null)
                 .thenCompose(begun -> renewIfRemoved())
                 .thenApply(renewed -> local())
@@ -130,12 +130,12 @@ final class SimulatedStart {
     }
 
     /** Kills the process, and returns the directory that it leaves behind. */
-    DataDirectory end() {
-        scheduler.end();
+    SimulatedDirectory kill() {
+        scheduler.kill();
         return directory;
     }
 
-    DataDirectory directory() {
+    SimulatedDirectory directory() {
         return directory;
     }
 
@@ -161,10 +161,10 @@ final class SimulatedStart {
 
     private CompletableFuture<Void> repair(Inspection files) {
         RepairRules rules = new RepairRules(directory.identity(), config.storage(), ROOT, false);
-        if (rules.decide(files.damages(), List.of(), Instant.EPOCH) != RepairRules.Decision.REPAIR) {
+        if (rules.decide(files.corruptions(), List.of(), Instant.EPOCH) != RepairRules.Decision.REPAIR) {
             return CompletableFuture.completedFuture(null);
         }
-        machine.trace("repairs itself: " + files.damages().get(0).detail());
+        machine.trace("repairs itself: " + files.corruptions().get(0).detail());
         return askUntil(this::rebuild);
     }
 
@@ -175,7 +175,7 @@ final class SimulatedStart {
             reports.put(member.raft(), report.donor());
             sources.add(report.files());
         });
-        Promises own = directory.raft().promises();
+        HardState own = directory.raft().hardState();
         Address self = config.self().raft();
         try {
             for (RepairPlan plan : RepairPlan.make(own, reports, self)) {
@@ -196,7 +196,7 @@ final class SimulatedStart {
     }
 
     private CompletableFuture<Void> admit() {
-        return directory.identity().formation() == null
+        return directory.identity().incarnation() == null
                 ? askUntil(this::join)
                 : CompletableFuture.completedFuture(null);
     }
@@ -211,7 +211,7 @@ final class SimulatedStart {
         step.accepters().forEach(member -> machine.ask(member, other -> other.accept(newcomer)));
         NodeIdentity admitted = step.admitted();
         if (admitted != null) {
-            directory = new DataDirectory(admitted, directory.raft());
+            directory = new SimulatedDirectory(admitted, directory.raft());
         }
         return admitted != null;
     }

@@ -14,9 +14,9 @@ import java.util.Map;
 public final class Stores implements AutoCloseable {
     private static final StoreOptions OPTIONS = new StoreOptions(1 << 20, 64 << 10, 1 << 20);
 
-    private static final int USES_TO_A_FLUSH = 8;
+    private static final int USES_PER_FLUSH = 8;
 
-    private final Path folder;
+    private final Path directory;
     private final Map<Integer, Store> stores = new HashMap<>();
     private int snapshots;
     private int uses;
@@ -25,7 +25,7 @@ public final class Stores implements AutoCloseable {
     public Stores() {
         Path memory = Path.of("/dev/shm");
         try {
-            folder = Files.isWritable(memory)
+            directory = Files.isWritable(memory)
                     ? Files.createTempDirectory(memory, "trivet-simulation")
                     : Files.createTempDirectory("trivet-simulation");
         } catch (IOException e) {
@@ -36,9 +36,9 @@ public final class Stores implements AutoCloseable {
     /** Returns the store with this number, emptied. */
     Store empty(int number) {
         Store store = stores.computeIfAbsent(
-                number, absent -> Store.open(folder.resolve("store-" + number), "simulation", OPTIONS));
+                number, absent -> Store.open(directory.resolve("store-" + number), "simulation", OPTIONS));
         store.clear();
-        if (uses++ % USES_TO_A_FLUSH == 0) { // until a flush, deleted rows stay in memory, and reads have to skip them
+        if (uses++ % USES_PER_FLUSH == 0) { // until a flush, deleted rows stay in memory, and reads have to skip them
             store.flush();
         }
         return store;
@@ -46,14 +46,14 @@ public final class Stores implements AutoCloseable {
 
     /** An unused path for the directory of a snapshot. */
     Path snapshot() {
-        return folder.resolve("snapshot-" + snapshots++);
+        return directory.resolve("snapshot-" + snapshots++);
     }
 
     @Override
     public void close() {
         stores.values().forEach(Store::close);
         try {
-            Disk.deleteTree(folder);
+            Disk.deleteTree(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

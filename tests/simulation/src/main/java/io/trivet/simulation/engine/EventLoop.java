@@ -95,7 +95,7 @@ public final class EventLoop {
                 next.task.run();
             } else if (process.pausedUntil() > now) {
                 add(process.pausedUntil(), process, next.task);
-            } else if (!process.hasEnded()) {
+            } else if (!process.isKilled()) {
                 next.task.run();
             }
         }

@@ -11,7 +11,7 @@ import java.util.Set;
 public final class Network {
     private static final int QUICK_NANOS = (int) Duration.ofMillis(1).toNanos();
     private static final int SLOW_NANOS = (int) Duration.ofMillis(50).toNanos();
-    private static final int MESSAGES_TO_A_SLOW_ONE = 50;
+    private static final int MESSAGES_PER_SLOW_ONE = 50;
 
     private record Link(int from, int to) {}
 
@@ -71,8 +71,8 @@ public final class Network {
         if (random.nextInt(100) < lostPercent || cut.contains(new Link(from, to))) {
             return;
         }
-        int most = random.nextInt(MESSAGES_TO_A_SLOW_ONE) == 0 ? SLOW_NANOS : QUICK_NANOS;
-        loop.after(random.nextInt(most), () -> {
+        int maxNanos = random.nextInt(MESSAGES_PER_SLOW_ONE) == 0 ? SLOW_NANOS : QUICK_NANOS;
+        loop.after(random.nextInt(maxNanos), () -> {
             if (!cut.contains(new Link(from, to))) {
                 arrived.run();
             }

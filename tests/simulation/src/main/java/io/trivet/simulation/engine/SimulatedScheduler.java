@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class SimulatedScheduler implements Scheduler {
     /** How late the task of a deadline may run. */
-    private static final int LATEST_NANOS = (int) Duration.ofMillis(20).toNanos();
+    private static final int MAX_DELAY_NANOS = (int) Duration.ofMillis(20).toNanos();
 
     private final EventLoop loop;
     private final String name;
@@ -22,7 +22,7 @@ public final class SimulatedScheduler implements Scheduler {
     private final long offset;
 
     private long pausedUntil;
-    private boolean hasEnded;
+    private boolean isKilled;
 
     /** @param name a unique name for the process */
     public SimulatedScheduler(EventLoop loop, String name) {
@@ -40,7 +40,7 @@ public final class SimulatedScheduler implements Scheduler {
     @Override
     public Timeout at(long nanoTime, Runnable task) {
         AtomicBoolean isCancelled = new AtomicBoolean();
-        loop.add(nanoTime - offset + random.nextInt(LATEST_NANOS), this, () -> {
+        loop.add(nanoTime - offset + random.nextInt(MAX_DELAY_NANOS), this, () -> {
             if (!isCancelled.get()) {
                 task.run();
             }
@@ -86,11 +86,11 @@ public final class SimulatedScheduler implements Scheduler {
     }
 
     /** Kills the process, as SIGKILL does: none of its tasks runs any more. */
-    public void end() {
-        hasEnded = true;
+    public void kill() {
+        isKilled = true;
     }
 
-    public boolean hasEnded() {
-        return hasEnded;
+    public boolean isKilled() {
+        return isKilled;
     }
 }

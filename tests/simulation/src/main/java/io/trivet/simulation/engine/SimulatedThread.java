@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 public final class SimulatedThread extends PlayedThread {
     private static final int QUICK_NANOS = 20_000;
     private static final int SLOW_NANOS = (int) Duration.ofMillis(5).toNanos();
-    private static final int TASKS_TO_A_SLOW_ONE = 200;
+    private static final int TASKS_PER_SLOW_ONE = 200;
 
     private final SimulatedScheduler process;
     private final Random random;
@@ -43,7 +43,7 @@ public final class SimulatedThread extends PlayedThread {
 
     private void runNextSoon() {
         process.after(
-                random.nextInt(random.nextInt(TASKS_TO_A_SLOW_ONE) == 0 ? SLOW_NANOS : QUICK_NANOS), this::runNext);
+                random.nextInt(random.nextInt(TASKS_PER_SLOW_ONE) == 0 ? SLOW_NANOS : QUICK_NANOS), this::runNext);
     }
 
     private void runNext() {

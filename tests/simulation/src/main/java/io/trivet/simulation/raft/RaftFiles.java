@@ -1,11 +1,11 @@
 package io.trivet.simulation.raft;
 
-import io.trivet.server.folder.Damage;
-import io.trivet.server.folder.Damage.Kind;
-import io.trivet.server.folder.DamageNote;
+import io.trivet.server.folder.Corruption;
+import io.trivet.server.folder.Corruption.Kind;
+import io.trivet.server.folder.CorruptionNote;
 import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.repair.HardState;
 import io.trivet.server.raft.repair.Inspection;
-import io.trivet.server.raft.repair.Promises;
 import io.trivet.server.raft.storage.RaftMeta;
 import java.time.Instant;
 import java.util.List;
@@ -70,8 +70,10 @@ public record RaftFiles(
     /** What the first phase of a start reads. */
     public Inspection inspect() {
         return new Inspection(
-                corrupt == null ? List.of() : List.of(new Damage(corrupt, "a file is corrupt or lost", Instant.EPOCH)),
-                new DamageNote.Content(List.of(), 0),
+                corrupt == null
+                        ? List.of()
+                        : List.of(new Corruption(corrupt, "a file is corrupt or lost", Instant.EPOCH)),
+                new CorruptionNote.Content(List.of(), 0),
                 snapshot == null ? 0 : snapshot.index(),
                 corrupt == Kind.LOG ? null : new Inspection.Log(base.index() + 1, last().index()),
                 vote == null ? null : vote.term(),
@@ -79,9 +81,9 @@ public record RaftFiles(
     }
 
     /** The member's hard state, as a repair finds it. */
-    public Promises promises() {
+    public HardState hardState() {
         boolean hasEnd = entries != null && (!entries.isEmpty() || hasSnapshot());
-        return Promises.of(inspect(), vote, hasEnd ? last() : null, applied);
+        return HardState.of(inspect(), vote, hasEnd ? last() : null, applied);
     }
 
     public EntryId last() {

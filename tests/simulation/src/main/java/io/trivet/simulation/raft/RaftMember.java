@@ -53,8 +53,8 @@ public final class RaftMember {
     private @Nullable SimulatedScheduler process;
     private Role role = Role.FOLLOWER;
     private @Nullable RaftMember leader;
-    private long heardAt;
-    private long patience;
+    private long timerResetAt;
+    private long electionTimeoutNanos;
     private long resumedAt = -1;
     private long jointIndex;
     private @Nullable Guards guards;
@@ -83,14 +83,14 @@ public final class RaftMember {
         applier.start(on, of, storeApplied);
         role = Role.FOLLOWER;
         leader = null;
-        heard();
+        resetElectionTimer();
         tick(on);
     }
 
     /** Kills the member's process, and discards what is not on disk. */
     public void crash() {
         if (process != null) {
-            process.end();
+            process.kill();
         }
         process = null;
         role = Role.FOLLOWER;
@@ -156,7 +156,7 @@ public final class RaftMember {
 
     /** Whether this member knows no leader, and its election timer was last reset more than an election timeout ago. */
     boolean isLeaderless() {
-        return leader == null && loop.now() - heardAt > ELECTION_TIMEOUT.toNanos();
+        return leader == null && loop.now() - timerResetAt > ELECTION_TIMEOUT.toNanos();
     }
 
     public boolean runs() {
@@ -204,16 +204,16 @@ public final class RaftMember {
         return replication;
     }
 
-    private void heard() {
-        heardAt = loop.now();
-        patience = ELECTION_TIMEOUT.toNanos() + random.nextInt((int) ELECTION_TIMEOUT.toNanos());
+    private void resetElectionTimer() {
+        timerResetAt = loop.now();
+        electionTimeoutNanos = ELECTION_TIMEOUT.toNanos() + random.nextInt((int) ELECTION_TIMEOUT.toNanos());
     }
 
     private void tick(SimulatedScheduler of) {
         of.after(HEARTBEAT_NANOS, () -> {
             if (role == Role.LEADER) {
                 replication.keepLeading();
-            } else if (loop.now() - heardAt > patience) {
+            } else if (loop.now() - timerResetAt > electionTimeoutNanos) {
                 leader = null;
                 standWhileLeaving();
                 if (mayWinPreVote()) {
@@ -275,7 +275,7 @@ public final class RaftMember {
         return configurationAt(resumedAt == log.last() ? jointIndex : log.last());
     }
 
-    /** As {@link Voter#standWhileLeaving}: until its next entry, the member uses the joint configuration that precedes its removal. */
+    /** As {@link Voter#campaignWhileLeaving}: until its next entry, the member uses the joint configuration that precedes its removal. */
     private void standWhileLeaving() {
         Map.Entry<Long, Configuration> last = log.configuration(log.last());
         if (last != null
@@ -311,7 +311,7 @@ public final class RaftMember {
         leader = null;
         votes.clear();
         guards().stands();
-        heard();
+        resetElectionTimer();
         long asked = term;
         long last = log.last();
         long lastTerm = log.termAt(last);
@@ -341,7 +341,7 @@ public final class RaftMember {
         boolean hasAll = lastTerm > own || (lastTerm == own && last >= log.last());
         if (ofTerm == term && hasAll && (vote == null || vote.id == candidate.id)) {
             vote = candidate;
-            heard();
+            resetElectionTimer();
             String instance = guards().identity().instance();
             send(candidate, () -> candidate.voted(this, instance, ofTerm));
         }
@@ -383,22 +383,22 @@ public final class RaftMember {
         loop.trace("n" + id, what);
     }
 
-    boolean hears(RaftMember from, long ofTerm) {
+    boolean acceptsLeader(RaftMember from, long ofTerm) {
         if (!fence().admitsLeader(ofTerm) && !fence().isPassedAt(log.last())) {
             return false;
         } else if (ofTerm < term) {
             long newer = term;
-            send(from, () -> from.hearOf(newer));
+            send(from, () -> from.learnTerm(newer));
             return false;
         }
         if (ofTerm > term || leader != from) {
             follow(ofTerm, from);
         }
-        heard();
+        resetElectionTimer();
         return true;
     }
 
-    private void hearOf(long newer) {
+    private void learnTerm(long newer) {
         if (newer > term) {
             follow(newer, null);
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The leader's and the follower's side of a member's log replication (section 3.5), and what a leader learns from it.
  */
 final class Replication {
-    private static final int MOST_ENTRIES = 64;
+    private static final int MAX_ENTRIES = 64;
 
     private final RaftMember self;
     private final List<RaftMember> members;
@@ -25,8 +25,8 @@ final class Replication {
     private final EventLoop loop;
     private final long[] matched;
     private final long[] next;
-    private final long[] answeredAt;
-    private final boolean[] isAsked;
+    private final long[] respondedAt;
+    private final boolean[] isInFlight;
     private @Nullable SimulatedThread disk;
     private @Nullable Address catchingUp;
     private long committed;
@@ -38,8 +38,8 @@ final class Replication {
         this.loop = loop;
         this.matched = new long[size];
         this.next = new long[size];
-        this.answeredAt = new long[size];
-        this.isAsked = new boolean[size];
+        this.respondedAt = new long[size];
+        this.isInFlight = new boolean[size];
     }
 
     void start(SimulatedScheduler process) {
@@ -61,15 +61,15 @@ final class Replication {
         catchingUp = null;
         Arrays.fill(next, log().last() + 1);
         Arrays.fill(matched, 0);
-        Arrays.fill(answeredAt, loop.now());
+        Arrays.fill(respondedAt, loop.now());
         applier.leadFrom(append(new byte[0], self.configuration()));
     }
 
     /** Sends heartbeats, or steps down without a quorum. */
     void keepLeading() {
-        Arrays.fill(isAsked, false);
+        Arrays.fill(isInFlight, false);
         long since = loop.now() - 2 * RaftMember.ELECTION_TIMEOUT.toNanos();
-        if (self.isQuorum(member -> member == self || answeredAt[member.id()] >= since)) {
+        if (self.isQuorum(member -> member == self || respondedAt[member.id()] >= since)) {
             replicate();
         } else {
             self.follow(self.term(), null);
@@ -138,8 +138,8 @@ final class Replication {
 
     private void replicate() {
         for (RaftMember other : members) {
-            if (other.id() != self.id() && !isAsked[other.id()] && isReplicatedTo(other)) {
-                isAsked[other.id()] = true;
+            if (other.id() != self.id() && !isInFlight[other.id()] && isReplicatedTo(other)) {
+                isInFlight[other.id()] = true;
                 replicate(other);
             }
         }
@@ -155,22 +155,22 @@ final class Replication {
         }
         long before = next[to.id()] - 1;
         long beforeTerm = log().termAt(before);
-        List<RaftEntry> entries = log().range(before + 1, Math.min(log().last(), before + MOST_ENTRIES));
+        List<RaftEntry> entries = log().range(before + 1, Math.min(log().last(), before + MAX_ENTRIES));
         self.ask(to, () -> to.replication().take(self, asked, before, beforeTerm, entries, known));
     }
 
     private void take(RaftMember from, long ofTerm, long before, long beforeTerm, List<RaftEntry> entries, long known) {
-        if (!self.hears(from, ofTerm)) {
+        if (!self.acceptsLeader(from, ofTerm)) {
             return;
         }
         if (before > log().last() || (before >= log().base() && log().termAt(before) != beforeTerm)) {
             long last = Math.min(log().last(), before - 1);
-            self.send(from, () -> from.replication().answered(self, ofTerm, false, last));
+            self.send(from, () -> from.replication().onResponse(self, ofTerm, false, last));
             return;
         }
         entries.forEach(this::put);
         long reached = before + entries.size();
-        sync(() -> self.send(from, () -> from.replication().answered(self, ofTerm, true, reached)));
+        sync(() -> self.send(from, () -> from.replication().onResponse(self, ofTerm, true, reached)));
         committed = Math.max(committed, Math.min(known, reached));
         applier.applySoon();
     }
@@ -183,7 +183,7 @@ final class Replication {
     }
 
     private void install(RaftMember from, long ofTerm, Snapshot snapshot) {
-        if (!self.hears(from, ofTerm)) {
+        if (!self.acceptsLeader(from, ofTerm)) {
             return;
         }
         if (snapshot.index() > committed) {
@@ -191,15 +191,15 @@ final class Replication {
             committed = snapshot.index();
             applier.install(snapshot);
         }
-        self.send(from, () -> from.replication().answered(self, ofTerm, true, snapshot.index()));
+        self.send(from, () -> from.replication().onResponse(self, ofTerm, true, snapshot.index()));
     }
 
-    private void answered(RaftMember by, long ofTerm, boolean hasTaken, long last) {
+    private void onResponse(RaftMember by, long ofTerm, boolean hasTaken, long last) {
         if (!self.isLeader() || self.term() != ofTerm || !isReplicatedTo(by)) {
             return;
         }
-        answeredAt[by.id()] = loop.now();
-        isAsked[by.id()] = false;
+        respondedAt[by.id()] = loop.now();
+        isInFlight[by.id()] = false;
         if (hasTaken) {
             matched[by.id()] = Math.max(matched[by.id()], last);
             next[by.id()] = matched[by.id()] + 1;
@@ -208,19 +208,19 @@ final class Replication {
             next[by.id()] = Math.max(matched[by.id()], last) + 1;
         }
         if (self.isLeader() && next[by.id()] <= log().last()) {
-            isAsked[by.id()] = true;
+            isInFlight[by.id()] = true;
             replicate(by);
         }
     }
 
     /** Commits the entries that a quorum has synced, if the last of them is of this term (section 3.6.2). */
     private void commit() {
-        long majority = Arrays.stream(matched)
+        long quorumIndex = Arrays.stream(matched)
                 .filter(index -> index > committed && self.isQuorum(member -> matched[member.id()] >= index))
                 .max()
                 .orElse(0);
-        if (self.isLeader() && majority > committed && log().termAt(majority) == self.term()) {
-            committed = majority;
+        if (self.isLeader() && quorumIndex > committed && log().termAt(quorumIndex) == self.term()) {
+            committed = quorumIndex;
             applier.applySoon();
             Configuration now = self.configuration();
             if (isConfigurationCommitted() && now.isJoint()) {

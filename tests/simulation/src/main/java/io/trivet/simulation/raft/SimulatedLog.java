@@ -46,7 +46,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     /** Shared, because nothing here reads the metrics, and creating them is slow. */
     private static final QueueMetrics METRICS = new QueueMetrics(new Metrics());
 
-    private static final int MOST_WRITES = 1_000;
+    private static final int MAX_WRITES = 1_000;
 
     private record Waiter(BooleanSupplier isDue, CompletableFuture<Void> future) {}
 
@@ -101,7 +101,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                 leadership,
                 level,
                 METRICS,
-                MOST_WRITES,
+                MAX_WRITES,
                 Integer.MAX_VALUE,
                 RaftMember.ELECTION_TIMEOUT);
         leadership.onSuccession(writes::leaderChanged);
@@ -184,7 +184,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
 
     @Override
     public void install(Snapshot snapshot) {
-        store.replaceWith(snapshot.folder());
+        store.replaceWith(snapshot.directory());
         clock.entriesApplied();
         wake();
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Takes the batches of the real write queue to a simulated member's log, or over the simulated network to the leader's queue. */
 final class SimulatedSender implements WriteSender {
     /** How long a member waits for another one's response before it closes their connection. */
-    private static final Duration SILENCE = Duration.ofSeconds(3);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
     private record Appended(long term, CompletableFuture<List<Outcome>> outcomes) {}
 
@@ -98,25 +98,29 @@ final class SimulatedSender implements WriteSender {
     public CompletableFuture<List<Outcome>> forward(Address leader, List<Write> writes, Deadline deadline) {
         int to = leader.port() - 1;
         SimulatedLog there = logs.get(to);
-        if (there == null || there.scheduler().hasEnded()) {
+        if (there == null || there.scheduler().isKilled()) {
             return CompletableFuture.failedFuture(FailureException.noLeader("the leader refuses connections"));
         }
         member.trace("sends n" + to + " " + names(writes));
         Duration timeout = Duration.ofMillis(Math.max(1, deadline.remainingMillis()));
-        CompletableFuture<List<Outcome>> answer = new CompletableFuture<>();
+        CompletableFuture<List<Outcome>> response = new CompletableFuture<>();
         network.send(
-                member.id(), to, () -> there.scheduler().after(0, () -> receive(to, there, writes, timeout, answer)));
-        return deadline.earlier(Deadline.after(SILENCE, scheduler))
-                .bound(answer, () -> FailureException.unknown("the leader did not answer"));
+                member.id(), to, () -> there.scheduler().after(0, () -> receive(to, there, writes, timeout, response)));
+        return deadline.earlier(Deadline.after(RESPONSE_TIMEOUT, scheduler))
+                .bound(response, () -> FailureException.unknown("the leader did not answer"));
     }
 
     /** Runs on the member that the message has reached. */
     private void receive(
-            int at, SimulatedLog there, List<Write> writes, Duration timeout, CompletableFuture<List<Outcome>> answer) {
+            int at,
+            SimulatedLog there,
+            List<Write> writes,
+            Duration timeout,
+            CompletableFuture<List<Outcome>> response) {
         there.proposeForwarded(writes, timeout).whenComplete((outcomes, failure) -> {
-            Runnable answered =
-                    failure == null ? () -> answer.complete(outcomes) : () -> answer.completeExceptionally(failure);
-            network.deliver(at, member.id(), () -> scheduler.after(0, answered));
+            Runnable respond =
+                    failure == null ? () -> response.complete(outcomes) : () -> response.completeExceptionally(failure);
+            network.deliver(at, member.id(), () -> scheduler.after(0, respond));
         });
     }
 

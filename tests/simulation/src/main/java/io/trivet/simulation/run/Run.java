@@ -70,7 +70,7 @@ public final class Run {
     }
 
     /** Adds to {@link #calls} a call that was sent to a node at {@code sent}, and has just got its response. */
-    public void answered(int node, Call.Action action, long revision, long sent) {
+    public void recordResponse(int node, Call.Action action, long revision, long sent) {
         calls.add(new Call(0, "n" + node, action, revision, sent, now()));
     }
 
@@ -113,11 +113,11 @@ public final class Run {
     public <T> CompletableFuture<T> call(String what, int node, Function<SimulatedNode, CompletableFuture<T>> call) {
         String name = name("call ");
         loop.trace(name, "asks n" + node + ": " + what);
-        return cluster.call(node, call).whenComplete((answer, failure) -> {
+        return cluster.call(node, call).whenComplete((response, failure) -> {
             loop.trace(
                     name,
                     failure == null
-                            ? "is answered" + shown(answer)
+                            ? "is answered" + shown(response)
                             : "fails: " + Threads.unwrap(failure).getMessage());
             if (failure != null && !(Threads.unwrap(failure) instanceof FailureException)) {
                 complain(what + " failed with " + Threads.unwrap(failure));
@@ -126,13 +126,13 @@ public final class Run {
     }
 
     /** Describes a response for the trace, in enough detail to distinguish a stale one from a fresh one. */
-    private static String shown(@Nullable Object answer) {
-        if (answer instanceof KvRead read) {
+    private static String shown(@Nullable Object response) {
+        if (response instanceof KvRead read) {
             KeyRecord record = read.record();
             String value = record == null ? "nothing" : new String(record.value(), StandardCharsets.UTF_8);
             return " at revision " + read.revision() + ": " + value;
         }
-        return answer instanceof Outcome outcome
+        return response instanceof Outcome outcome
                 ? " at revision " + outcome.revision() + ": "
                         + outcome.getClass().getSimpleName()
                 : "";
@@ -151,29 +151,29 @@ public final class Run {
     public CompletableFuture<Outcome> once(String what, int node, Command command, @Nullable HeldLock lock) {
         byte[] name = name("once").getBytes(StandardCharsets.UTF_8);
         Write write = new Write(command, null, new IdempotencyKey(name, name), lock);
-        return untilAnswered(what, node, to -> to.keys().write(write, Duration.ofSeconds(1), to.client()))
-                .thenApply(answer -> {
-                    Outcome outcome = answer instanceof Outcome.Replayed replayed ? replayed.before() : answer;
+        return callUntilResponse(what, node, to -> to.keys().write(write, Duration.ofSeconds(1), to.client()))
+                .thenApply(response -> {
+                    Outcome outcome = response instanceof Outcome.Replayed replayed ? replayed.before() : response;
                     done.add(new Done(what, write, outcome));
                     return outcome;
                 });
     }
 
     /** Retries a call on one node after the other until it gets a response. */
-    public <T> CompletableFuture<T> untilAnswered(
+    public <T> CompletableFuture<T> callUntilResponse(
             String what, int node, Function<SimulatedNode, CompletableFuture<T>> call) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        repeat(what, node, call, answer);
-        return answer;
+        CompletableFuture<T> response = new CompletableFuture<>();
+        repeat(what, node, call, response);
+        return response;
     }
 
     private <T> void repeat(
-            String what, int node, Function<SimulatedNode, CompletableFuture<T>> call, CompletableFuture<T> answer) {
+            String what, int node, Function<SimulatedNode, CompletableFuture<T>> call, CompletableFuture<T> response) {
         call(what, node, call).whenComplete((value, failure) -> {
             if (failure == null) {
-                answer.complete(value);
+                response.complete(value);
             } else {
-                loop.after(REPEAT.toNanos(), () -> repeat(what, (node + 1) % cluster.size(), call, answer));
+                loop.after(REPEAT.toNanos(), () -> repeat(what, (node + 1) % cluster.size(), call, response));
             }
         });
     }

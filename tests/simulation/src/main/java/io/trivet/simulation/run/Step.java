@@ -15,8 +15,8 @@ import java.util.Random;
  * @param seed the seed of its random numbers
  */
 public record Step(int number, long at, int scenario, long seed) {
-    private static final int FEWEST = 20;
-    private static final int MOST = 200;
+    private static final int MIN_STEPS = 20;
+    private static final int MAX_STEPS = 200;
     private static final long LENGTH_MILLIS = Duration.ofSeconds(8).toMillis();
 
     /**
@@ -26,7 +26,7 @@ public record Step(int number, long at, int scenario, long seed) {
      */
     static List<Step> of(long seed, List<Integer> weights) {
         Random random = new Random(seed);
-        int count = FEWEST + random.nextInt(MOST - FEWEST);
+        int count = MIN_STEPS + random.nextInt(MAX_STEPS - MIN_STEPS);
         int sum = weights.stream().mapToInt(Integer::intValue).sum();
         List<Step> steps = new ArrayList<>();
         for (int i = 0; i < count; i++) {

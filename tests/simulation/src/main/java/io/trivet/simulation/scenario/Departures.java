@@ -31,7 +31,7 @@ public final class Departures implements Scenario {
             return;
         }
         int node = random.nextInt(run.cluster().size());
-        Duration patience = random.nextBoolean() ? Duration.ZERO : Duration.ofSeconds(2);
+        Duration waitTimeout = random.nextBoolean() ? Duration.ZERO : Duration.ofSeconds(2);
         boolean readsOn = random.nextBoolean();
         CompletableFuture<Void> departure = new CompletableFuture<>();
         boolean[] hadLeft = {false};
@@ -39,7 +39,7 @@ public final class Departures implements Scenario {
         run.call(
                         "lock of " + LOCK,
                         node,
-                        at -> lock(run, at, patience, departure)
+                        at -> lock(run, at, waitTimeout, departure)
                                 .whenComplete((outcome, failure) -> hadLeft[0] = departure.isDone()))
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.Locked locked && (readsOn || !hadLeft[0])) {
@@ -54,7 +54,7 @@ public final class Departures implements Scenario {
         long sent = run.now();
         run.once("write under " + LOCK, node, put(key, key), lock).thenAccept(outcome -> {
             if (outcome instanceof Outcome.Written) {
-                run.answered(node, new Call.Put(key, key), outcome.revision(), sent);
+                run.recordResponse(node, new Call.Put(key, key), outcome.revision(), sent);
             } else {
                 run.complain("a client was told of a lock that it does not have: " + outcome);
             }
@@ -63,10 +63,10 @@ public final class Departures implements Scenario {
     }
 
     private static CompletableFuture<Outcome> lock(
-            Run run, SimulatedNode node, Duration patience, CompletableFuture<Void> departure) {
+            Run run, SimulatedNode node, Duration waitTimeout, CompletableFuture<Void> departure) {
         byte[] ticket = bytes(run.name("departing"));
         LockRequest wanted = new LockRequest(ticket, ticket, "", new Ttl(TTL.toMillis()), "60s");
-        return Requests.lock(node, KEY, wanted, null, patience, departure);
+        return Requests.lock(node, KEY, wanted, null, waitTimeout, departure);
     }
 
     @Override

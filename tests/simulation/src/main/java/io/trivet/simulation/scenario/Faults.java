@@ -11,12 +11,12 @@ import java.util.stream.IntStream;
 
 /** Injects faults into the nodes and the network between them. */
 public final class Faults implements Scenario {
-    private static final int LONGEST_MILLIS = 2_000;
+    private static final int MAX_MILLIS = 2_000;
     private static final List<RaftFiles.Fault> FAULTS = List.of(RaftFiles.Fault.values());
     private static final Duration BEHIND = Duration.ofMillis(200);
-    private static final int MOST_LOST_PERCENT = 30;
-    private static final int MOST_HOURS = 100;
-    private static final int RUNS_TO_A_QUIET_ONE = 4;
+    private static final int MAX_LOST_PERCENT = 30;
+    private static final int MAX_SKEW_HOURS = 100;
+    private static final int RUNS_PER_QUIET_ONE = 4;
 
     private boolean isQuiet;
     private boolean sparesFiles;
@@ -30,7 +30,7 @@ public final class Faults implements Scenario {
 
     @Override
     public void begin(Run run) {
-        isQuiet = run.loop().random().nextInt(RUNS_TO_A_QUIET_ONE) == 0;
+        isQuiet = run.loop().random().nextInt(RUNS_PER_QUIET_ONE) == 0;
     }
 
     @Override
@@ -44,7 +44,7 @@ public final class Faults implements Scenario {
         int id = leader != null && random.nextBoolean() ? leader : random.nextInt(cluster.size());
         int other = (id + 1 + random.nextInt(cluster.size() - 1)) % cluster.size();
         boolean isDeaf = random.nextBoolean();
-        Duration time = Duration.ofMillis(random.nextInt(LONGEST_MILLIS));
+        Duration time = Duration.ofMillis(random.nextInt(MAX_MILLIS));
         switch (random.nextInt(sparesFiles ? 13 : 15)) {
             case 0, 1 -> {
                 cluster.crash(id);
@@ -55,8 +55,8 @@ public final class Faults implements Scenario {
             case 5 -> cut(run, time, () -> cluster.isolate(id, true, true));
             case 6 -> cut(run, time, () -> cluster.isolate(id, isDeaf, !isDeaf));
             case 7 -> cut(run, time, () -> cluster.cut(id, other));
-            case 8 -> cut(run, time, () -> cluster.lose(random.nextInt(MOST_LOST_PERCENT)));
-            case 9 -> cluster.shiftClock(id, Duration.ofHours(random.nextInt(2 * MOST_HOURS) - MOST_HOURS));
+            case 8 -> cut(run, time, () -> cluster.lose(random.nextInt(MAX_LOST_PERCENT)));
+            case 9 -> cluster.shiftClock(id, Duration.ofHours(random.nextInt(2 * MAX_SKEW_HOURS) - MAX_SKEW_HOURS));
             case 10 -> cluster.snapshot(id);
             case 11 ->
                 cut(run, time, () -> {
@@ -77,7 +77,7 @@ public final class Faults implements Scenario {
 
     private static void restartWithFault(Run run, int id, RaftFiles.Fault fault, Duration time) {
         run.cluster().crash(id);
-        run.cluster().machine(id).damage(fault);
+        run.cluster().machine(id).injectFault(fault);
         run.loop().after(time.toNanos() / 4, () -> run.cluster().start(id));
     }
 

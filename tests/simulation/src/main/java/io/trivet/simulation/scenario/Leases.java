@@ -23,9 +23,9 @@ public final class Leases implements Scenario {
     /** The prefix of the keys that expire. */
     static final String PREFIX = "expiring/";
 
-    private static final int SHORTEST_MILLIS = 300;
-    private static final int LONGEST_MILLIS = 4_000;
-    private static final int MOST_RENEWALS = 4;
+    private static final int MIN_TTL_MILLIS = 300;
+    private static final int MAX_TTL_MILLIS = 4_000;
+    private static final int MAX_RENEWALS = 4;
 
     private static final Duration LAST = Duration.ofSeconds(2);
 
@@ -34,13 +34,13 @@ public final class Leases implements Scenario {
 
     @Override
     public void step(Run run, Random random) {
-        Duration ttl = Duration.ofMillis(SHORTEST_MILLIS + random.nextInt(LONGEST_MILLIS - SHORTEST_MILLIS));
-        Lifetime one = new Lifetime(ttl, random.nextInt(MOST_RENEWALS));
+        Duration ttl = Duration.ofMillis(MIN_TTL_MILLIS + random.nextInt(MAX_TTL_MILLIS - MIN_TTL_MILLIS));
+        Lifetime one = new Lifetime(ttl, random.nextInt(MAX_RENEWALS));
         int node = random.nextInt(run.cluster().size());
         if (random.nextBoolean()) {
-            put(run, node, one, run.name(PREFIX), new Ttl(ttl.toMillis()), random.nextInt(MOST_RENEWALS));
+            put(run, node, one, run.name(PREFIX), new Ttl(ttl.toMillis()), random.nextInt(MAX_RENEWALS));
         } else {
-            grant(run, node, one, random.nextInt(MOST_RENEWALS));
+            grant(run, node, one, random.nextInt(MAX_RENEWALS));
         }
     }
 
@@ -57,7 +57,7 @@ public final class Leases implements Scenario {
         long sent = run.now();
         run.once("put of " + key + " with " + lifetime, node, put, null).thenAccept(outcome -> {
             if (outcome instanceof Outcome.Written written) {
-                run.answered(node, new Call.Put(key, key), written.revision(), sent);
+                run.recordResponse(node, new Call.Put(key, key), written.revision(), sent);
                 if (isFirst) {
                     one.keys.add(key);
                     lifetimes.add(one);
@@ -105,7 +105,7 @@ public final class Leases implements Scenario {
     }
 
     private static void refused(Run run, Lifetime one, Outcome outcome) {
-        if (run.now() < one.earliestEnd()) {
+        if (run.now() < one.earliestExpiry()) {
             run.complain("gone too early: " + one + ", " + outcome);
         }
     }

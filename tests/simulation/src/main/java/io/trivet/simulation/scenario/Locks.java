@@ -27,27 +27,27 @@ public final class Locks implements Scenario {
     static final String PREFIX = "lock/";
 
     private static final int LOCKS = 2;
-    private static final int SHORTEST_MILLIS = 200;
-    private static final int LONGEST_MILLIS = 1_500;
+    private static final int MIN_TTL_MILLIS = 200;
+    private static final int MAX_TTL_MILLIS = 1_500;
 
     private final List<Holding> holdings = new ArrayList<>();
 
     @Override
     public void step(Run run, Random random) {
         String lock = PREFIX + random.nextInt(LOCKS);
-        Duration ttl = Duration.ofMillis(SHORTEST_MILLIS + random.nextInt(LONGEST_MILLIS - SHORTEST_MILLIS));
-        Duration patience = random.nextInt(3) == 0 ? Duration.ZERO : ttl.multipliedBy(2);
+        Duration ttl = Duration.ofMillis(MIN_TTL_MILLIS + random.nextInt(MAX_TTL_MILLIS - MIN_TTL_MILLIS));
+        Duration waitTimeout = random.nextInt(3) == 0 ? Duration.ZERO : ttl.multipliedBy(2);
         String client = run.name("client");
         byte[] ticket = bytes(client);
         LockRequest wanted = new LockRequest(ticket, ticket, "", new Ttl(ttl.toMillis()), ttl.toMillis() + "ms");
         IdempotencyKey name = new IdempotencyKey(ticket, ticket);
         long sent = run.now();
-        run.untilAnswered(
+        run.callUntilResponse(
                         "lock of " + lock + " for " + client,
                         random.nextInt(run.cluster().size()),
-                        node -> Requests.lock(node, bytes(lock), wanted, name, patience, new CompletableFuture<>()))
-                .thenAccept(answer -> {
-                    Outcome outcome = answer instanceof Outcome.Replayed replayed ? replayed.before() : answer;
+                        node -> Requests.lock(node, bytes(lock), wanted, name, waitTimeout, new CompletableFuture<>()))
+                .thenAccept(response -> {
+                    Outcome outcome = response instanceof Outcome.Replayed replayed ? replayed.before() : response;
                     if (outcome instanceof Outcome.Locked locked) {
                         Holding holding = new Holding(lock, locked.fencingToken(), client, ttl, sent);
                         holdings.add(holding);
@@ -103,7 +103,7 @@ public final class Locks implements Scenario {
             boolean isAccepted = outcome instanceof Outcome.Written;
             holding.writes.add(new Holding.Guarded(outcome.revision(), isAccepted));
             if (isAccepted) {
-                run.answered(node, new Call.Put(key, value), outcome.revision(), sent);
+                run.recordResponse(node, new Call.Put(key, value), outcome.revision(), sent);
                 hold(run, random, holding, ttl);
             }
         });

@@ -36,38 +36,38 @@ public final class QuickWatches implements Scenario {
         int node = random.nextInt(run.cluster().size());
         String key = run.name(PREFIX);
         long sent = run.now();
-        boolean[] isTold = {false};
+        boolean[] isDelivered = {false};
         run.call("watch and put of " + key, node, at -> {
-                    watch(at, bytes(key), isTold);
+                    watch(at, bytes(key), isDelivered);
                     return at.keys().write(new Write(put(key, key)), TIMEOUT, at.client());
                 })
                 .thenAccept(outcome -> {
-                    run.answered(node, new Call.Put(key, key), outcome.revision(), sent);
-                    run.loop().after(TIMEOUT.toNanos(), () -> requireTold(run, key, outcome, isTold[0]));
+                    run.recordResponse(node, new Call.Put(key, key), outcome.revision(), sent);
+                    run.loop().after(TIMEOUT.toNanos(), () -> requireDelivered(run, key, outcome, isDelivered[0]));
                 });
     }
 
-    private static void requireTold(Run run, String key, Outcome outcome, boolean isTold) {
-        if (!isTold && !run.isDisturbed()) {
+    private static void requireDelivered(Run run, String key, Outcome outcome, boolean isDelivered) {
+        if (!isDelivered && !run.isDisturbed()) {
             run.complain("a watch missed the write that came right behind it: " + key + ", " + outcome);
         }
     }
 
-    private static void watch(SimulatedNode node, byte[] key, boolean[] isTold) {
+    private static void watch(SimulatedNode node, byte[] key, boolean[] isDelivered) {
         WatchRequest request = WatchRequest.resumable(KeyRange.ofKey(key), 0, false);
         CompletableFuture<Long> here = node.watches().here(node.client());
         node.watches()
                 .openHere(request, new Watcher(() -> true, false), null, here)
-                .thenAccept(watch -> read(node, watch, isTold));
+                .thenAccept(watch -> read(node, watch, isDelivered));
     }
 
-    private static void read(SimulatedNode node, Watch watch, boolean[] isTold) {
-        for (Watch.Message next = poll(node, watch, isTold); next != null; next = poll(node, watch, isTold)) {
-            isTold[0] |= next instanceof Watch.Changes;
+    private static void read(SimulatedNode node, Watch watch, boolean[] isDelivered) {
+        for (Watch.Message next = poll(node, watch, isDelivered); next != null; next = poll(node, watch, isDelivered)) {
+            isDelivered[0] |= next instanceof Watch.Changes;
         }
     }
 
-    private static Watch.@Nullable Message poll(SimulatedNode node, Watch watch, boolean[] isTold) {
-        return watch.poll(() -> node.client().execute(() -> read(node, watch, isTold)));
+    private static Watch.@Nullable Message poll(SimulatedNode node, Watch watch, boolean[] isDelivered) {
+        return watch.poll(() -> node.client().execute(() -> read(node, watch, isDelivered)));
     }
 }

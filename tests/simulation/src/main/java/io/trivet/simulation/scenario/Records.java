@@ -94,36 +94,36 @@ public final class Records implements Scenario {
         Command command = to == null
                 ? new Command.Delete(bytes(key), condition)
                 : new Command.Put(bytes(key), bytes(to), "", condition);
-        CompletableFuture<Outcome> answer = run.call(
+        CompletableFuture<Outcome> response = run.call(
                 kind + " of " + key + " to " + to,
                 node,
                 at -> at.keys().write(new Write(command), timeout, at.client()));
-        ended(run, write, key, to, answer);
-        answer.thenAccept(outcome -> acknowledged.merge(node, outcome.revision(), Math::max));
+        recordWhenComplete(run, write, key, to, response);
+        response.thenAccept(outcome -> acknowledged.merge(node, outcome.revision(), Math::max));
     }
 
     /** Writes with an idempotency key, and retries until there is a response. */
     private void once(Run run, int node, String key, String value) {
         OperationBuilder write = asked(run, node, key, Kind.WRITE).value(value);
-        CompletableFuture<Outcome> answer =
+        CompletableFuture<Outcome> response =
                 run.once("WRITE of " + key + " to " + value + ", once", node, put(key, value), null);
-        ended(run, write, key, value, answer);
+        recordWhenComplete(run, write, key, value, response);
     }
 
-    private void ended(
-            Run run, OperationBuilder write, String key, @Nullable String value, CompletableFuture<Outcome> answer) {
-        answer.whenComplete((outcome, failure) -> {
+    private void recordWhenComplete(
+            Run run, OperationBuilder write, String key, @Nullable String value, CompletableFuture<Outcome> response) {
+        response.whenComplete((outcome, failure) -> {
             if (failure != null) {
                 write.ended(Run.hadNoEffect(failure) ? Operation.Outcome.FAIL : Operation.Outcome.UNKNOWN, run.now());
             } else {
                 write.ended(Operation.Outcome.OK, run.now());
-                answered(write, key, value, outcome);
+                recordOutcome(write, key, value, outcome);
             }
             run.history().add(write.build());
         });
     }
 
-    private void answered(OperationBuilder write, String key, @Nullable String value, Outcome outcome) {
+    private void recordOutcome(OperationBuilder write, String key, @Nullable String value, Outcome outcome) {
         newest = Math.max(newest, outcome.revision());
         if (outcome instanceof Outcome.ConditionFailed refused) {
             write.succeeded(false).revisions(refused.modRevision(), refused.revision());
@@ -148,21 +148,22 @@ public final class Records implements Scenario {
         String what = (isStale ? "stale " : "") + "READ of " + key
                 + (options.revision() > 0 ? " at " + options.revision() : "");
         run.call(what, node, at -> at.keys().read(bytes(key), options, at.client()))
-                .whenComplete((answer, failure) -> {
+                .whenComplete((response, failure) -> {
                     read.ended(failure == null ? Operation.Outcome.OK : Operation.Outcome.FAIL, run.now());
                     if (failure == null) {
-                        shown(read, answer);
+                        shown(read, response);
                     }
                     run.history().add(read.build());
                 });
     }
 
-    private void shown(OperationBuilder read, KvRead answer) {
-        newest = Math.max(newest, answer.revision());
-        if (answer.record() == null) {
-            read.showsNothing().revisions(0, answer.revision());
+    private void shown(OperationBuilder read, KvRead response) {
+        newest = Math.max(newest, response.revision());
+        if (response.record() == null) {
+            read.showsNothing().revisions(0, response.revision());
         } else {
-            read.shows(text(answer.record().value())).revisions(answer.record().modRevision(), answer.revision());
+            read.shows(text(response.record().value()))
+                    .revisions(response.record().modRevision(), response.revision());
         }
     }
 

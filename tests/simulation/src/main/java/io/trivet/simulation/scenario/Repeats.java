@@ -18,13 +18,13 @@ public final class Repeats implements Scenario {
             return;
         }
         Done first = run.done().get(random.nextInt(run.done().size()));
-        run.untilAnswered(
+        run.callUntilResponse(
                         "the same again: " + first.what(),
                         random.nextInt(run.cluster().size()),
                         node -> node.keys().write(first.write(), Duration.ofSeconds(1), node.client()))
-                .thenAccept(answer -> {
-                    if (!(answer instanceof Outcome.Replayed again) || !isSame(first.outcome(), again.before())) {
-                        run.complain(first.what() + " was answered " + first.outcome() + ", and again " + answer);
+                .thenAccept(response -> {
+                    if (!(response instanceof Outcome.Replayed again) || !isSame(first.outcome(), again.before())) {
+                        run.complain(first.what() + " was answered " + first.outcome() + ", and again " + response);
                     }
                 });
     }

@@ -44,15 +44,15 @@ final class Requests {
             byte[] key,
             LockRequest wanted,
             @Nullable IdempotencyKey name,
-            Duration patience,
+            Duration waitTimeout,
             CompletableFuture<Void> departure) {
-        LockService.Asking asking = waits -> node.keys()
+        LockService.LockProposer asking = waits -> node.keys()
                 .write(new Write(new Command.Lock(key, wanted, waits), null, name, null), TIMEOUT, node.client());
         LockService.Request request = new LockService.Request(key, wanted.ticket(), name != null, asking);
         return node.locks()
                 .lock(
                         request,
-                        patience,
+                        waitTimeout,
                         ReadOptions.linearizable(TIMEOUT),
                         new WaitingClient(departure, () -> true, () -> true),
                         node.client());

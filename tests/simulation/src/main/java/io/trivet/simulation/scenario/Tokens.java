@@ -37,7 +37,7 @@ public final class Tokens implements Scenario {
     }
 
     private static CompletableFuture<TokenVersion> version(Run run, int node, String id) {
-        return run.untilAnswered(
+        return run.callUntilResponse(
                 "version of " + id,
                 node,
                 at -> at.keys().whenFresh(ReadOptions.linearizable(TIMEOUT), at.client(), at.client(), () -> {
@@ -53,16 +53,17 @@ public final class Tokens implements Scenario {
         String key = run.name("allowed/");
         Write put = new Write(put(key, key), token, new IdempotencyKey(bytes(key), bytes(key)), null);
         long sent = run.now();
-        return run.untilAnswered("put with " + token.id(), node, at -> at.keys().write(put, TIMEOUT, at.client()))
-                .thenAccept(answer -> {
-                    Outcome outcome = answer instanceof Outcome.Replayed replayed ? replayed.before() : answer;
+        return run.callUntilResponse(
+                        "put with " + token.id(), node, at -> at.keys().write(put, TIMEOUT, at.client()))
+                .thenAccept(response -> {
+                    Outcome outcome = response instanceof Outcome.Replayed replayed ? replayed.before() : response;
                     boolean isDone = outcome instanceof Outcome.Written;
                     if (isDone) {
-                        run.answered(node, new Call.Put(key, key), outcome.revision(), sent);
+                        run.recordResponse(node, new Call.Put(key, key), outcome.revision(), sent);
                     }
                     if (isDone != isAllowed) {
                         run.complain(
-                                "a write with a token that is " + (isAllowed ? "valid" : "revoked") + ": " + answer);
+                                "a write with a token that is " + (isAllowed ? "valid" : "revoked") + ": " + response);
                     }
                 });
     }

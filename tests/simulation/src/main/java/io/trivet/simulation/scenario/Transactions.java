@@ -126,11 +126,11 @@ public final class Transactions implements Scenario {
     }
 
     private static void write(
-            Run run, int node, Command.Transaction transaction, Function<Outcome.Transacted, Call.Action> answer) {
+            Run run, int node, Command.Transaction transaction, Function<Outcome.Transacted, Call.Action> response) {
         long sent = run.now();
         run.once("transaction " + names(transaction), node, transaction, null)
-                .thenAccept(outcome ->
-                        run.answered(node, answer.apply((Outcome.Transacted) outcome), outcome.revision(), sent));
+                .thenAccept(outcome -> run.recordResponse(
+                        node, response.apply((Outcome.Transacted) outcome), outcome.revision(), sent));
     }
 
     private static List<String> names(Command.Transaction transaction) {
@@ -148,7 +148,7 @@ public final class Transactions implements Scenario {
         return pages(run, node, first, isStale, items).thenApply(revision -> {
             io.trivet.torture.client.ReadOptions options =
                     new io.trivet.torture.client.ReadOptions(isStale, 0, 0, null);
-            run.answered(node, new Call.Listing(prefix, options, 1, items), revision, sent);
+            run.recordResponse(node, new Call.Listing(prefix, options, 1, items), revision, sent);
             return items;
         });
     }
@@ -161,14 +161,14 @@ public final class Transactions implements Scenario {
                         "list of " + text(request.range().start()),
                         node,
                         at -> at.lists().list(request, options, at.client()))
-                .thenCompose(answer -> {
-                    answer.page().entries().forEach(entry -> items.add(item((ListResult.Item) entry)));
-                    return answer.page().rest() == null
-                            ? CompletableFuture.completedFuture(answer.page().revision())
+                .thenCompose(response -> {
+                    response.page().entries().forEach(entry -> items.add(item((ListResult.Item) entry)));
+                    return response.page().rest() == null
+                            ? CompletableFuture.completedFuture(response.page().revision())
                             : pages(
                                     run,
                                     (node + 1) % run.cluster().size(),
-                                    request.rest(answer.page()),
+                                    request.rest(response.page()),
                                     isStale,
                                     items);
                 });

@@ -28,7 +28,7 @@ public final class Volumes implements Scenario {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration OUTAGE = Duration.ofSeconds(4);
     private static final Duration LONGEST_SLEEP = Duration.ofSeconds(12);
-    private static final Duration HELPLESS = Duration.ofSeconds(7);
+    private static final Duration LEADERLESS_TIMEOUT = Duration.ofSeconds(7);
     private static final Pattern STEP =
             Pattern.compile("lets n|appends entry \\d+: ChangeMembers|configures|joins as|moves its data");
 
@@ -172,7 +172,7 @@ public final class Volumes implements Scenario {
         }
         String orphan = cluster.orphanedInstance();
         if (orphan != null && newest.removed().contains(orphan) && random.nextInt(20) == 0) {
-            cluster.endOrphan(); // it has learned of its removal
+            cluster.killOrphan(); // it has learned of its removal
         }
         Integer leader = cluster.leader();
         if (leader != null) {
@@ -182,7 +182,7 @@ public final class Volumes implements Scenario {
             if (id != leader && random.nextInt(3) == 0) {
                 restartIfRemoved(run, id, random);
             }
-        } else if (run.now() - ledAt > HELPLESS.toNanos()) {
+        } else if (run.now() - ledAt > LEADERLESS_TIMEOUT.toNanos()) {
             ledAt = run.now();
             findVolumes(run);
         }
@@ -201,7 +201,7 @@ public final class Volumes implements Scenario {
 
     /** Returns the members' lost volumes: without a quorum, nothing happens until they are back. */
     private void findVolumes(Run run) {
-        run.cluster().endOrphan();
+        run.cluster().killOrphan();
         for (int id = 0; id < run.cluster().size(); id++) {
             Machine machine = run.cluster().machine(id);
             Member listed = newest.member(machine.config().nodeId());

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class Waits implements Scenario {
     private static final String KEY = "wait/key";
     private static final byte[] BYTES = bytes(KEY);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
 
     /** How long a read may still wait after a change, while nothing fails. */
-    private static final Duration LATEST = Duration.ofMillis(500);
+    private static final Duration MAX_DELAY = Duration.ofMillis(500);
 
     private final List<CompletableFuture<KvRead>> last = new ArrayList<>();
 
@@ -42,11 +42,11 @@ public final class Waits implements Scenario {
         long sent = run.now();
         String value = run.name("wait");
         return run.once("put of " + KEY, node, put(KEY, value), null)
-                .thenAccept(outcome -> run.answered(node, new Call.Put(KEY, value), outcome.revision(), sent));
+                .thenAccept(outcome -> run.recordResponse(node, new Call.Put(KEY, value), outcome.revision(), sent));
     }
 
     /** Waits until the record is newer than the one that the node has now. */
-    private static CompletableFuture<KvRead> await(Run run, int node, Duration patience) {
+    private static CompletableFuture<KvRead> await(Run run, int node, Duration waitTimeout) {
         return run.call("wait for " + KEY, node, at -> {
             long known = revision(at.store().read(BYTES).record());
             return at.waits()
@@ -54,7 +54,7 @@ public final class Waits implements Scenario {
                             BYTES,
                             ReadOptions.linearizable(Duration.ofSeconds(1)),
                             read -> revision(read.record()) <= known,
-                            patience,
+                            waitTimeout,
                             new WaitingClient(new CompletableFuture<>(), () -> true, () -> true),
                             at.client());
         });
@@ -67,12 +67,12 @@ public final class Waits implements Scenario {
     @Override
     public void recovered(Run run) {
         for (int node = 0; node < run.cluster().size(); node++) {
-            last.add(await(run, node, PATIENCE));
+            last.add(await(run, node, WAIT_TIMEOUT));
         }
         Runnable check = () -> last.stream()
                 .filter(wait -> !wait.isDone())
                 .forEach(wait -> run.complain("a read still waits long after the change of " + KEY));
-        long latest = LATEST.toNanos();
+        long latest = MAX_DELAY.toNanos();
         run.loop().after(latest, () -> change(run, 0).thenRun(() -> run.loop().after(latest, check)));
     }
 }

@@ -16,7 +16,7 @@ import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.storage.Change.Kind;
 import io.trivet.torture.multikey.Replay;
 import io.trivet.torture.watch.Event;
-import io.trivet.torture.watch.Told;
+import io.trivet.torture.watch.ReceivedEvents;
 import io.trivet.torture.watch.WatchCheck;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,11 +53,12 @@ public final class Watches implements Scenario {
 
     @Override
     public List<String> check(Run run) {
-        List<Told> told = clients.stream()
-                .map(client -> new Told(client.prefix.isEmpty() ? List.of() : List.of(client.prefix), client.events))
+        List<ReceivedEvents> received = clients.stream()
+                .map(client ->
+                        new ReceivedEvents(client.prefix.isEmpty() ? List.of() : List.of(client.prefix), client.events))
                 .toList();
         return WatchCheck.check(
-                told,
+                received,
                 run.history().operations(),
                 Replay.written(run.calls()),
                 List.of(Leases.PREFIX, Locks.PREFIX, QuickWatches.PREFIX));
@@ -89,7 +90,7 @@ public final class Watches implements Scenario {
                             at,
                             to -> to.watches()
                                     .open(request, new Watcher(() -> true, false), TIMEOUT, to.client())
-                                    .thenCompose(watch -> new Connection(to, watch, connection).ended))
+                                    .thenCompose(watch -> new Connection(to, watch, connection).closed))
                     .whenComplete((done, failure) -> {
                         if (connection == connections) {
                             run.loop().after(PAUSE.toNanos(), this::leave);
@@ -107,7 +108,7 @@ public final class Watches implements Scenario {
             private final SimulatedNode to;
             private final Watch watch;
             private final int number;
-            private final CompletableFuture<Void> ended = new CompletableFuture<>();
+            private final CompletableFuture<Void> closed = new CompletableFuture<>();
             private final Map<String, Optional<String>> values = new HashMap<>();
             private final Set<String> expired = new HashSet<>();
 
@@ -121,30 +122,30 @@ public final class Watches implements Scenario {
             private void send() {
                 if (number != connections) {
                     watch.close();
-                    ended.complete(null);
+                    closed.complete(null);
                     return;
                 }
                 try {
                     Watch.Message next = watch.poll(() -> to.client().execute(this::send));
                     if (next != null) {
-                        tell(next);
+                        deliver(next);
                         to.client().execute(this::send);
                     }
                 } catch (RuntimeException e) {
                     watch.close();
-                    ended.completeExceptionally(e);
+                    closed.completeExceptionally(e);
                 }
             }
 
-            private void tell(Watch.Message message) {
-                if (!(message instanceof Watch.Changes told)) {
+            private void deliver(Watch.Message message) {
+                if (!(message instanceof Watch.Changes received)) {
                     return;
                 }
-                told.changes().stream()
+                received.changes().stream()
                         .filter(change -> text(change.key()).startsWith(prefix))
                         .forEach(this::add);
-                if (!told.set().more()) {
-                    last = told.set().revision();
+                if (!received.set().more()) {
+                    last = received.set().revision();
                     if (!values.isEmpty()) {
                         Event event = new Event("n" + node, last, run.now(), Map.copyOf(values), Set.copyOf(expired));
                         events.add(event);

@@ -84,7 +84,7 @@ class SimulationTest {
                     .current()
                     .removed()
                     .contains(run.cluster().orphanedInstance()));
-            run.cluster().endOrphan();
+            run.cluster().killOrphan();
         });
     }
 

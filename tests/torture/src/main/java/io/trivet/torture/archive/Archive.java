@@ -41,7 +41,7 @@ public final class Archive {
     /** @param revision an upper bound, unless it is exact */
     public record Point(String time, long revision, boolean exact, long index) {}
 
-    private final Path folder;
+    private final Path directory;
     private final Map<String, String> environment;
 
     /**
@@ -49,11 +49,11 @@ public final class Archive {
      *
      * @param environment variables for the commands, in addition to that of this process
      */
-    public Archive(Path folder, Map<String, String> environment) {
-        this.folder = folder.toAbsolutePath();
+    public Archive(Path directory, Map<String, String> environment) {
+        this.directory = directory.toAbsolutePath();
         this.environment = environment;
         Unchecked.run(() -> {
-            LocalCluster.deleteTree(folder);
+            LocalCluster.deleteTree(directory);
             Files.createDirectories(objects());
             Files.writeString(file(KEY_FILE), IDENTITY + "\n");
         });
@@ -62,7 +62,7 @@ public final class Archive {
 
     /** A file beside the archive. */
     public Path file(String name) {
-        return folder.resolve(name);
+        return directory.resolve(name);
     }
 
     private Path objects() {
@@ -128,7 +128,7 @@ public final class Archive {
     private List<String> replaying(String command) {
         List<String> arguments =
                 new ArrayList<>(List.of("archive", command, objects().toString()));
-        arguments.addAll(List.of("--identity", file(KEY_FILE).toString(), "--tmp", folder.toString()));
+        arguments.addAll(List.of("--identity", file(KEY_FILE).toString(), "--tmp", directory.toString()));
         return arguments;
     }
 

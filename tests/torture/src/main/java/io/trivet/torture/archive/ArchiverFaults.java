@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
  */
 final class ArchiverFaults {
     private static final int PAUSE_STEP_MILLIS = 3_000;
-    private static final int MOST_PAUSE_STEPS = 10;
+    private static final int MAX_PAUSE_STEPS = 10;
     private static final int LONGEST_FAULT_MILLIS = 2_000;
 
     private final Archive archive;
@@ -50,7 +50,7 @@ final class ArchiverFaults {
 
     /** The pauses grow, so that a long run leaves the processors to the nodes. */
     private Duration nextPause() {
-        int steps = Math.min(MOST_PAUSE_STEPS, 1 + kills.get() + outages.get());
+        int steps = Math.min(MAX_PAUSE_STEPS, 1 + kills.get() + outages.get());
         return Duration.ofMillis(random.nextInt(steps * PAUSE_STEP_MILLIS));
     }
 

@@ -42,7 +42,7 @@ public final class Archiving implements AutoCloseable {
     /** The approximate number of samples in a run, unless it is short. */
     private static final int SAMPLES = 30;
 
-    private static final int FEWEST_SAMPLES = 8;
+    private static final int MIN_SAMPLES = 8;
 
     /** The level from which a token can have {@code backup}. */
     private static final int BACKUP_LEVEL = 9;
@@ -66,9 +66,9 @@ public final class Archiving implements AutoCloseable {
      *
      * @param length of the run
      */
-    public Archiving(LocalCluster cluster, Path folder, Duration length, Random random) {
+    public Archiving(LocalCluster cluster, Path directory, Duration length, Random random) {
         this.cluster = cluster;
-        archive = new Archive(folder, Map.of("TRIVET_JAVA_OPTS", QUICK_START));
+        archive = new Archive(directory, Map.of("TRIVET_JAVA_OPTS", QUICK_START));
         samples = new Samples(archive.file("samples"));
         extracts = new Extracts(archive, cluster.nodes().get(0).clock().isEmpty());
         String javaOptions = QUICK_START + " " + Objects.toString(System.getenv("TRIVET_JAVA_OPTS"), "");
@@ -134,7 +134,7 @@ public final class Archiving implements AutoCloseable {
                 Poll.until(
                         "the archiver has had its faults, and the nodes have sent backups",
                         Operator.TIMEOUT,
-                        () -> (faults.haveStruck() && samples.all().size() >= FEWEST_SAMPLES) || striking.isDone());
+                        () -> (faults.haveStruck() && samples.all().size() >= MIN_SAMPLES) || striking.isDone());
             } finally {
                 isOver = true;
                 Futures.awaitStopped(List.of(striking, sampling));
@@ -145,11 +145,11 @@ public final class Archiving implements AutoCloseable {
     /**
      * Checks the archive, after the clients have stopped.
      *
-     * @param mostTimelines one, and one more for each restore, takeover and rollback
+     * @param maxTimelines one, and one more for each restore, takeover and rollback
      * @param notes receives the figures
      * @return the violations of each check
      */
-    public Map<String, List<String>> check(long mostTimelines, List<String> notes) {
+    public Map<String, List<String>> check(long maxTimelines, List<String> notes) {
         List<Sample> underLoad = samples.all();
         attempt(GOES_ON, () -> {
             Poll.until("the archive ends where the cluster does", Operator.TIMEOUT, this::hasCaughtUp);
@@ -157,7 +157,7 @@ public final class Archiving implements AutoCloseable {
         });
         attempt(EQUAL, () -> {
             List<Timeline> timelines = archive.list();
-            checkCauses(timelines, mostTimelines, notes);
+            checkCauses(timelines, maxTimelines, notes);
             extracts.compareSome(underLoad, timelines);
             timelines.forEach(extracts::requireRefusal);
         });
@@ -191,14 +191,14 @@ public final class Archiving implements AutoCloseable {
         return archive.stored().isEmpty() ? Optional.empty() : Extracts.timelineOf(backup, archive.list());
     }
 
-    private void checkCauses(List<Timeline> timelines, long mostTimelines, List<String> notes) {
+    private void checkCauses(List<Timeline> timelines, long maxTimelines, List<String> notes) {
         List<Span> gaps =
                 timelines.stream().flatMap(timeline -> timeline.gaps().stream()).toList();
         List<String> logLines = cluster.nodes().stream()
                 .flatMap(node -> node.logLines().stream())
                 .toList();
         violations(COMPLETE).addAll(Gaps.unexplained(gaps, logLines));
-        if (timelines.size() > mostTimelines) {
+        if (timelines.size() > maxTimelines) {
             violations(COMPLETE)
                     .add("there are more timelines than restores, takeovers and rollbacks explain: "
                             + timelines.stream().map(Timeline::id).toList());

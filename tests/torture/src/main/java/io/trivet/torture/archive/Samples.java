@@ -22,12 +22,12 @@ public final class Samples {
     /** @param proposed the leader's clock at the backup's last entry; empty if the node did not report it */
     record Sample(Backup backup, Optional<Instant> proposed) {}
 
-    private final Path folder;
+    private final Path directory;
     private final AtomicInteger numbers = new AtomicInteger();
     private final List<Sample> all = new CopyOnWriteArrayList<>();
 
-    public Samples(Path folder) {
-        this.folder = Unchecked.get(() -> Files.createDirectories(folder));
+    public Samples(Path directory) {
+        this.directory = Unchecked.get(() -> Files.createDirectories(directory));
     }
 
     /**
@@ -39,7 +39,7 @@ public final class Samples {
             return Optional.empty();
         }
         return get(node, "/v1/snapshot").map(bytes -> {
-            Path file = folder.resolve(numbers.incrementAndGet() + "-" + node.id() + ".trivet");
+            Path file = directory.resolve(numbers.incrementAndGet() + "-" + node.id() + ".trivet");
             Backup backup = Backup.of(Unchecked.get(() -> Files.write(file, bytes)));
             Optional<byte[]> page = get(node, LOG + "&after=" + backup.index());
             all.add(new Sample(backup, page.flatMap(log -> proposed(ByteBuffer.wrap(log), backup.index()))));
@@ -48,8 +48,8 @@ public final class Samples {
     }
 
     private static Optional<byte[]> get(NodeProcess node, String path) {
-        return node.responsive() && node.client().call("GET", path) instanceof Reply.Answered answer && answer.ok()
-                ? Optional.of(answer.body())
+        return node.responsive() && node.client().call("GET", path) instanceof Reply.Response response && response.ok()
+                ? Optional.of(response.body())
                 : Optional.empty();
     }
 

@@ -3,7 +3,7 @@ package io.trivet.torture.client;
 import static io.trivet.testing.Utf8.base64;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.trivet.torture.client.Reply.Answered;
+import io.trivet.torture.client.Reply.Response;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -42,12 +42,12 @@ final class EtcdRecords implements RecordCalls {
             return client.getAsync(key, options);
         }
         Map<String, Object> range = Map.of("key", base64(key), "serializable", options.stale());
-        return call("range", range, options.timeout(), answer -> {
-            JsonNode record = answer.path("kvs").path(0);
+        return call("range", range, options.timeout(), response -> {
+            JsonNode record = response.path("kvs").path(0);
             byte[] value = Base64.getDecoder().decode(record.path("value").asText());
             return record.isMissingNode()
-                    ? answered(404, NOTHING, 0, revision(answer), -1)
-                    : answered(200, value, record.path("mod_revision").asLong(), revision(answer), -1);
+                    ? toResponse(404, NOTHING, 0, revision(response), -1)
+                    : toResponse(200, value, record.path("mod_revision").asLong(), revision(response), -1);
         });
     }
 
@@ -58,8 +58,8 @@ final class EtcdRecords implements RecordCalls {
         }
         Map<String, Object> put = Map.of("key", base64(key), "value", base64(value));
         return options.condition() == WriteOptions.ANY
-                ? call("put", put, options.timeout(), answer -> written(revision(answer)))
-                : compareAnd("request_put", put, key, options, answer -> written(revision(answer)));
+                ? call("put", put, options.timeout(), response -> written(revision(response)))
+                : compareAnd("request_put", put, key, options, response -> written(revision(response)));
     }
 
     @Override
@@ -69,10 +69,10 @@ final class EtcdRecords implements RecordCalls {
         }
         Map<String, Object> delete = Map.of("key", base64(key));
         return options.condition() == WriteOptions.ANY
-                ? call("deleterange", delete, options.timeout(), answer -> deleted(answer, answer))
-                : compareAnd("request_delete_range", delete, key, options, answer -> {
-                    JsonNode response = answer.path("responses").path(0).path("response_delete_range");
-                    return deleted(answer, response);
+                ? call("deleterange", delete, options.timeout(), response -> deleted(response, response))
+                : compareAnd("request_delete_range", delete, key, options, response -> {
+                    JsonNode deleteResponse = response.path("responses").path(0).path("response_delete_range");
+                    return deleted(response, deleteResponse);
                 });
     }
 
@@ -81,54 +81,64 @@ final class EtcdRecords implements RecordCalls {
             Map<String, Object> operation,
             String key,
             WriteOptions options,
-            Function<JsonNode, Answered> done) {
+            Function<JsonNode, Response> done) {
         Map<String, Object> transaction = Map.of(
                 "compare", List.of(Map.of("key", base64(key), "target", "MOD", "mod_revision", options.condition())),
                 "success", List.of(Map.of(name, operation)),
                 "failure", List.of(Map.of("request_range", Map.of("key", base64(key)))));
-        return call("txn", transaction, options.timeout(), answer -> {
-            if (answer.path("succeeded").asBoolean()) {
-                return done.apply(answer);
+        return call("txn", transaction, options.timeout(), response -> {
+            if (response.path("succeeded").asBoolean()) {
+                return done.apply(response);
             }
-            JsonNode found = answer.path("responses").path(0).path("response_range");
+            JsonNode found = response.path("responses").path(0).path("response_range");
             long modRevision = found.path("kvs").path(0).path("mod_revision").asLong();
-            return answered(412, NOTHING, modRevision, revision(answer), -1);
+            return toResponse(412, NOTHING, modRevision, revision(response), -1);
         });
     }
 
-    private static Answered written(long revision) {
-        return answered(204, NOTHING, revision, revision, -1);
+    private static Response written(long revision) {
+        return toResponse(204, NOTHING, revision, revision, -1);
     }
 
-    private static Answered deleted(JsonNode answer, JsonNode response) {
-        return answered(
-                204, NOTHING, 0, revision(answer), response.path("deleted").asInt());
+    private static Response deleted(JsonNode response, JsonNode deleteResponse) {
+        return toResponse(
+                204,
+                NOTHING,
+                0,
+                revision(response),
+                deleteResponse.path("deleted").asInt());
     }
 
     private CompletableFuture<Reply> call(
-            String name, Map<String, Object> body, @Nullable Duration timeout, Function<JsonNode, Answered> success) {
+            String name, Map<String, Object> body, @Nullable Duration timeout, Function<JsonNode, Response> success) {
         return client.gatewayAsync("/v3/kv/" + name, body, timeout).thenApply(reply -> {
-            if (reply instanceof Answered answer && answer.status() == 200) {
+            if (reply instanceof Response response && response.status() == 200) {
                 succeeded.run();
-                return success.apply(answer.json());
+                return success.apply(response.json());
             }
-            return reply instanceof Answered answer ? failed(answer) : reply;
+            return reply instanceof Response response ? failed(response) : reply;
         });
     }
 
-    private static Answered failed(Answered answer) {
-        JsonNode error = answer.json();
-        boolean isUnknown = error.path("message").asText().equals(UNKNOWN) || answer.status() == 500;
-        int status = isUnknown ? 504 : error.path("code").asInt() == OUT_OF_SPACE ? 507 : answer.status();
-        return new Answered(
-                status, answer.body(), 0, 0, -1, error.path("message").asText(), isUnknown ? "unknown" : "not_applied");
+    private static Response failed(Response response) {
+        JsonNode error = response.json();
+        boolean isUnknown = error.path("message").asText().equals(UNKNOWN) || response.status() == 500;
+        int status = isUnknown ? 504 : error.path("code").asInt() == OUT_OF_SPACE ? 507 : response.status();
+        return new Response(
+                status,
+                response.body(),
+                0,
+                0,
+                -1,
+                error.path("message").asText(),
+                isUnknown ? "unknown" : "not_applied");
     }
 
-    private static Answered answered(int status, byte[] body, long etag, long revision, int deleted) {
-        return new Answered(status, body, etag, revision, deleted, null, null);
+    private static Response toResponse(int status, byte[] body, long etag, long revision, int deleted) {
+        return new Response(status, body, etag, revision, deleted, null, null);
     }
 
-    private static long revision(JsonNode answer) {
-        return answer.path("header").path("revision").asLong();
+    private static long revision(JsonNode response) {
+        return response.path("header").path("revision").asLong();
     }
 }

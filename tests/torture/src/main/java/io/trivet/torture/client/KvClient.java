@@ -247,15 +247,16 @@ public final class KvClient implements RecordCalls {
      * if it did not start.
      */
     public Optional<Long> check() {
-        return send(post("/v1/cluster/check", Map.of(), null)).join() instanceof Reply.Answered answer && answer.ok()
-                ? Optional.of(answer.json().path("index").asLong())
+        return send(post("/v1/cluster/check", Map.of(), null)).join() instanceof Reply.Response response
+                        && response.ok()
+                ? Optional.of(response.json().path("index").asLong())
                 : Optional.empty();
     }
 
     /** What {@code GET /v1/cluster} says of a member; a missing node when there is no response. */
     public JsonNode member(String id) {
-        if (probe("/v1/cluster") instanceof Reply.Answered answer && answer.ok()) {
-            for (JsonNode member : answer.json().path("members")) {
+        if (probe("/v1/cluster") instanceof Reply.Response response && response.ok()) {
+            for (JsonNode member : response.json().path("members")) {
                 if (member.path("id").asText().equals(id)) {
                     return member;
                 }
@@ -308,13 +309,13 @@ public final class KvClient implements RecordCalls {
 
     /** {@code GET /v1/cluster}; empty when there is no response within the probe timeout. */
     public Optional<ClusterView> cluster() {
-        if (!(probe("/v1/cluster") instanceof Reply.Answered answer) || !answer.ok()) {
+        if (!(probe("/v1/cluster") instanceof Reply.Response response) || !response.ok()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(Answers.cluster(answer.body()));
+            return Optional.of(Responses.cluster(response.body()));
         } catch (IOException e) {
-            throw new UncheckedIOException("not a description of a cluster: " + answer.text(), e);
+            throw new UncheckedIOException("not a description of a cluster: " + response.text(), e);
         }
     }
 
@@ -325,8 +326,8 @@ public final class KvClient implements RecordCalls {
      * @param sample its name, with its labels if it has any, as in the output of {@code /metrics}
      */
     public OptionalDouble metric(String sample) {
-        return probe("/metrics") instanceof Reply.Answered answer && answer.ok()
-                ? answer.text()
+        return probe("/metrics") instanceof Reply.Response response && response.ok()
+                ? response.text()
                         .lines()
                         .filter(line -> line.startsWith(sample + " "))
                         .mapToDouble(line -> Double.parseDouble(line.substring(sample.length() + 1)))
@@ -373,7 +374,7 @@ public final class KvClient implements RecordCalls {
         try {
             return request(path, timeout)
                     .header("Content-Type", "application/json")
-                    .POST(BodyPublishers.ofByteArray(Answers.json(body)));
+                    .POST(BodyPublishers.ofByteArray(Responses.json(body)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -389,12 +390,12 @@ public final class KvClient implements RecordCalls {
             request.header("Authorization", "Bearer " + token);
         }
         return http.sendAsync(request.build(), BodyHandlers.ofByteArray())
-                .handle((response, failure) -> failure == null ? Answers.of(response) : unanswered(failure));
+                .handle((response, failure) -> failure == null ? Responses.of(response) : noResponse(failure));
     }
 
-    private static Reply unanswered(Throwable failure) {
+    private static Reply noResponse(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return new Reply.Unanswered(cause instanceof IOException io ? io : new IOException(cause));
+        return new Reply.NoResponse(cause instanceof IOException io ? io : new IOException(cause));
     }
 }

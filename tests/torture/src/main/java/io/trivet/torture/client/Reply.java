@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The outcome of one request, with or without a response. */
-public sealed interface Reply permits Reply.Answered, Reply.Unanswered {
+public sealed interface Reply permits Reply.Response, Reply.NoResponse {
 
     /** What this reply means for the request if that was a write. */
     WriteResult writeResult();
@@ -33,7 +33,7 @@ public sealed interface Reply permits Reply.Answered, Reply.Unanswered {
      * @param outcome the {@code outcome} of a problem, null when absent
      */
     @SuppressWarnings("ArrayRecordComponent") // responses are never compared
-    record Answered(
+    record Response(
             int status,
             byte[] body,
             long etag,
@@ -55,13 +55,13 @@ public sealed interface Reply permits Reply.Answered, Reply.Unanswered {
 
         /** The body as JSON. */
         public JsonNode json() {
-            return Answers.tree(body);
+            return Responses.tree(body);
         }
 
         /** The lines of the body, each as JSON. */
         public List<JsonNode> lines() {
             return text().lines()
-                    .map(line -> Answers.tree(line.getBytes(StandardCharsets.UTF_8)))
+                    .map(line -> Responses.tree(line.getBytes(StandardCharsets.UTF_8)))
                     .toList();
         }
 
@@ -82,7 +82,7 @@ public sealed interface Reply permits Reply.Answered, Reply.Unanswered {
     }
 
     /** No response: the connection was refused or reset, or the client timed out. */
-    record Unanswered(IOException cause) implements Reply {
+    record NoResponse(IOException cause) implements Reply {
 
         /** Not applied when there was no connection, as nothing was sent; otherwise unknown. */
         @Override

@@ -13,17 +13,17 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** The certificates and keys of a cluster's nodes, for TLS between them and with clients. */
-record Certificates(Path folder) {
+record Certificates(Path directory) {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     /** Creates them with {@code bin/trivet certs}, and makes every client in this JVM trust the nodes. */
-    static Certificates make(Path folder, List<NodeAddress> members) throws IOException {
-        Files.createDirectories(folder);
-        Path list = Files.writeString(folder.resolve("members.yaml"), NodeConfigFile.members(members));
-        Tool.project(LIMIT, "bin/trivet", "certs", folder.toString(), "--config", list.toString())
+    static Certificates make(Path directory, List<NodeAddress> members) throws IOException {
+        Files.createDirectories(directory);
+        Path list = Files.writeString(directory.resolve("members.yaml"), NodeConfigFile.members(members));
+        Tool.project(LIMIT, "bin/trivet", "certs", directory.toString(), "--config", list.toString())
                 .checked();
-        Certificates made = new Certificates(folder);
+        Certificates made = new Certificates(directory);
         SSLContext.setDefault(made.trusted());
         return made;
     }
@@ -46,13 +46,13 @@ record Certificates(Path folder) {
 
     /** The certificate of the CA. */
     Path authority() {
-        return folder.resolve("ca.crt");
+        return directory.resolve("ca.crt");
     }
 
     /** A copy of the spec with this node's TLS settings. */
     ClusterSpec configure(ClusterSpec spec, NodeAddress node) {
-        String own = "{certificate: \"" + folder.resolve(node.id() + ".crt") + "\", key: \""
-                + folder.resolve(node.id() + ".key") + '"';
+        String own = "{certificate: \"" + directory.resolve(node.id() + ".crt") + "\", key: \""
+                + directory.resolve(node.id() + ".key") + '"';
         return spec.with("http.tls", own + "}").with("raft.tls", own + ", ca: \"" + authority() + "\"}");
     }
 }

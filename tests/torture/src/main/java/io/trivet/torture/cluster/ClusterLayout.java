@@ -22,25 +22,25 @@ import org.jspecify.annotations.Nullable;
 final class ClusterLayout {
 
     private final ClusterSpec spec;
-    private final Path folder;
+    private final Path directory;
     private final ProjectRoot root = ProjectRoot.find();
     private Optional<HostNames> names = Optional.empty();
 
     ClusterLayout(Path parent, ClusterSpec spec) {
         this.spec = spec;
-        this.folder = parent.toAbsolutePath().resolve(spec.name());
+        this.directory = parent.toAbsolutePath().resolve(spec.name());
     }
 
     /** Deletes what an earlier cluster left in the directory, and creates the files of the nodes. */
     List<NodeProcess> nodes(Executor clientThreads, @Nullable Namespaces namespaces) throws IOException {
-        Disk.unmountBelow(folder);
-        LocalCluster.deleteTree(folder);
-        Files.createDirectories(folder);
+        Disk.unmountBelow(directory);
+        LocalCluster.deleteTree(directory);
+        Files.createDirectories(directory);
         List<NodeAddress> hosts = namespaces == null ? NodeAddress.onLoopback(spec.nodes()) : namespaces.members();
-        names = spec.gives(Own.NAME) ? Optional.of(new HostNames(folder.resolve("hosts"), hosts)) : Optional.empty();
+        names = spec.gives(Own.NAME) ? Optional.of(new HostNames(directory.resolve("hosts"), hosts)) : Optional.empty();
         List<NodeAddress> members = names.map(HostNames::members).orElse(hosts);
         Optional<Certificates> certificates =
-                spec.tls() ? Optional.of(Certificates.make(folder.resolve("tls"), members)) : Optional.empty();
+                spec.tls() ? Optional.of(Certificates.make(directory.resolve("tls"), members)) : Optional.empty();
         HttpClient http = KvClient.httpClient(clientThreads);
         List<NodeProcess> nodes = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
@@ -62,11 +62,11 @@ final class ClusterLayout {
             Optional<Certificates> certificates,
             HttpClient http)
             throws IOException {
-        Optional<Disk> disk = spec.gives(Own.DISK) ? Optional.of(Disk.mount(diskFolder(self))) : Optional.empty();
+        Optional<Disk> disk = spec.gives(Own.DISK) ? Optional.of(Disk.mount(diskDirectory(self))) : Optional.empty();
         Optional<Clock> clock = spec.gives(Own.CLOCK) ? Optional.of(new Clock(file(self, ".clock"))) : Optional.empty();
         Optional<Switch> hangingDisk = switchOf(Own.SYNCS, Switch.HANGING_DISK, self);
         Optional<Switch> handover = switchOf(Own.THREADS, Switch.HANDOVER, self);
-        Path data = disk.isPresent() ? diskFolder(self).resolve(self.id()) : file(self, "");
+        Path data = disk.isPresent() ? diskDirectory(self).resolve(self.id()) : file(self, "");
         Path config = file(self, ".yaml");
         ClusterSpec named =
                 names.map(all -> all.configure(spec, members.indexOf(self))).orElse(spec);
@@ -119,11 +119,11 @@ final class ClusterLayout {
         return Map.copyOf(environment);
     }
 
-    private Path diskFolder(NodeAddress node) {
+    private Path diskDirectory(NodeAddress node) {
         return file(node, ".disk");
     }
 
     private Path file(NodeAddress node, String suffix) {
-        return folder.resolve(node.id() + suffix);
+        return directory.resolve(node.id() + suffix);
     }
 }

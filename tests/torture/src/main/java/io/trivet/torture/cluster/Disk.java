@@ -40,14 +40,14 @@ public final class Disk {
             return Optional.of("there is no `mount` on the path");
         }
         try {
-            Path folder = Files.createTempDirectory("trivet-disk");
+            Path directory = Files.createTempDirectory("trivet-disk");
             try {
-                Disk trial = mount(folder);
+                Disk trial = mount(directory);
                 trial.fill();
                 trial.unmount();
                 return Optional.empty();
             } finally {
-                Files.delete(folder);
+                Files.delete(directory);
             }
         } catch (IOException | RuntimeException e) {
             return Optional.of("no small file system can be mounted: " + e.getMessage());
@@ -55,18 +55,18 @@ public final class Disk {
     }
 
     /** Creates a directory, and mounts an empty file system on it. */
-    static Disk mount(Path folder) {
-        Unchecked.run(() -> Files.createDirectories(folder));
+    static Disk mount(Path directory) {
+        Unchecked.run(() -> Files.createDirectories(directory));
         Tool.system(
-                "mount", "-t", "tmpfs", "-o", "size=" + ROOMY + ",nr_inodes=" + INODES, "trivet", folder.toString());
-        return new Disk(folder);
+                "mount", "-t", "tmpfs", "-o", "size=" + ROOMY + ",nr_inodes=" + INODES, "trivet", directory.toString());
+        return new Disk(directory);
     }
 
     /** Unmounts everything that is mounted below a directory, such as by a process that was killed. */
-    static void unmountBelow(Path folder) throws IOException {
+    static void unmountBelow(Path directory) throws IOException {
         Files.readAllLines(MOUNTS).stream()
                 .map(line -> line.split(" ", -1)[1])
-                .filter(mounted -> Path.of(mounted).startsWith(folder))
+                .filter(mounted -> Path.of(mounted).startsWith(directory))
                 .forEach(mounted -> Tool.system("umount", "--lazy", mounted));
     }
 
@@ -104,9 +104,9 @@ public final class Disk {
     public void takeInodes() {
         remount("nr_inodes=" + FEW_INODES).checked();
         try {
-            Path folder = Files.createDirectory(mount.resolve(INODE_TAKERS));
+            Path directory = Files.createDirectory(mount.resolve(INODE_TAKERS));
             for (int i = 0; i < FEW_INODES; i++) {
-                Files.createFile(folder.resolve(Integer.toString(i)));
+                Files.createFile(directory.resolve(Integer.toString(i)));
             }
         } catch (IOException e) {
             return; // none is left

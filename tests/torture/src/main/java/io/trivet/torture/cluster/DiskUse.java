@@ -16,7 +16,7 @@ public final class DiskUse {
     private DiskUse() {}
 
     /** The total size of all files below a directory. Other processes may write to it meanwhile. */
-    public static long bytes(Path folder) {
+    public static long bytes(Path directory) {
         Map<Object, Long> sizes = new HashMap<>();
         FileVisitor<Path> visitor = new SimpleFileVisitor<>() {
             @Override
@@ -36,7 +36,7 @@ public final class DiskUse {
                 return FileVisitResult.CONTINUE; // it has changed, or was deleted
             }
         };
-        Unchecked.run(() -> Files.walkFileTree(folder, visitor));
+        Unchecked.run(() -> Files.walkFileTree(directory, visitor));
         return sizes.values().stream().mapToLong(Long::longValue).sum();
     }
 }

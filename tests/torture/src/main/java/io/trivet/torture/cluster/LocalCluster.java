@@ -131,7 +131,7 @@ public final class LocalCluster implements AutoCloseable {
      * Forms the cluster from its first {@code count} nodes, and waits until they are ready. No node may have started
      * yet. The others can {@link #join}.
      */
-    public void found(int count, Duration limit) {
+    public void form(int count, Duration limit) {
         List<String> later = nodes.subList(count, nodes.size()).stream()
                 .map(node -> "{id: " + node.id() + ",")
                 .toList();
@@ -151,7 +151,7 @@ public final class LocalCluster implements AutoCloseable {
         KvClient founder = nodes.get(0).client();
         Poll.until(node + " is added", limit, () -> {
             Reply reply = founder.add(node.id(), node.raft(), node.http().getAuthority(), observer);
-            return reply.ok() || (reply instanceof Reply.Answered refusal && "member_exists".equals(refusal.code()));
+            return reply.ok() || (reply instanceof Reply.Response refusal && "member_exists".equals(refusal.code()));
         });
         node.start();
         node.await(
@@ -256,11 +256,11 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    public static void deleteTree(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
+    public static void deleteTree(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
             return;
         }
-        try (Stream<Path> tree = Files.walk(folder)) {
+        try (Stream<Path> tree = Files.walk(directory)) {
             for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }

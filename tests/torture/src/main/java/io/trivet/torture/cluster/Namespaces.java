@@ -199,7 +199,7 @@ public final class Namespaces implements AutoCloseable {
         Tool.system("ip", "netns", "del", name);
     }
 
-    private static Stream<String> leftOver(Path folder) {
-        return Stream.ofNullable(folder.toFile().list()).flatMap(Stream::of).filter(Namespaces::isLeftOver);
+    private static Stream<String> leftOver(Path directory) {
+        return Stream.ofNullable(directory.toFile().list()).flatMap(Stream::of).filter(Namespaces::isLeftOver);
     }
 }

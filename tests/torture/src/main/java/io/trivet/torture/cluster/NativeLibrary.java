@@ -79,14 +79,14 @@ public final class NativeLibrary {
     }
 
     private Path build() throws IOException {
-        Path module = ProjectRoot.find().folder().resolve("tests/torture");
+        Path module = ProjectRoot.find().directory().resolve("tests/torture");
         Path source = module.resolve("src/main/c").resolve(name + ".c");
-        Path folder = Files.createDirectories(module.resolve("target/native"));
-        Path part = folder.resolve(name + "." + ProcessHandle.current().pid() + ".part");
+        Path directory = Files.createDirectories(module.resolve("target/native"));
+        Path part = directory.resolve(name + "." + ProcessHandle.current().pid() + ".part");
         List<String> command = new ArrayList<>(List.of(COMPILER, "-O2", "-Wall", "-Werror"));
         command.addAll(shared ? List.of("-fPIC", "-shared") : List.of());
         command.addAll(List.of("-o", part.toString(), source.toString(), "-ldl", "-lpthread"));
         Tool.run(COMMAND, Map.of(), command).checked();
-        return Files.move(part, folder.resolve(shared ? name + ".so" : name), StandardCopyOption.ATOMIC_MOVE);
+        return Files.move(part, directory.resolve(shared ? name + ".so" : name), StandardCopyOption.ATOMIC_MOVE);
     }
 }

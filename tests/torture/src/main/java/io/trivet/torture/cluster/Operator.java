@@ -110,12 +110,12 @@ public final class Operator {
     }
 
     /** Sends a request to the leader until it succeeds. */
-    public Reply.Answered call(String what, Function<KvClient, Reply> request) {
+    public Reply.Response call(String what, Function<KvClient, Reply> request) {
         return call(what, request, Reply::ok);
     }
 
     /** Sends a request to the leader until its response is one of those wanted. */
-    public Reply.Answered call(String what, Function<KvClient, Reply> request, Predicate<Reply.Answered> wanted) {
+    public Reply.Response call(String what, Function<KvClient, Reply> request, Predicate<Reply.Response> wanted) {
         List<Reply> replies = new ArrayList<>();
         try {
             return Poll.untilPresent(
@@ -124,14 +124,15 @@ public final class Operator {
                     () -> cluster.leader().flatMap(leader -> {
                         Reply reply = request.apply(leader.client());
                         replies.add(reply);
-                        return reply instanceof Reply.Answered answer && wanted.test(answer)
-                                ? Optional.of(answer)
+                        return reply instanceof Reply.Response response && wanted.test(response)
+                                ? Optional.of(response)
                                 : Optional.empty();
                     }));
         } catch (IllegalStateException e) {
             Object last = replies.isEmpty() ? "no leader" : replies.get(replies.size() - 1);
             throw new IllegalStateException(
-                    e.getMessage() + "; last: " + (last instanceof Reply.Answered answer ? answer.text() : last), e);
+                    e.getMessage() + "; last: " + (last instanceof Reply.Response response ? response.text() : last),
+                    e);
         }
     }
 
@@ -156,7 +157,7 @@ public final class Operator {
     /** Waits until these nodes pass a check, if the cluster's level has checks. */
     public void compare(List<NodeProcess> nodes) {
         if (cluster.level() >= CHECK_LEVEL) {
-            nodes.forEach(node -> await(node, "passes a check", new SoundnessProbe(node)::isSound));
+            nodes.forEach(node -> await(node, "passes a check", new IntegrityProbe(node)::isIntact));
         }
     }
 

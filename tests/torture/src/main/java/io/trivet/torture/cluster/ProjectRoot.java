@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The directory that holds {@code bin/trivet} and the built server. */
-public record ProjectRoot(Path folder) {
+public record ProjectRoot(Path directory) {
 
     /**
      * Finds the directory named by {@code -Dtrivet.root=}. Without that property, it is the first directory with
@@ -29,19 +29,19 @@ public record ProjectRoot(Path folder) {
 
     /** The directory for a tool's output: the one that was given, or else the one with this name below {@code data}. */
     public static Path output(@Nullable Path given, String name) {
-        return given == null ? find().folder().resolve("data").resolve(name) : given.toAbsolutePath();
+        return given == null ? find().directory().resolve("data").resolve(name) : given.toAbsolutePath();
     }
 
     /** The launcher. */
     public Path launcher() {
-        return folder.resolve("bin").resolve("trivet");
+        return directory.resolve("bin").resolve("trivet");
     }
 
     private ProjectRoot checked() {
         if (!Files.isExecutable(launcher())) {
             throw new IllegalStateException(launcher() + " is missing or not executable");
         }
-        Path jars = folder.resolve("cli").resolve("target").resolve("lib");
+        Path jars = directory.resolve("cli").resolve("target").resolve("lib");
         if (!Files.isDirectory(jars)) {
             throw new IllegalStateException(jars + " is missing: build it first with `mvn -q -DskipTests package`");
         }

@@ -27,7 +27,7 @@ public record Tool(int exitCode, String output, String messages, Duration took) 
     /** Whether a command is on the path. */
     public static boolean installed(String command) {
         return Stream.of(System.getenv("PATH").split(":", -1))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, command)));
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, command)));
     }
 
     /** Runs a command of the project, such as {@code bin/snapshot}, in the project's directory. */
@@ -64,13 +64,13 @@ public record Tool(int exitCode, String output, String messages, Duration took) 
             Path messages = Files.createTempFile("tool", ".err");
             try {
                 ProcessBuilder builder = new ProcessBuilder(command)
-                        .directory(ProjectRoot.find().folder().toFile())
+                        .directory(ProjectRoot.find().directory().toFile())
                         .redirectOutput(output.toFile())
                         .redirectError(messages.toFile());
                 builder.environment().put("TRIVET_BUILD", "never"); // Maven may be building at this moment
                 builder.environment().putAll(environment);
                 long start = System.nanoTime();
-                int exitCode = end(builder.start(), limit, command);
+                int exitCode = awaitExit(builder.start(), limit, command);
                 Duration took = Duration.ofNanos(System.nanoTime() - start);
                 return new Tool(exitCode, Files.readString(output), Files.readString(messages), took);
             } finally {
@@ -94,7 +94,7 @@ public record Tool(int exitCode, String output, String messages, Duration took) 
         return this;
     }
 
-    private static int end(Process process, Duration limit, List<String> command) {
+    private static int awaitExit(Process process, Duration limit, List<String> command) {
         try {
             if (process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 return process.exitValue();

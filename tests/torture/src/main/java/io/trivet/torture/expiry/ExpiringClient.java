@@ -26,7 +26,7 @@ public final class ExpiringClient implements Runnable {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final int SHORTEST_MILLIS = 300;
     private static final int LONGEST_MILLIS = 4_000;
-    private static final int MOST_RENEWALS = 5;
+    private static final int MAX_RENEWALS = 5;
     private static final int RECORDS_OF_A_LEASE = 3;
 
     private final Session session;
@@ -62,7 +62,7 @@ public final class ExpiringClient implements Runnable {
     private void begin() {
         Lifetime one = new Lifetime(
                 Duration.ofMillis(random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS + 1)),
-                random.nextInt(MOST_RENEWALS + 1));
+                random.nextInt(MAX_RENEWALS + 1));
         String key = PREFIX + session.process() + "-" + lifetimes.size();
         boolean hasTtl = random.nextBoolean();
         boolean hasBegun = hasTtl
@@ -94,18 +94,18 @@ public final class ExpiringClient implements Runnable {
     private boolean put(Lifetime one, String key, WriteOptions options) {
         String value = String.valueOf(calls);
         long start = System.nanoTime();
-        Reply.Answered answer = send(
+        Reply.Response response = send(
                 one,
                 (node, id) -> node.putAsync(key, value, options.within(TIMEOUT).with("Idempotency-Key", id)));
-        if (answer == null) {
+        if (response == null) {
             return false;
         }
-        session.answered(session.node(), new Put(key, value), answer.storeRevision(), start);
+        session.recordResponse(session.node(), new Put(key, value), response.storeRevision(), start);
         if (!one.keys.contains(key)) {
             one.keys.add(key);
         }
         if (one.lease.isEmpty()) {
-            one.revision = answer.storeRevision();
+            one.revision = response.storeRevision();
             one.renewed(start, System.nanoTime());
         }
         return true;
@@ -113,11 +113,11 @@ public final class ExpiringClient implements Runnable {
 
     private boolean post(Lifetime one, String path, Object body) {
         long start = System.nanoTime();
-        Reply.Answered answer = send(one, (node, id) -> node.postAsync(path, body, id, TIMEOUT));
-        if (answer == null) {
+        Reply.Response response = send(one, (node, id) -> node.postAsync(path, body, id, TIMEOUT));
+        if (response == null) {
             return false;
         }
-        one.lease = answer.json().path("id").asText();
+        one.lease = response.json().path("id").asText();
         one.renewed(start, System.nanoTime());
         return true;
     }
@@ -126,14 +126,14 @@ public final class ExpiringClient implements Runnable {
      * Retries a call until it gets a response. Returns null if the call is refused, as it is after the record or lease
      * has expired.
      */
-    private Reply.@Nullable Answered send(Lifetime one, BiFunction<KvClient, String, CompletableFuture<Reply>> call) {
+    private Reply.@Nullable Response send(Lifetime one, BiFunction<KvClient, String, CompletableFuture<Reply>> call) {
         String id = session.process() + "-" + calls++;
-        Reply reply = session.untilAnswered(node -> call.apply(node, id));
+        Reply reply = session.retryUntilResponse(node -> call.apply(node, id));
         if (reply.ok()) {
-            return (Reply.Answered) reply;
+            return (Reply.Response) reply;
         }
         boolean isOver = reply.status() == 404 || reply.status() == 412;
-        if (!isOver || System.nanoTime() < one.earliestEnd()) {
+        if (!isOver || System.nanoTime() < one.earliestExpiry()) {
             session.complain("a record or lease was gone too early, or refused", one + ": " + reply);
         }
         return null;

@@ -49,7 +49,7 @@ public final class ExpiryCheck {
         STARVATION
     }
 
-    private final Map<String, Event> ends = new HashMap<>();
+    private final Map<String, Event> expiries = new HashMap<>();
     private final List<Outage> outages;
     private final long end;
     private final List<String> violations = new ArrayList<>();
@@ -76,9 +76,10 @@ public final class ExpiryCheck {
         ExpiryCheck check = new ExpiryCheck(outages(events, leaders, starved, end), end);
         events.forEach(event -> event.expired().stream()
                 .filter(key -> key.startsWith(ExpiringClient.PREFIX))
-                .forEach(key -> check.ends.merge(key, event, ExpiryCheck::first)));
+                .forEach(key -> check.expiries.merge(key, event, ExpiryCheck::first)));
         lifetimes.forEach(check::check);
-        check.ends.forEach((key, event) -> check.violations.add(key + " ended, and nobody had said when: " + event));
+        check.expiries.forEach(
+                (key, event) -> check.violations.add(key + " ended, and nobody had said when: " + event));
         return check.violations;
     }
 
@@ -121,19 +122,20 @@ public final class ExpiryCheck {
 
     private void check(Lifetime one) {
         for (String key : one.keys) {
-            Event told = ends.remove(key);
-            long ended = told == null ? end : told.time();
-            if (told != null && ended < one.earliestEnd()) {
-                violations.add(key + " ended " + millis(one.earliestEnd() - ended) + " early: " + one + ", " + told);
-            } else if (ended > latestEnd(one)) {
-                violations.add(key + " was still there " + millis(ended - one.due()) + " after its time: " + one + ", "
-                        + (told == null ? "to the end" : told));
+            Event expiry = expiries.remove(key);
+            long expiredAt = expiry == null ? end : expiry.time();
+            if (expiry != null && expiredAt < one.earliestExpiry()) {
+                violations.add(
+                        key + " ended " + millis(one.earliestExpiry() - expiredAt) + " early: " + one + ", " + expiry);
+            } else if (expiredAt > latestExpiry(one)) {
+                violations.add(key + " was still there " + millis(expiredAt - one.due()) + " after its time: " + one
+                        + ", " + (expiry == null ? "to the end" : expiry));
             }
         }
     }
 
     /** The latest permitted expiry. An outage excuses nothing that should have expired before it began. */
-    private long latestEnd(Lifetime one) {
+    private long latestExpiry(Lifetime one) {
         long ttl = one.ttl.toNanos();
         long latest = one.due() + LATE;
         for (Outage outage : outages) {

@@ -25,8 +25,8 @@ public final class Lifetime {
     int renewals;
 
     private long sent;
-    private long answered;
-    private long earliestEnd = Long.MAX_VALUE;
+    private long received;
+    private long earliestExpiry = Long.MAX_VALUE;
 
     /** @param renewals how many times it will be renewed */
     public Lifetime(Duration ttl, int renewals) {
@@ -39,10 +39,10 @@ public final class Lifetime {
     }
 
     /** Records that the TTL was restarted at some time between a request and its response. */
-    public void renewed(long sentAt, long answeredAt) {
+    public void renewed(long sentAt, long receivedAt) {
         sent = sentAt;
-        answered = answeredAt;
-        earliestEnd = sentAt + ttl.toNanos();
+        received = receivedAt;
+        earliestExpiry = sentAt + ttl.toNanos();
     }
 
     boolean isToBeRenewed(long now) {
@@ -50,13 +50,13 @@ public final class Lifetime {
     }
 
     /** The time before which it must not expire; {@code Long.MAX_VALUE} until it has been created. */
-    public long earliestEnd() {
-        return earliestEnd;
+    public long earliestExpiry() {
+        return earliestExpiry;
     }
 
     /** The time by which its TTL has certainly passed, wherever within the last call the TTL was restarted. */
     long due() {
-        return answered + ttl.toNanos();
+        return received + ttl.toNanos();
     }
 
     @Override

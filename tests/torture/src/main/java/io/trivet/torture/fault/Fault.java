@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
  *     time as other faults. Throws {@link Injection.Skipped} when there is nothing to break at this moment
  * @param variants its variants; a plan chooses one by its seed
  * @param needs what it needs of a cluster and of the machine
- * @param mending for the plan: about how long the repair takes after the planned time
+ * @param recovery for the plan: about how long the repair takes after the planned time
  * @param takesData whether a node is without its data during the fault; a plan has only one such fault at a time
  * @param alone whether no other fault may overlap, as its effects would be mistaken for this one's
  */
@@ -26,7 +26,7 @@ public record Fault(
         Consumer<Injection> strike,
         List<Variant> variants,
         Needs needs,
-        Duration mending,
+        Duration recovery,
         boolean takesData,
         boolean alone) {
 
@@ -55,19 +55,19 @@ public record Fault(
     }
 
     public Fault needing(Needs all) {
-        return new Fault(name, strike, variants, all, mending, takesData, alone);
+        return new Fault(name, strike, variants, all, recovery, takesData, alone);
     }
 
-    public Fault mendedIn(Duration time) {
+    public Fault recoveringIn(Duration time) {
         return new Fault(name, strike, variants, needs, time, takesData, alone);
     }
 
     public Fault takingData() {
-        return new Fault(name, strike, variants, needs, mending, true, alone);
+        return new Fault(name, strike, variants, needs, recovery, true, alone);
     }
 
     public Fault withoutOverlap() {
-        return new Fault(name, strike, variants, needs, mending, takesData, true);
+        return new Fault(name, strike, variants, needs, recovery, takesData, true);
     }
 
     /** The variants that are possible in a cluster with that many nodes. */

@@ -44,7 +44,7 @@ public record FaultPlan(long seed, List<Planned> faults) {
     public record Planned(Duration at, Duration lasting, Fault fault, Variant variant, long seed) {
 
         Duration end() {
-            return at.plus(lasting).plus(fault.mending());
+            return at.plus(lasting).plus(fault.recovery());
         }
 
         @Override
@@ -123,7 +123,7 @@ public record FaultPlan(long seed, List<Planned> faults) {
             if (fault.takesData()) {
                 at = Collections.max(List.of(at, complete));
             }
-            Duration room = end.minus(at).minus(fault.mending());
+            Duration room = end.minus(at).minus(fault.recovery());
             if (room.compareTo(variant.shortest()) < 0) {
                 return false;
             }

@@ -36,7 +36,7 @@ public final class Injection {
     private final Random random;
     private final List<NodeProcess> taken = new ArrayList<>();
     private final List<NodeProcess> hit = new ArrayList<>();
-    private final Map<NodeProcess, Integer> damagedAtLine = new HashMap<>();
+    private final Map<NodeProcess, Integer> corruptedAtLine = new HashMap<>();
     private final List<String> notes = new ArrayList<>();
 
     Injection(
@@ -121,14 +121,14 @@ public final class Injection {
     }
 
     /** From now until this fault is over, the node may report that its data is corrupt. */
-    public void damages(NodeProcess node) {
-        damagedAtLine.putIfAbsent(node, node.logLines().size());
+    public void corrupts(NodeProcess node) {
+        corruptedAtLine.putIfAbsent(node, node.logLines().size());
     }
 
-    /** How many lines with a text a node has logged since {@link #damages}. */
-    public long loggedSinceDamage(NodeProcess node, String text) {
+    /** How many lines with a text a node has logged since {@link #corrupts}. */
+    public long loggedSinceCorruption(NodeProcess node, String text) {
         return node.logLines().stream()
-                .skip(damagedAtLine.getOrDefault(node, Integer.MAX_VALUE))
+                .skip(corruptedAtLine.getOrDefault(node, Integer.MAX_VALUE))
                 .filter(line -> line.contains(text))
                 .count();
     }
@@ -189,7 +189,7 @@ public final class Injection {
     }
 
     /** Restarts a node if it has exited. Its exit status must be one of those that the fault allows. */
-    public void bringBack(NodeProcess node, int... allowed) {
+    public void restartIfExited(NodeProcess node, int... allowed) {
         OptionalInt status = node.exitStatus();
         if (status.isEmpty()) {
             return;
@@ -217,7 +217,7 @@ public final class Injection {
     }
 
     void release() {
-        damagedAtLine.forEach(alarms::excuse);
+        corruptedAtLine.forEach(alarms::excuse);
         casualties.release(taken);
     }
 }

@@ -56,12 +56,12 @@ public final class History {
      * Records a response that breaks the contract by itself, such as an acknowledgement without a revision.
      *
      * @param kind groups the complaints
-     * @param answer the call and its response
+     * @param response the call and its response
      */
-    public void complain(String kind, String answer) {
+    public void complain(String kind, String response) {
         complaints
                 .computeIfAbsent(kind, name -> Collections.synchronizedList(new ArrayList<>()))
-                .add(answer);
+                .add(response);
     }
 
     /** How many operations there are so far. */

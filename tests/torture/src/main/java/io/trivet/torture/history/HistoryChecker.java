@@ -37,7 +37,7 @@ public final class HistoryChecker {
         List<Violation> violations = new ArrayList<>(timeline.violations());
         List<Operation> present = operations.stream()
                 .filter(StateChecks::showsState)
-                .filter(answer -> answer.atRevision() == 0 && !answer.stale())
+                .filter(response -> response.atRevision() == 0 && !response.stale())
                 .toList();
         violations.addAll(RealTimeOrder.check(timeline.writes(), present));
         violations.addAll(StateChecks.check(timeline, operations));

@@ -106,22 +106,22 @@ public final class HistoryFile {
         Operation decode() throws FormatException {
             Kind op = oneOf(Kind.values(), "op");
             Outcome outcome = oneOf(Outcome.values(), "outcome");
-            boolean answered = outcome == Outcome.OK;
+            boolean hasResponse = outcome == Outcome.OK;
             String value = text("value");
             Boolean found = flag("found");
             Boolean succeeded = flag("succeeded");
             if (op == Kind.WRITE && value == null) {
                 throw wrong("a write needs \"value\"");
-            } else if (op == Kind.CAS && answered && succeeded == null) {
+            } else if (op == Kind.CAS && hasResponse && succeeded == null) {
                 throw wrong("a cas that was answered needs \"succeeded\"");
             } else if (op == Kind.CAS && text("from") == null && text("to") == null) {
                 throw wrong("a cas needs \"from\" or \"to\"");
-            } else if (op == Kind.READ && answered && found == null && value == null) {
+            } else if (op == Kind.READ && hasResponse && found == null && value == null) {
                 throw wrong("a read that was answered needs \"found\" or \"value\"");
-            } else if (op == Kind.READ && answered && Boolean.FALSE.equals(found) && value != null) {
+            } else if (op == Kind.READ && hasResponse && Boolean.FALSE.equals(found) && value != null) {
                 throw wrong("a read found nothing and has a \"value\"");
             }
-            if (op == Kind.READ && answered && found == null) {
+            if (op == Kind.READ && hasResponse && found == null) {
                 found = true;
             }
             long start = required("start");

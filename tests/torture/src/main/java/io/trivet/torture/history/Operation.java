@@ -116,7 +116,7 @@ public record Operation(
         if (!node.isEmpty()) {
             text.append(" through ").append(node);
         }
-        text.append(": ").append(answer());
+        text.append(": ").append(response());
         if (revision > 0) {
             text.append(", revision ").append(revision);
         }
@@ -136,7 +136,7 @@ public record Operation(
         };
     }
 
-    private String answer() {
+    private String response() {
         if (outcome != Outcome.OK) {
             return outcome == Outcome.FAIL ? "failed" : "unknown";
         }

@@ -84,12 +84,12 @@ public final class OperationBuilder {
      *
      * @param local whether it may lag behind
      * @param past the requested revision; 0 for the present
-     * @param least the oldest revision that is accepted; 0 for any
+     * @param oldest the oldest revision that is accepted; 0 for any
      */
-    public OperationBuilder scope(boolean local, long past, long least) {
+    public OperationBuilder scope(boolean local, long past, long oldest) {
         stale = local;
         atRevision = past;
-        minRevision = least;
+        minRevision = oldest;
         return this;
     }
 

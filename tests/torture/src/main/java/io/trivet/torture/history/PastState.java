@@ -50,18 +50,18 @@ public final class PastState {
 
     /** Whether a read's response, including the record's revision, is possible for the key. */
     public boolean allows(String key, Reply reply) {
-        if (!(reply instanceof Reply.Answered answer)) {
+        if (!(reply instanceof Reply.Response response)) {
             return false;
         }
         Operation write = last.get(key);
-        if (answer.status() == 404) {
+        if (response.status() == 404) {
             return write == null || write.result() == null || maybeDeleted.contains(key);
         }
-        boolean shown = answer.status() == 200 && answer.etag() <= revision;
-        if (shown && write != null && answer.text().equals(write.result()) && answer.etag() == write.revision()) {
+        boolean shown = response.status() == 200 && response.etag() <= revision;
+        if (shown && write != null && response.text().equals(write.result()) && response.etag() == write.revision()) {
             return true;
         }
-        return shown && maybe.getOrDefault(key, Set.of()).contains(answer.text());
+        return shown && maybe.getOrDefault(key, Set.of()).contains(response.text());
     }
 
     /** Describes what the key must contain. */

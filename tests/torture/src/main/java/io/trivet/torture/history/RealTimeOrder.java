@@ -35,12 +35,12 @@ final class RealTimeOrder {
      * Checks all calls.
      *
      * @param writes that took effect, with their revisions
-     * @param answers that reflect the current state of the store and did not change it, with its revision
+     * @param responses that reflect the current state of the store and did not change it, with its revision
      */
-    static List<Violation> check(Collection<Operation> writes, Collection<Operation> answers) {
+    static List<Violation> check(Collection<Operation> writes, Collection<Operation> responses) {
         List<Place> places = new ArrayList<>();
         writes.forEach(write -> places.add(new Place(write, write.revision(), true)));
-        answers.forEach(answer -> places.add(new Place(answer, answer.storeRevision(), false)));
+        responses.forEach(response -> places.add(new Place(response, response.storeRevision(), false)));
         // the sort is stable, so a write stays before the responses at its revision
         places.sort(Comparator.comparingLong(Place::revision));
         RealTimeOrder order = new RealTimeOrder();

@@ -28,7 +28,7 @@ final class StateChecks {
 
     static List<Violation> check(Timeline timeline, Collection<Operation> operations) {
         StateChecks checks = new StateChecks(timeline);
-        operations.stream().filter(StateChecks::showsState).forEach(checks::checkAnswer);
+        operations.stream().filter(StateChecks::showsState).forEach(checks::checkResponse);
         operations.stream()
                 .filter(operation -> operation.minRevision() > 0 && operation.outcome() == Outcome.OK)
                 .filter(operation -> operation.storeRevision() < operation.minRevision())
@@ -46,29 +46,31 @@ final class StateChecks {
         return operation.outcome() == Outcome.OK && !operation.isAppliedWrite() && operation.storeRevision() > 0;
     }
 
-    private void checkAnswer(Operation answer) {
-        long at = answer.atRevision() > 0 ? answer.atRevision() : answer.storeRevision();
-        boolean absent = answer.op() == Kind.READ ? Boolean.FALSE.equals(answer.found()) : answer.revision() == 0;
-        Map.Entry<Long, Operation> last = timeline.of(answer.key()).floorEntry(at);
+    private void checkResponse(Operation response) {
+        long at = response.atRevision() > 0 ? response.atRevision() : response.storeRevision();
+        boolean absent = response.op() == Kind.READ ? Boolean.FALSE.equals(response.found()) : response.revision() == 0;
+        Map.Entry<Long, Operation> last = timeline.of(response.key()).floorEntry(at);
         Operation write = last == null ? null : last.getValue();
         if (absent) {
-            if (write != null && write.result() != null && !mayBeDeleted(write, answer)) {
-                report(answer, at, "an acknowledged or visible write is missing: " + write);
+            if (write != null && write.result() != null && !mayBeDeleted(write, response)) {
+                report(response, at, "an acknowledged or visible write is missing: " + write);
             }
-        } else if (answer.revision() == 0) {
+        } else if (response.revision() == 0) {
             return; // it shows only that there is a record
-        } else if (answer.revision() > at) {
-            report(answer, at, "a record newer than the revision of the store that its answer tells");
-        } else if (last == null || last.getKey() < answer.revision()) {
-            if (timeline.unplacedOf(answer.key()).isEmpty()) {
-                report(answer, at, "a revision at which nobody wrote this key");
+        } else if (response.revision() > at) {
+            report(response, at, "a record newer than the revision of the store that its answer tells");
+        } else if (last == null || last.getKey() < response.revision()) {
+            if (timeline.unplacedOf(response.key()).isEmpty()) {
+                report(response, at, "a revision at which nobody wrote this key");
             }
-        } else if (last.getKey() > answer.revision()) {
-            report(answer, at, "the answer misses a later write that its revision includes: " + write);
+        } else if (last.getKey() > response.revision()) {
+            report(response, at, "the answer misses a later write that its revision includes: " + write);
         } else if (write != null && write.result() == null) {
-            report(answer, at, "a deleted key is visible: " + write);
-        } else if (write != null && answer.value() != null && !answer.value().equals(write.result())) {
-            report(answer, at, "another value than was written: " + write);
+            report(response, at, "a deleted key is visible: " + write);
+        } else if (write != null
+                && response.value() != null
+                && !response.value().equals(write.result())) {
+            report(response, at, "another value than was written: " + write);
         }
     }
 
@@ -91,9 +93,9 @@ final class StateChecks {
     /**
      * Whether a delete without a known revision may have removed the record, or a later one, before the response came.
      */
-    private boolean mayBeDeleted(Operation record, Operation answer) {
+    private boolean mayBeDeleted(Operation record, Operation response) {
         return timeline.unplacedOf(record.key()).stream()
-                .filter(write -> write.result() == null && write.start() <= answer.end())
+                .filter(write -> write.result() == null && write.start() <= response.end())
                 .anyMatch(delete -> delete.op() == Kind.DELETE
                         || Objects.equals(delete.from(), record.result())
                         || mayHaveWritten(record.key(), delete.from()));
@@ -135,8 +137,8 @@ final class StateChecks {
         }
     }
 
-    private void report(Operation answer, long revision, String what) {
-        violations.add(new Violation(answer.key(), revision, what + "; {" + answer + "}"));
+    private void report(Operation response, long revision, String what) {
+        violations.add(new Violation(response.key(), revision, what + "; {" + response + "}"));
     }
 
     /** The writes of a key around a revision. */

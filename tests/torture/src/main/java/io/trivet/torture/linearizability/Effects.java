@@ -71,7 +71,7 @@ final class Effects {
         starts[i] = operation.start();
         ends[i] = operation.end();
         Boolean found = operation.found();
-        boolean answered = operation.outcome() == Operation.Outcome.OK;
+        boolean hasResponse = operation.outcome() == Operation.Outcome.OK;
         switch (operation.op()) {
             case READ -> {
                 boolean absent = Boolean.FALSE.equals(found);
@@ -85,14 +85,14 @@ final class Effects {
                 effects[i] = numbers.of(operation.value());
             }
             case DELETE -> {
-                requirements[i] = !answered || found == null
+                requirements[i] = !hasResponse || found == null
                         ? Requirement.NOTHING
                         : found ? Requirement.DIFFERENT : Requirement.EQUAL;
                 operands[i] = ABSENT;
                 effects[i] = ABSENT;
             }
             case CAS -> {
-                boolean refused = answered && Boolean.FALSE.equals(operation.succeeded());
+                boolean refused = hasResponse && Boolean.FALSE.equals(operation.succeeded());
                 requirements[i] = refused ? Requirement.DIFFERENT : Requirement.EQUAL;
                 operands[i] = numbers.of(operation.from());
                 effects[i] = refused ? KEEP : numbers.of(operation.to());

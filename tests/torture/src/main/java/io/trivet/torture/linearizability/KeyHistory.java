@@ -77,9 +77,9 @@ final class KeyHistory {
      * The first end time at which the history is not linearizable. It is not before index {@code least}, and usually
      * close to it.
      */
-    private int earliestEnd(long[] ends, int least) {
-        int from = least;
-        int to = least;
+    private int earliestEnd(long[] ends, int minIndex) {
+        int from = minIndex;
+        int to = minIndex;
         for (int step = 1; to < ends.length - 1 && isLinearizable(BEGINNING, ends[to]); step *= 2) {
             from = to + 1;
             to = Math.min(to + step, ends.length - 1);
@@ -125,22 +125,22 @@ final class KeyHistory {
      * it is fast.
      */
     private OptionalLong failure(long from, long to) {
-        List<Operation> answered = new ArrayList<>();
+        List<Operation> completed = new ArrayList<>();
         List<Operation> open = new ArrayList<>();
         for (Operation operation : known) {
             if (operation.end() >= from && operation.end() <= to) {
-                answered.add(operation);
+                completed.add(operation);
             } else if (operation.start() <= to && operation.end() > to && operation.isAppliedWrite()) {
                 open.add(
                         operation.edit().ended(Outcome.UNKNOWN, Operation.NEVER).build());
             }
         }
         unknown.stream().filter(operation -> operation.start() <= to).forEach(open::add);
-        List<Operation> all = new ArrayList<>(answered);
+        List<Operation> all = new ArrayList<>(completed);
         all.addAll(open);
         Effects.Numbers numbers = new Effects.Numbers(all);
         for (boolean generous : new boolean[] {true, false}) {
-            Search search = new Search(Effects.of(answered, numbers), Effects.of(open, numbers), generous, limit);
+            Search search = new Search(Effects.of(completed, numbers), Effects.of(open, numbers), generous, limit);
             if (!search.succeeds(from == BEGINNING ? Effects.ABSENT : Search.ANYTHING)) {
                 return OptionalLong.of(search.furthest());
             }

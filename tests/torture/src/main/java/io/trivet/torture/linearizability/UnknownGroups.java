@@ -85,14 +85,14 @@ final class UnknownGroups {
         return chains;
     }
 
-    private void collect(int target, int state, long latestStart, int[] behind, List<int[]> chains) {
+    private void collect(int target, int state, long latestStart, int[] suffix, List<int[]> chains) {
         for (int group : byEffect.getOrDefault(target, List.of())) {
-            if (!available(group, latestStart) || comesBack(shapes.get(group), behind, target)) {
+            if (!available(group, latestStart) || comesBack(shapes.get(group), suffix, target)) {
                 continue;
             }
-            int[] chain = new int[behind.length + 1];
+            int[] chain = new int[suffix.length + 1];
             chain[0] = group;
-            System.arraycopy(behind, 0, chain, 1, behind.length);
+            System.arraycopy(suffix, 0, chain, 1, suffix.length);
             if (applies(group, state)) {
                 chains.add(chain);
             } else {

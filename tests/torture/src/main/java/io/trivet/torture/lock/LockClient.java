@@ -64,7 +64,7 @@ public sealed class LockClient implements Runnable permits JavaLockClient, Elect
         long start = System.nanoTime();
         Reply reply = send((node, id) -> node.lockAsync(lock, body, id, TIMEOUT));
         if (reply.ok()) {
-            long token = ((Reply.Answered) reply).json().path("token").asLong();
+            long token = ((Reply.Response) reply).json().path("token").asLong();
             Holding holding = new Holding(lock, token, value, ttl, start);
             holdings.add(holding);
             hold(holding, ttl);
@@ -111,10 +111,10 @@ public sealed class LockClient implements Runnable permits JavaLockClient, Elect
                 WriteOptions.PLAIN.within(TIMEOUT).with("Kv-Lock", holding.lock + ";token=" + holding.token);
         long start = System.nanoTime();
         Reply reply = send((node, id) -> node.putAsync(key, value, options.with("Idempotency-Key", id)));
-        long revision = ((Reply.Answered) reply).storeRevision();
+        long revision = ((Reply.Response) reply).storeRevision();
         holding.writes.add(new Guarded(revision, reply.ok()));
         if (reply.ok()) {
-            session.answered(session.node(), new Put(key, value), revision, start);
+            session.recordResponse(session.node(), new Put(key, value), revision, start);
         } else if (reply.status() != 412) {
             session.complain("a write under a lock was refused", holding + ": " + reply);
         }
@@ -123,6 +123,6 @@ public sealed class LockClient implements Runnable permits JavaLockClient, Elect
 
     private Reply send(BiFunction<KvClient, String, CompletableFuture<Reply>> call) {
         String id = session.process() + "-" + calls++;
-        return session.untilAnswered(node -> call.apply(node, id));
+        return session.retryUntilResponse(node -> call.apply(node, id));
     }
 }

@@ -31,17 +31,17 @@ final class ListReader {
         long revision = 0;
         for (int pages = 1;
                 !session.isCompacted(reply, Math.max(revision, options.revision()))
-                        && reply instanceof Reply.Answered answer
-                        && session.isExpected(answer);
+                        && reply instanceof Reply.Response response
+                        && session.isExpected(response);
                 pages++) {
-            if (revision != 0 && revision != answer.storeRevision()) {
-                session.complain("a page of another revision than the one before", answer.toString());
+            if (revision != 0 && revision != response.storeRevision()) {
+                session.complain("a page of another revision than the one before", response.toString());
             }
-            revision = answer.storeRevision();
-            JsonNode page = answer.json();
+            revision = response.storeRevision();
+            JsonNode page = response.json();
             page.path("items").forEach(item -> items.add(item(item)));
             if (!page.path("more").asBoolean()) {
-                session.answered(session.node(), new Listing(prefix, options, pages, items), revision, start);
+                session.recordResponse(session.node(), new Listing(prefix, options, pages, items), revision, start);
                 return items;
             }
             session.changeNode();
@@ -60,14 +60,14 @@ final class ListReader {
                 .client()
                 .streamAsync("", options.within(session.timeout()))
                 .join();
-        if (!(reply instanceof Reply.Answered answer) || !session.isExpected(answer)) {
+        if (!(reply instanceof Reply.Response response) || !session.isExpected(response)) {
             return;
         }
-        if (!answer.text().endsWith("\n")) {
-            session.complain("a stream that was cut off and looks complete", answer.toString());
+        if (!response.text().endsWith("\n")) {
+            session.complain("a stream that was cut off and looks complete", response.toString());
             return;
         }
-        List<JsonNode> lines = answer.lines();
+        List<JsonNode> lines = response.lines();
         JsonNode last = lines.get(lines.size() - 1);
         if (last.has("problem")) {
             return;
@@ -75,17 +75,17 @@ final class ListReader {
         List<JsonNode> records = lines.subList(0, lines.size() - 1);
         boolean isWhole = last.path("end").asBoolean()
                 && last.path("count").asLong() == records.size()
-                && last.path("revision").asLong() == answer.storeRevision();
+                && last.path("revision").asLong() == response.storeRevision();
         if (!isWhole) {
-            session.complain("a stream of " + records.size() + " records with a wrong end", answer + " " + last);
+            session.complain("a stream of " + records.size() + " records with a wrong end", response + " " + last);
             return;
         }
         List<Item> items = records.stream()
                 .map(ListReader::item)
                 .filter(item -> item.key().startsWith(Keys.BANK) || item.key().startsWith(Keys.QUEUE))
                 .toList();
-        session.answered(
-                session.node(), new Listing("", options, Listing.STREAM, items), answer.storeRevision(), start);
+        session.recordResponse(
+                session.node(), new Listing("", options, Listing.STREAM, items), response.storeRevision(), start);
     }
 
     private static Item item(JsonNode item) {

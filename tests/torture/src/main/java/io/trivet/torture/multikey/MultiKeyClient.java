@@ -81,7 +81,7 @@ public final class MultiKeyClient implements Runnable {
             puts.add(Map.of("op", "put", "key", Keys.filler(i), "value", ""));
         }
         Map<String, Object> body = Map.of("then", puts);
-        session.untilAnswered(node -> node.transactAsync(body, Keys.filler(0), session.timeout()));
+        session.retryUntilResponse(node -> node.transactAsync(body, Keys.filler(0), session.timeout()));
     }
 
     /**
@@ -140,8 +140,8 @@ public final class MultiKeyClient implements Runnable {
         puts.forEach((key, value) -> then.add(Map.of("op", "put", "key", key, "value", value)));
         then.add(Map.of("op", "add", "key", Keys.COUNTER, "by", 1));
         Map<String, Object> body = Map.of("compare", compare, "then", then);
-        writer.write((node, key) -> node.transactAsync(body, key, session.timeout()), answer -> {
-            JsonNode done = answer.json();
+        writer.write((node, key) -> node.transactAsync(body, key, session.timeout()), response -> {
+            JsonNode done = response.json();
             long count = done.path("results").path(puts.size()).path("value").asLong();
             return new Transaction(compared, puts, done.path("succeeded").asBoolean(), count);
         });
@@ -151,12 +151,12 @@ public final class MultiKeyClient implements Runnable {
         String value = Values.of(String.valueOf(session.process()), writer.writes());
         writer.write(
                 (node, key) -> node.appendAsync(Keys.QUEUE, value, key, session.timeout()),
-                answer -> new Append(Keys.QUEUE, value));
+                response -> new Append(Keys.QUEUE, value));
     }
 
     private void delete(int limit) {
         writer.write(
                 (node, key) -> node.deleteRangeAsync(Keys.QUEUE, limit, key, session.timeout()),
-                answer -> new Delete(Keys.QUEUE, limit, answer.deleted()));
+                response -> new Delete(Keys.QUEUE, limit, response.deleted()));
     }
 }

@@ -27,7 +27,7 @@ final class OnceWriter {
     }
 
     /** A write that has a response. */
-    private record Done(String key, Write write, Function<Reply.Answered, Action> result, Call call) {}
+    private record Done(String key, Write write, Function<Reply.Response, Action> result, Call call) {}
 
     private final Session session;
     private final List<Done> done = new ArrayList<>();
@@ -48,14 +48,14 @@ final class OnceWriter {
      *
      * @param result reads what was done from a response
      */
-    void write(Write write, Function<Reply.Answered, Action> result) {
+    void write(Write write, Function<Reply.Response, Action> result) {
         String key = session.process() + "-" + writes;
         long start = System.nanoTime();
         Node other = session.otherNode();
         CompletableFuture<Reply> again = writes % SENT_TWICE == 0 ? write.send(other.client(), key) : null;
-        Reply reply = session.untilAnswered(node -> write.send(node, key));
-        if (reply instanceof Reply.Answered answer && session.isExpected(answer)) {
-            Call call = session.answered(session.node(), result.apply(answer), answer.storeRevision(), start);
+        Reply reply = session.retryUntilResponse(node -> write.send(node, key));
+        if (reply instanceof Reply.Response response && session.isExpected(response)) {
+            Call call = session.recordResponse(session.node(), result.apply(response), response.storeRevision(), start);
             Done written = new Done(key, write, result, call);
             done.add(written);
             if (done.size() > REPEATABLE) {
@@ -90,9 +90,9 @@ final class OnceWriter {
     }
 
     private void repeated(Done earlier, Node node, Reply reply, long start) {
-        if (reply instanceof Reply.Answered answer && session.isExpected(answer)) {
-            Action again = earlier.result().apply(answer);
-            session.answered(node, new Repeat(earlier.call(), again), answer.storeRevision(), start);
+        if (reply instanceof Reply.Response response && session.isExpected(response)) {
+            Action again = earlier.result().apply(response);
+            session.recordResponse(node, new Repeat(earlier.call(), again), response.storeRevision(), start);
         }
     }
 }

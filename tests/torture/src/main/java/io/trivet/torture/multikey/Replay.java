@@ -158,9 +158,9 @@ public final class Replay {
     }
 
     private void compare(Call call, Listing list) {
-        long least = Math.max(list.options().minRevision(), list.options().revision());
-        if (call.revision() < least) {
-            violations.add("a list is older than revision " + least + ", which was asked for: {" + call + "}");
+        long minRevision = Math.max(list.options().minRevision(), list.options().revision());
+        if (call.revision() < minRevision) {
+            violations.add("a list is older than revision " + minRevision + ", which was asked for: {" + call + "}");
         }
         Map<String, Item> right = of(list.prefix());
         if (list.items().equals(List.copyOf(right.values()))) {
@@ -229,8 +229,9 @@ public final class Replay {
                     newest = ended.get(next);
                 }
             }
-            long least = newest == null ? 0 : newest.revision() + (call.action().hasChanged() ? 1 : 0);
-            if (call.isLinearizable() && call.revision() < least) {
+            long minRevision =
+                    newest == null ? 0 : newest.revision() + (call.action().hasChanged() ? 1 : 0);
+            if (call.isLinearizable() && call.revision() < minRevision) {
                 violations.add("a call does not reflect what was answered before: {" + call + "} was sent after {"
                         + newest + "}");
             }

@@ -17,7 +17,7 @@ public final class Session {
 
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(20);
 
-    private static final Set<Integer> NO_ANSWER = Set.of(0, 503, 504, 507);
+    private static final Set<Integer> RETRYABLE_STATUSES = Set.of(0, 503, 504, 507);
 
     private final int process;
     private final List<Node> nodes;
@@ -80,9 +80,9 @@ public final class Session {
      * Sends a call to one node after the other, until it gets a definite response. The call must have an idempotency
      * key.
      */
-    public Reply untilAnswered(Function<KvClient, CompletableFuture<Reply>> call) {
+    public Reply retryUntilResponse(Function<KvClient, CompletableFuture<Reply>> call) {
         Reply reply = call.apply(node().client()).join();
-        while (isWithoutAnswer(reply)) {
+        while (isRetryable(reply)) {
             Poll.pause(PAUSE_AFTER_FAILURE);
             changeNode();
             reply = call.apply(node().client()).join();
@@ -91,16 +91,16 @@ public final class Session {
     }
 
     /** Whether the call must be retried. */
-    static boolean isWithoutAnswer(Reply reply) {
-        return NO_ANSWER.contains(reply.status());
+    static boolean isRetryable(Reply reply) {
+        return RETRYABLE_STATUSES.contains(reply.status());
     }
 
     /** Whether a call has succeeded. A refusal is recorded as a complaint, as no node may refuse these calls. */
-    boolean isExpected(Reply.Answered answer) {
-        if (!answer.ok() && !isWithoutAnswer(answer)) {
-            complain("a call on several keys was refused", answer + " " + answer.text());
+    boolean isExpected(Reply.Response response) {
+        if (!response.ok() && !isRetryable(response)) {
+            complain("a call on several keys was refused", response + " " + response.text());
         }
-        return answer.ok();
+        return response.ok();
     }
 
     /** Whether a response rightly says that this revision is compacted. */
@@ -108,12 +108,12 @@ public final class Session {
         return reply.status() == 410 && complaints.mayBeCompacted(revision);
     }
 
-    public void complain(String kind, String answer) {
-        complaints.complain(kind, answer);
+    public void complain(String kind, String response) {
+        complaints.complain(kind, response);
     }
 
     /** Records a response that has just arrived. */
-    public Call answered(Node by, Action action, long revision, long start) {
+    public Call recordResponse(Node by, Action action, long revision, long start) {
         Call call = new Call(process, by.name(), action, revision, start, System.nanoTime());
         calls.add(call);
         earlierRevision = seenRevision;

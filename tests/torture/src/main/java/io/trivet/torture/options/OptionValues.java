@@ -53,11 +53,11 @@ final class OptionValues {
         }
         Matcher range = RANGE.matcher(option.paramLabel());
         if (range.matches()) {
-            long least = Long.parseLong(range.group(1));
-            long most = range.group(2).isEmpty() ? Long.MAX_VALUE : Long.parseLong(range.group(2));
-            if (!isWithin(value, least, most)) {
+            long min = Long.parseLong(range.group(1));
+            long max = range.group(2).isEmpty() ? Long.MAX_VALUE : Long.parseLong(range.group(2));
+            if (!isWithin(value, min, max)) {
                 throw new UsageException(
-                        option.longestName() + " takes a number from " + least + " to " + most + ", not " + value);
+                        option.longestName() + " takes a number from " + min + " to " + max + ", not " + value);
             }
         } else if (!names.isEmpty() && !names.contains(value)) {
             throw new UsageException(option.longestName() + " takes " + String.join(", ", names) + ", not " + value);
@@ -66,10 +66,10 @@ final class OptionValues {
         }
     }
 
-    private static boolean isWithin(String value, long least, long most) {
+    private static boolean isWithin(String value, long min, long max) {
         try {
             long number = Long.parseLong(value);
-            return number >= least && number <= most;
+            return number >= min && number <= max;
         } catch (NumberFormatException e) {
             return false;
         }

@@ -11,7 +11,7 @@ public final class Plot {
     public static final int HEIGHT = 170;
 
     private static final int TITLE = 34;
-    private static final double FEWEST = 10;
+    private static final double MIN_SCALE = 10;
     private static final double SHORTEST_MILLIS = 0.5;
     private static final double LONGEST_MILLIS = 10_000;
     private static final double[] DECADES = {1, 10, 100, 1_000, 10_000};
@@ -49,16 +49,16 @@ public final class Plot {
 
     /** Draws counts, starting at 0. The keys are the styles of the lines. */
     public void counts(Map<String, double[]> lines) {
-        double most = Math.max(
-                FEWEST,
+        double max = Math.max(
+                MIN_SCALE,
                 lines.values().stream().flatMapToDouble(Arrays::stream).max().orElse(0));
         for (double share : new double[] {0, 0.5, 1}) {
             double y = y(share);
             svg.rule(y);
-            svg.label(y + 4, String.format(Locale.ROOT, "%.0f", most * share));
+            svg.label(y + 4, String.format(Locale.ROOT, "%.0f", max * share));
         }
         lines.forEach((style, values) ->
-                svg.line(Arrays.stream(values).map(value -> y(value / most)).toArray(), style));
+                svg.line(Arrays.stream(values).map(value -> y(value / max)).toArray(), style));
     }
 
     /** Draws milliseconds on a logarithmic scale. The keys are the styles of the lines. */

@@ -13,20 +13,20 @@ public final class Svg {
     private static final int WIDTH = 1200;
 
     private final StringBuilder shapes = new StringBuilder();
-    private final double most;
+    private final double maxX;
     private int height;
 
     /**
      * Creates an empty drawing.
      *
-     * @param most the greatest x, above 0
+     * @param maxX the greatest x, above 0
      */
-    public Svg(double most) {
-        this.most = most;
+    public Svg(double maxX) {
+        this.maxX = maxX;
     }
 
     private double x(double value) {
-        return LEFT + (WIDTH - LEFT - RIGHT) * Math.min(value, most) / most;
+        return LEFT + (WIDTH - LEFT - RIGHT) * Math.min(value, maxX) / maxX;
     }
 
     /** Reserves space below everything drawn so far; returns the y at which it begins. */

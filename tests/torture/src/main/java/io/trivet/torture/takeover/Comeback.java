@@ -30,10 +30,10 @@ final class Comeback {
             node.start();
             Poll.until(
                     node + " has ended or started",
-                    Sites.PATIENCE,
+                    Sites.TIMEOUT,
                     () -> !node.alive() || node.client().cluster().isPresent());
         }
-        Poll.until("the lost nodes have ended", Sites.PATIENCE, () -> {
+        Poll.until("the lost nodes have ended", Sites.TIMEOUT, () -> {
             sites.lost().stream()
                     .filter(node -> node.client().put("old-site", "back", BRIEF).ok())
                     .forEach(node -> violations.add(node + " acknowledged a write after the takeover"));
@@ -55,17 +55,17 @@ final class Comeback {
 
     /** The state that all nodes of the new cluster report, once they agree. */
     private static String state(Sites sites) {
-        return Poll.untilPresent("the nodes that are left tell the same", Sites.PATIENCE, () -> {
-            List<String> told = sites.left().stream()
+        return Poll.untilPresent("the nodes that are left tell the same", Sites.TIMEOUT, () -> {
+            List<String> reported = sites.survivors().stream()
                     .flatMap(node -> node.client().cluster().stream())
                     .map(view -> "revision " + view.revision() + ", " + view.takeover() + ", members "
                             + view.members().stream()
                                     .map(ClusterView.Member::id)
                                     .toList())
                     .toList();
-            boolean same = told.size() == sites.left().size()
-                    && told.stream().distinct().count() == 1;
-            return told.stream().filter(state -> same).findFirst();
+            boolean same = reported.size() == sites.survivors().size()
+                    && reported.stream().distinct().count() == 1;
+            return reported.stream().filter(state -> same).findFirst();
         });
     }
 }

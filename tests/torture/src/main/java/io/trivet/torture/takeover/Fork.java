@@ -31,7 +31,7 @@ public record Fork(long revision, List<Operation> lost, Duration loss, List<Stri
      * The maximum number of fork revisions to try. Each costs a check of the whole history. More would be needed only
      * if this many writes in a row left no record.
      */
-    private static final int MOST_CANDIDATES = 20;
+    private static final int MAX_CANDIDATES = 20;
 
     /**
      * Finds the fork and checks both histories.
@@ -70,7 +70,7 @@ public record Fork(long revision, List<Operation> lost, Duration loss, List<Stri
                 .filter(write -> write.isAppliedWrite() && write.revision() > shown)
                 .sorted(Comparator.comparingLong(Operation::revision))
                 .takeWhile(write -> !present.contains(write.key()))
-                .limit(MOST_CANDIDATES)
+                .limit(MAX_CANDIDATES)
                 .map(Operation::revision)
                 .toList();
     }
@@ -87,9 +87,10 @@ public record Fork(long revision, List<Operation> lost, Duration loss, List<Stri
             violations.add("lost, though it ended " + loss.toMillis() + " ms before the cut: " + lost.get(0));
         }
         after.stream()
-                .filter(answer -> answer.outcome() == Outcome.OK && answer.storeRevision() < revision + JUMP)
+                .filter(response -> response.outcome() == Outcome.OK && response.storeRevision() < revision + JUMP)
                 .findFirst()
-                .ifPresent(answer -> violations.add("the revision has not jumped from " + revision + ": " + answer));
+                .ifPresent(
+                        response -> violations.add("the revision has not jumped from " + revision + ": " + response));
         Stream<Operation> common = before.stream().filter(operation -> reached(operation) <= revision);
         violations.addAll(
                 HistoryChecker.check(Stream.concat(common, after.stream()).toList()));

@@ -32,7 +32,7 @@ final class Kills {
 
     /** Most of the command's time passes before anything is written, so three of four kills wait for the decision. */
     void once() {
-        List<NodeProcess> nodes = new ArrayList<>(sites.left());
+        List<NodeProcess> nodes = new ArrayList<>(sites.survivors());
         NodeProcess asked = nodes.get(random.nextInt(nodes.size()));
         Collections.shuffle(nodes, random);
         List<NodeProcess> victims = nodes.subList(0, 1 + random.nextInt(nodes.size()));
@@ -44,8 +44,8 @@ final class Kills {
         if (waits) {
             Poll.until(
                     "the takeover is decided",
-                    Sites.PATIENCE,
-                    () -> command.isDone() || sites.left().stream().anyMatch(Kills::hasDecided));
+                    Sites.TIMEOUT,
+                    () -> command.isDone() || sites.survivors().stream().anyMatch(Kills::hasDecided));
         }
         Poll.pause(Duration.ofMillis(millis));
         victims.parallelStream().forEach(NodeProcess::kill9);
@@ -56,7 +56,7 @@ final class Kills {
         for (NodeProcess node : nodes) {
             node.await(
                     "answers again",
-                    Sites.PATIENCE,
+                    Sites.TIMEOUT,
                     () -> node.client().cluster().isPresent());
         }
     }

@@ -27,19 +27,19 @@ record RevokedToken(String secret) {
         Map<String, Object> wanted = Map.of("allow", List.of(Map.of("access", "operate")));
         JsonNode token = Poll.untilPresent(
                 "a token",
-                Sites.PATIENCE,
-                () -> client.post("/v1/auth/tokens", wanted) instanceof Reply.Answered answer && answer.ok()
-                        ? Optional.of(answer.json())
+                Sites.TIMEOUT,
+                () -> client.post("/v1/auth/tokens", wanted) instanceof Reply.Response response && response.ok()
+                        ? Optional.of(response.json())
                         : Optional.empty());
         String path = "/v1/auth/tokens/" + token.path("id").asText();
         Poll.until(
                 "the token is revoked",
-                Sites.PATIENCE,
+                Sites.TIMEOUT,
                 () -> client.call("DELETE", path).status() == 404);
-        for (NodeProcess node : sites.left()) {
+        for (NodeProcess node : sites.survivors()) {
             Poll.until(
                     node + " knows that",
-                    Sites.PATIENCE,
+                    Sites.TIMEOUT,
                     () -> node.client().call("GET", path).status() == 404);
         }
         return Optional.of(new RevokedToken(token.path("token").asText()));

@@ -20,12 +20,13 @@ import java.util.stream.Collectors;
  * A cluster whose quorum is going to be lost. Closing it kills all nodes.
  *
  * @param lost the nodes that are going to be lost
- * @param left the surviving nodes, which take over
+ * @param survivors the surviving nodes, which take over
  */
-public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProcess> left) implements AutoCloseable {
+public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProcess> survivors)
+        implements AutoCloseable {
 
     /** The timeout for anything that must happen eventually. */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration ROUND_TRIP = Duration.ofMillis(20);
     private static final int SITE = 3;
@@ -53,8 +54,8 @@ public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProce
         try {
             List<NodeProcess> nodes = cluster.nodes();
             Sites sites = new Sites(cluster, nodes.subList(0, founders), nodes.subList(founders, nodes.size()));
-            cluster.links().ifPresent(links -> links.delay(sites.lost, sites.left, ROUND_TRIP));
-            cluster.found(founders, PATIENCE);
+            cluster.links().ifPresent(links -> links.delay(sites.lost, sites.survivors, ROUND_TRIP));
+            cluster.form(founders, TIMEOUT);
             return sites;
         } catch (RuntimeException e) {
             cluster.close();
@@ -64,13 +65,13 @@ public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProce
 
     /** Adds the nodes that will survive. No store has them on disk for some time. Does nothing the second time. */
     public void complete() {
-        if (left.get(0).alive()) {
+        if (survivors.get(0).alive()) {
             return;
         }
         Optional<Links> links = cluster.links();
-        left.forEach(node -> cluster.join(node, links.isPresent(), PATIENCE));
+        survivors.forEach(node -> cluster.join(node, links.isPresent(), TIMEOUT));
         if (links.isPresent()) {
-            Duration measured = links.get().roundTrip(lost.get(0), left.get(0));
+            Duration measured = links.get().roundTrip(lost.get(0), survivors.get(0));
             if (measured.compareTo(ROUND_TRIP) < 0) {
                 throw new IllegalStateException("a round trip between the sites takes only " + measured);
             }
@@ -92,7 +93,7 @@ public record Sites(LocalCluster cluster, List<NodeProcess> lost, List<NodeProce
     public Tool takeOver(NodeProcess asked) {
         List<String> command = new ArrayList<>(List.of("bin/trivet", "takeover", "--yes", "--lost", lostIds()));
         command.addAll(asked.endpoint());
-        return Tool.run(PATIENCE, Map.of(), command);
+        return Tool.run(TIMEOUT, Map.of(), command);
     }
 
     @Override

@@ -87,12 +87,12 @@ public final class TakeoverRun {
     public void loseAndTakeOver(Consumer<NodeProcess> command) {
         ExecutorService threads = Executors.newCachedThreadPool();
         try (Workload load = Workload.start(mostlyLeader(), LOAD, before, seed, 0)) {
-            load.awaitAcknowledged(WRITES, Sites.PATIENCE);
+            load.awaitAcknowledged(WRITES, Sites.TIMEOUT);
             Poll.pause(length);
             sites.complete();
             Optional<RevokedToken> revoked = RevokedToken.make(sites);
             Poll.pause(RATE_WINDOW);
-            promised = sites.left().stream()
+            promised = sites.survivors().stream()
                     .flatMap(node -> node.client().cluster().stream())
                     .mapToLong(ClusterView::revision)
                     .max()
@@ -103,7 +103,8 @@ public final class TakeoverRun {
             for (int i = 0; i < killCount; i++) {
                 kills.once();
             }
-            NodeProcess asked = sites.left().get(random.nextInt(sites.left().size()));
+            NodeProcess asked =
+                    sites.survivors().get(random.nextInt(sites.survivors().size()));
             CompletableFuture<Optional<String>> planned = CompletableFuture.supplyAsync(
                     () -> revoked.flatMap(token -> token.check(asked, "/v1/cluster/takeover")), threads);
             long start = System.nanoTime();
@@ -125,16 +126,16 @@ public final class TakeoverRun {
 
     /** Puts load on the new cluster, lets the lost nodes come back, and checks all responses. Returns what is wrong. */
     public List<String> check() throws IOException {
-        new RecordingClient(sites.left().get(0), after).get(ONLY_OLD, ReadOptions.LINEARIZABLE);
-        Workload.readAll(sites.left().subList(0, 1), LOAD, after, Sites.PATIENCE);
-        try (Workload load = Workload.start(sites.left(), LOAD, after, seed, LOAD.clients())) {
-            load.awaitAcknowledged(WRITES, Sites.PATIENCE);
+        new RecordingClient(sites.survivors().get(0), after).get(ONLY_OLD, ReadOptions.LINEARIZABLE);
+        Workload.readAll(sites.survivors().subList(0, 1), LOAD, after, Sites.TIMEOUT);
+        try (Workload load = Workload.start(sites.survivors(), LOAD, after, seed, LOAD.clients())) {
+            load.awaitAcknowledged(WRITES, Sites.TIMEOUT);
             load.stop();
             checkMembers();
             violations.addAll(Comeback.check(sites));
-            load.readAll(Sites.PATIENCE);
+            load.readAll(Sites.TIMEOUT);
         }
-        violations.addAll(Operator.check(sites.left(), Sites.PATIENCE));
+        violations.addAll(Operator.check(sites.survivors(), Sites.TIMEOUT));
         violations.addAll(new Alarms().unexcused(sites.cluster().nodes()));
         Files.createDirectories(report);
         HistoryFile.write(report.resolve("before.jsonl"), before.operations());
@@ -158,19 +159,19 @@ public final class TakeoverRun {
     private List<NodeProcess> mostlyLeader() {
         List<NodeProcess> nodes = new ArrayList<>(sites.lost());
         nodes.addAll(
-                Collections.nCopies(LEADER_SHARE * nodes.size(), sites.cluster().awaitLeader(Sites.PATIENCE)));
+                Collections.nCopies(LEADER_SHARE * nodes.size(), sites.cluster().awaitLeader(Sites.TIMEOUT)));
         return nodes;
     }
 
     /** The lost site has the quorum and continues for a moment, so at least one acknowledged write is lost. */
     private void cutAndKill(Links links) {
-        links.cut(sites.lost(), sites.left());
+        links.cut(sites.lost(), sites.survivors());
         cut = System.nanoTime();
-        links.cut(sites.left(), sites.lost());
+        links.cut(sites.survivors(), sites.lost());
         RecordingClient old = new RecordingClient(sites.lost().get(0), before);
         Poll.until(
                 "the site that is cut off acknowledges a write",
-                Sites.PATIENCE,
+                Sites.TIMEOUT,
                 () -> old.put(ONLY_OLD, "call-" + before.size(), WriteOptions.PLAIN)
                                 .ok()
                         && old.get(ONLY_OLD, ReadOptions.LINEARIZABLE).ok());
@@ -184,7 +185,7 @@ public final class TakeoverRun {
 
     private void awaitWrite(NodeProcess node, CompletableFuture<Void> command) {
         RecordingClient probe = new RecordingClient(node, after);
-        Poll.until(node + " acknowledges a write", Sites.PATIENCE, () -> {
+        Poll.until(node + " acknowledges a write", Sites.TIMEOUT, () -> {
             command.getNow(null); // throws if the command has failed
             return probe.put("probe", "call-" + after.size(), BRIEF).ok();
         });
@@ -192,8 +193,8 @@ public final class TakeoverRun {
 
     /** The surviving nodes must be the voters, and must have the revision that their takeover names. */
     private void checkMembers() {
-        NodeProcess node = sites.left().get(0);
-        ClusterView view = Poll.untilPresent(node + " answers", Sites.PATIENCE, node.client()::cluster);
+        NodeProcess node = sites.survivors().get(0);
+        ClusterView view = Poll.untilPresent(node + " answers", Sites.TIMEOUT, node.client()::cluster);
         List<String> voters = view.members().stream()
                 .filter(member -> !member.role().equals("observer"))
                 .map(ClusterView.Member::id)
@@ -201,10 +202,11 @@ public final class TakeoverRun {
                 .toList();
         Optional<ClusterView.Takeover> takeover = Optional.ofNullable(view.takeover());
         if (takeover.isEmpty()
-                || !voters.equals(sites.left().stream().map(NodeProcess::id).toList())) {
-            violations.add("the cluster does not tell that " + sites.left() + " have taken over: " + view);
+                || !voters.equals(
+                        sites.survivors().stream().map(NodeProcess::id).toList())) {
+            violations.add("the cluster does not tell that " + sites.survivors() + " have taken over: " + view);
         }
-        takeover.ifPresent(told -> promised = Math.max(promised, told.revision()));
+        takeover.ifPresent(reported -> promised = Math.max(promised, reported.revision()));
     }
 
     private long rate() {

@@ -28,10 +28,10 @@ public final class WatchCheck {
 
     private final NavigableMap<Long, Map<String, Optional<String>>> written;
     private final List<String> unrecorded;
-    private final Set<Write> unanswered = new HashSet<>();
+    private final Set<Write> unknownWrites = new HashSet<>();
 
     /** What earlier watchers received for the revisions that are not in {@link #written}. */
-    private final Map<Long, Map<String, Optional<String>>> told = new HashMap<>();
+    private final Map<Long, Map<String, Optional<String>>> received = new HashMap<>();
 
     private final List<String> violations = new ArrayList<>();
 
@@ -48,7 +48,7 @@ public final class WatchCheck {
      * @param unrecorded the prefixes of keys that can change without a recorded write
      */
     public static List<String> check(
-            Collection<Told> watchers,
+            Collection<ReceivedEvents> watchers,
             Collection<Operation> operations,
             Map<Long, Map<String, Optional<String>>> written,
             List<String> unrecorded) {
@@ -73,11 +73,11 @@ public final class WatchCheck {
         if (operation.isAppliedWrite()) {
             written.put(operation.revision(), Map.of(operation.key(), value));
         } else if (operation.outcome() == Outcome.UNKNOWN) {
-            unanswered.add(new Write(operation.key(), value));
+            unknownWrites.add(new Write(operation.key(), value));
         }
     }
 
-    private void check(Told watcher) {
+    private void check(ReceivedEvents watcher) {
         List<String> prefixes = watcher.prefixes();
         Set<Long> due = new HashSet<>();
         written.forEach((revision, values) -> {
@@ -108,14 +108,14 @@ public final class WatchCheck {
 
     private void compare(Event event, List<String> prefixes) {
         Map<String, Optional<String>> right =
-                (written.containsKey(event.revision()) ? written : told).get(event.revision());
+                (written.containsKey(event.revision()) ? written : received).get(event.revision());
         if (right == null) {
             event.values().forEach((key, value) -> {
                 if (unrecorded.stream().noneMatch(key::startsWith) && !happens(new Write(key, value))) {
                     violations.add("nobody has written " + key + " as told: " + event);
                 }
             });
-            told.put(event.revision(), event.values());
+            received.put(event.revision(), event.values());
         } else if (!watched(right, prefixes).equals(event.values())) {
             violations.add("told " + event + ", but it was " + watched(right, prefixes));
         }
@@ -126,7 +126,7 @@ public final class WatchCheck {
      * alike.
      */
     private boolean happens(Write write) {
-        return write.value().isPresent() ? unanswered.remove(write) : unanswered.contains(write);
+        return write.value().isPresent() ? unknownWrites.remove(write) : unknownWrites.contains(write);
     }
 
     private static Map<String, Optional<String>> watched(Map<String, Optional<String>> values, List<String> prefixes) {

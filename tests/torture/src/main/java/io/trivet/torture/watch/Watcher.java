@@ -34,7 +34,7 @@ public final class Watcher implements Runnable {
     private final List<String> prefixes;
     private final Random random;
     private final History complaints;
-    private final BooleanSupplier ended;
+    private final BooleanSupplier writesStopped;
     private final List<Event> events = new ArrayList<>();
     private final Set<Long> jumps = new HashSet<>();
     private int node;
@@ -47,7 +47,7 @@ public final class Watcher implements Runnable {
      * @param token empty if the nodes require none
      * @param prefixes the prefixes to watch; empty for all keys
      * @param complaints receives the responses that no server may send
-     * @param ended whether all writes have stopped
+     * @param writesStopped whether all writes have stopped
      */
     public Watcher(
             List<URI> nodes,
@@ -55,19 +55,19 @@ public final class Watcher implements Runnable {
             List<String> prefixes,
             Random random,
             History complaints,
-            BooleanSupplier ended) {
+            BooleanSupplier writesStopped) {
         this.nodes = nodes;
         this.token = token;
         this.prefixes = prefixes;
         this.random = random;
         this.complaints = complaints;
-        this.ended = ended;
+        this.writesStopped = writesStopped;
         this.node = random.nextInt(nodes.size());
     }
 
     /** The received events, with the watched prefixes. Read them only after the watcher has stopped. */
-    public Told told() {
-        return new Told(prefixes, events, jumps);
+    public ReceivedEvents received() {
+        return new ReceivedEvents(prefixes, events, jumps);
     }
 
     /** The received events, in order. Read them only after the watcher has stopped. */
@@ -87,7 +87,7 @@ public final class Watcher implements Runnable {
 
     @Override
     public void run() {
-        while (!ended.getAsBoolean()) {
+        while (!writesStopped.getAsBoolean()) {
             follow("", 1 + random.nextInt(LONGEST_STAY));
         }
         while (!follow("&until=now", Integer.MAX_VALUE)) {
@@ -98,10 +98,10 @@ public final class Watcher implements Runnable {
     /**
      * Reads from the next node.
      *
-     * @param most the maximum number of messages
+     * @param maxMessages the maximum number of messages
      * @return whether it has everything that there was when the stream began
      */
-    private boolean follow(String until, int most) {
+    private boolean follow(String until, int maxMessages) {
         node = (node + 1) % nodes.size();
         String watched = prefixes.stream().map(prefix -> "&prefix=" + prefix).collect(Collectors.joining());
         URI uri = nodes.get(node).resolve("/v1/watch?from=" + from + watched + until);
@@ -118,7 +118,7 @@ public final class Watcher implements Runnable {
                 complaints.complain("a watch was refused", uri + " behind " + lastId + ": " + stream.refusal());
                 return false;
             }
-            read(stream, uri, most);
+            read(stream, uri, maxMessages);
             return stream.revision() >= 0 && !lastId.isEmpty() && Long.parseLong(lastId) >= stream.revision();
         } catch (IOException e) {
             Poll.pause(PAUSE_AFTER_FAILURE);
@@ -127,10 +127,10 @@ public final class Watcher implements Runnable {
     }
 
     /** A revision may come in parts, and only the last part has its id. Parts count only once that has arrived. */
-    private void read(EventStream stream, URI uri, int most) throws IOException {
+    private void read(EventStream stream, URI uri, int maxMessages) throws IOException {
         Map<String, Optional<String>> values = new HashMap<>();
         Set<String> expired = new HashSet<>();
-        for (int i = 0; i < most; i++) {
+        for (int i = 0; i < maxMessages; i++) {
             Message message = stream.next();
             if (message == null) {
                 return;

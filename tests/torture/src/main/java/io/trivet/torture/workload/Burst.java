@@ -10,7 +10,7 @@ import java.util.function.IntFunction;
 /** Makes many calls, with a limit on how many are in flight. */
 public final class Burst {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
     private Burst() {}
 
@@ -32,7 +32,7 @@ public final class Burst {
     }
 
     private static void acquire(Semaphore permits, int number, int calls) {
-        if (!Unchecked.get(() -> permits.tryAcquire(number, PATIENCE.toMillis(), TimeUnit.MILLISECONDS))) {
+        if (!Unchecked.get(() -> permits.tryAcquire(number, STALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))) {
             throw new IllegalStateException("stuck after " + calls + " calls");
         }
     }

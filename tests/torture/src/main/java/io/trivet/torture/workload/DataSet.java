@@ -23,7 +23,7 @@ public record DataSet(String name, int keys, int valueBytes) {
 
     private static final byte[] LETTERS =
             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".getBytes(StandardCharsets.US_ASCII);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The key with this number. */
     public String key(int number) {
@@ -60,7 +60,7 @@ public record DataSet(String name, int keys, int valueBytes) {
                 inFlight,
                 i -> nodes.get(i % nodes.size())
                         .client()
-                        .putAsync(key(i), value(i, version), WriteOptions.PLAIN.within(PATIENCE))
+                        .putAsync(key(i), value(i, version), WriteOptions.PLAIN.within(TIMEOUT))
                         .whenComplete((reply, failure) -> {
                             if (reply == null || !reply.ok()) {
                                 refused.add("the put of " + key(i) + " was answered " + reply);
@@ -84,9 +84,9 @@ public record DataSet(String name, int keys, int valueBytes) {
                 keys,
                 inFlight,
                 i -> node.client().getAsync(key(i), local).whenComplete((reply, failure) -> {
-                    if (!(reply instanceof Reply.Answered answer)
-                            || answer.status() != 200
-                            || !answer.text().equals(value(i, version))) {
+                    if (!(reply instanceof Reply.Response response)
+                            || response.status() != 200
+                            || !response.text().equals(value(i, version))) {
                         wrong.add(key(i) + " in the store of " + node + " is not as it was put: " + reply);
                     }
                 }));

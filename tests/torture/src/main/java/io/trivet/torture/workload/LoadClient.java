@@ -53,14 +53,14 @@ final class LoadClient implements Runnable {
 
     private Reply compareAndSet(RecordingClient node, String key, boolean delete) {
         Reply seen = node.get(key, read());
-        if (!(seen instanceof Reply.Answered answer) || (answer.status() != 200 && answer.status() != 404)) {
+        if (!(seen instanceof Reply.Response response) || (response.status() != 200 && response.status() != 404)) {
             return seen;
         }
         RecordingClient other = nodes.get(random.nextInt(nodes.size()));
-        if (delete && answer.etag() > 0) {
-            return other.delete(key, write().when(answer.etag()));
+        if (delete && response.etag() > 0) {
+            return other.delete(key, write().when(response.etag()));
         }
-        return other.put(key, value(), write().when(answer.etag()));
+        return other.put(key, value(), write().when(response.etag()));
     }
 
     private String key() {

@@ -43,18 +43,18 @@ public final class PastReads {
     }
 
     private static boolean shows(Reply reply, Operation write) {
-        if (!(reply instanceof Reply.Answered answer)) {
+        if (!(reply instanceof Reply.Response response)) {
             return false;
         }
         if (write.result() == null) {
-            return answer.status() == 404;
+            return response.status() == 404;
         }
-        return answer.status() == 200
-                && answer.etag() == write.revision()
-                && answer.text().equals(write.result());
+        return response.status() == 200
+                && response.etag() == write.revision()
+                && response.text().equals(write.result());
     }
 
     private static String describe(@Nullable Reply reply) {
-        return reply + (reply instanceof Reply.Answered answer ? " " + answer.text() : "");
+        return reply + (reply instanceof Reply.Response response ? " " + response.text() : "");
     }
 }

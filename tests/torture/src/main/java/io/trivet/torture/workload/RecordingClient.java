@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordingClient {
 
-    private static final Set<Integer> WRITE_ANSWERS = Set.of(201, 204, 412, 503, 504, 507);
-    private static final Set<Integer> READ_ANSWERS = Set.of(200, 404, 503, 504);
+    private static final Set<Integer> WRITE_STATUSES = Set.of(201, 204, 412, 503, 504, 507);
+    private static final Set<Integer> READ_STATUSES = Set.of(200, 404, 503, 504);
 
     private final int process;
     private final String node;
@@ -92,7 +92,7 @@ public final class RecordingClient {
     /** Reads a key. */
     public CompletableFuture<Reply> getAsync(String key, ReadOptions options) {
         Operation read = askedToRead(key, options);
-        return records.getAsync(key, options).thenApply(reply -> recordRead(read, reply, Reply.Answered::text));
+        return records.getAsync(key, options).thenApply(reply -> recordRead(read, reply, Reply.Response::text));
     }
 
     /** As {@link #putAsync}, but waits. */
@@ -114,7 +114,7 @@ public final class RecordingClient {
     public Reply head(String key, ReadOptions options) {
         Operation read = askedToRead(key, options);
         return client.headAsync(key, options)
-                .thenApply(reply -> recordRead(read, reply, answer -> null))
+                .thenApply(reply -> recordRead(read, reply, response -> null))
                 .join();
     }
 
@@ -130,7 +130,7 @@ public final class RecordingClient {
     public Reply getMessage(String key) {
         Operation read = asked(key, Kind.READ).build();
         return client.getMessageAsync(key)
-                .thenApply(reply -> recordRead(read, reply, Reply.Answered::message))
+                .thenApply(reply -> recordRead(read, reply, Reply.Response::message))
                 .join();
     }
 
@@ -159,27 +159,27 @@ public final class RecordingClient {
     private Reply recordWrite(Operation write, Reply reply) {
         long now = System.nanoTime();
         OperationBuilder edit = write.edit().ended(outcome(reply.writeResult()), now);
-        if (reply instanceof Reply.Answered answer) {
-            inspectWrite(write, answer);
-            if (answer.status() == 412) {
+        if (reply instanceof Reply.Response response) {
+            inspectWrite(write, response);
+            if (response.status() == 412) {
                 edit.succeeded(false)
-                        .revisions(answer.etag(), answer.storeRevision())
+                        .revisions(response.etag(), response.storeRevision())
                         .ended(Outcome.OK, now);
-            } else if (answer.ok()) {
-                acknowledge(edit, write, answer);
+            } else if (response.ok()) {
+                acknowledge(edit, write, response);
             }
         }
         history.add(edit.build());
         return reply;
     }
 
-    private static void acknowledge(OperationBuilder edit, Operation write, Reply.Answered answer) {
-        long changed = write.result() == null || answer.etag() == 0 ? answer.storeRevision() : answer.etag();
-        boolean removed = answer.deleted() != 0;
+    private static void acknowledge(OperationBuilder edit, Operation write, Reply.Response response) {
+        long changed = write.result() == null || response.etag() == 0 ? response.storeRevision() : response.etag();
+        boolean removed = response.deleted() != 0;
         switch (write.op()) {
-            case CAS -> edit.succeeded(true).revisions(changed, answer.storeRevision());
-            case DELETE -> edit.found(removed).revisions(removed ? changed : 0, answer.storeRevision());
-            case WRITE, READ -> edit.revisions(changed, answer.storeRevision());
+            case CAS -> edit.succeeded(true).revisions(changed, response.storeRevision());
+            case DELETE -> edit.found(removed).revisions(removed ? changed : 0, response.storeRevision());
+            case WRITE, READ -> edit.revisions(changed, response.storeRevision());
         }
     }
 
@@ -193,52 +193,55 @@ public final class RecordingClient {
 
     /** Reads the value from a response; null if the response does not show it. */
     private interface Shown {
-        @Nullable String in(Reply.Answered answer);
+        @Nullable String in(Reply.Response response);
     }
 
     private Reply recordRead(Operation read, Reply reply, Shown value) {
         long now = System.nanoTime();
-        if (!(reply instanceof Reply.Answered answer) || (answer.status() != 200 && answer.status() != 404)) {
+        if (!(reply instanceof Reply.Response response) || (response.status() != 200 && response.status() != 404)) {
             boolean isCompacted = reply.status() == 410 && history.mayBeCompacted(read.atRevision());
-            if (reply instanceof Reply.Answered answer && !READ_ANSWERS.contains(answer.status()) && !isCompacted) {
-                complain(read, answer, "an answer outside the contract");
+            if (reply instanceof Reply.Response response
+                    && !READ_STATUSES.contains(response.status())
+                    && !isCompacted) {
+                complain(read, response, "an answer outside the contract");
             }
             history.add(read.edit().ended(Outcome.FAIL, now).build());
             return reply;
         }
-        boolean found = answer.status() == 200;
-        if (answer.storeRevision() == 0 && found) {
-            complain(read, answer, "no Kv-Revision");
-        } else if (found && answer.etag() == 0) {
-            complain(read, answer, "no ETag");
+        boolean found = response.status() == 200;
+        if (response.storeRevision() == 0 && found) {
+            complain(read, response, "no Kv-Revision");
+        } else if (found && response.etag() == 0) {
+            complain(read, response, "no ETag");
         }
         history.add(read.edit()
-                .value(found ? value.in(answer) : null)
+                .value(found ? value.in(response) : null)
                 .found(found)
-                .revisions(answer.etag(), answer.storeRevision())
+                .revisions(response.etag(), response.storeRevision())
                 .ended(Outcome.OK, now)
                 .build());
         return reply;
     }
 
-    private void inspectWrite(Operation write, Reply.Answered answer) {
-        if (!WRITE_ANSWERS.contains(answer.status()) && !(answer.status() == 200 && write.op() == Kind.WRITE)) {
-            complain(write, answer, "an answer outside the contract");
-        } else if (answer.status() == 412 && write.op() != Kind.CAS) {
-            complain(write, answer, "412 without a condition");
-        } else if ((answer.status() == 503 || answer.status() == 507)
-                && !Objects.equals(answer.outcome(), "not_applied")) {
-            complain(write, answer, answer.status() + " without \"outcome\":\"not_applied\"");
-        } else if (answer.status() == 504 && !Objects.equals(answer.outcome(), "unknown")) {
-            complain(write, answer, "504 without \"outcome\":\"unknown\"");
-        } else if (answer.ok() && answer.deleted() != 0 && answer.storeRevision() == 0) {
-            complain(write, answer, "acknowledged without a revision");
+    private void inspectWrite(Operation write, Reply.Response response) {
+        if (!WRITE_STATUSES.contains(response.status()) && !(response.status() == 200 && write.op() == Kind.WRITE)) {
+            complain(write, response, "an answer outside the contract");
+        } else if (response.status() == 412 && write.op() != Kind.CAS) {
+            complain(write, response, "412 without a condition");
+        } else if ((response.status() == 503 || response.status() == 507)
+                && !Objects.equals(response.outcome(), "not_applied")) {
+            complain(write, response, response.status() + " without \"outcome\":\"not_applied\"");
+        } else if (response.status() == 504 && !Objects.equals(response.outcome(), "unknown")) {
+            complain(write, response, "504 without \"outcome\":\"unknown\"");
+        } else if (response.ok() && response.deleted() != 0 && response.storeRevision() == 0) {
+            complain(write, response, "acknowledged without a revision");
         }
     }
 
-    private void complain(Operation operation, Reply.Answered answer, String what) {
-        String kind = what + " (status " + answer.status() + (answer.code() == null ? "" : " " + answer.code()) + ")";
-        String text = answer.ok() ? "" : " " + answer.text();
-        history.complain(kind, operation + " was answered " + answer + text);
+    private void complain(Operation operation, Reply.Response response, String what) {
+        String kind =
+                what + " (status " + response.status() + (response.code() == null ? "" : " " + response.code()) + ")";
+        String text = response.ok() ? "" : " " + response.text();
+        history.complain(kind, operation + " was answered " + response + text);
     }
 }

@@ -87,10 +87,10 @@ public final class Workload implements AutoCloseable {
     }
 
     private static void read(RecordingClient node, String key, Duration limit) {
-        Poll.until(node.node() + " answers a read of " + key, limit, () -> answered(node, key));
+        Poll.until(node.node() + " answers a read of " + key, limit, () -> isServed(node, key));
     }
 
-    private static boolean answered(RecordingClient node, String key) {
+    private static boolean isServed(RecordingClient node, String key) {
         Reply reply = node.get(key, ReadOptions.LINEARIZABLE);
         return reply.status() == 200 || reply.status() == 404;
     }

@@ -54,7 +54,7 @@ class KvClientTest {
 
     @Test
     void when_answerIsAProblem_then_codeAndOutcomeAreRead() {
-        Reply.Answered answer = assertInstanceOf(Reply.Answered.class, client.get("problem"));
+        Reply.Response answer = assertInstanceOf(Reply.Response.class, client.get("problem"));
         assertEquals(504, answer.status());
         assertEquals("deadline_passed", answer.code());
         assertEquals("unknown", answer.outcome());
@@ -62,7 +62,7 @@ class KvClientTest {
 
     @Test
     void when_answerHasHeaders_then_revisionsAreRead() {
-        Reply.Answered answer = assertInstanceOf(Reply.Answered.class, client.get("k"));
+        Reply.Response answer = assertInstanceOf(Reply.Response.class, client.get("k"));
         assertEquals(41, answer.etag());
         assertEquals(42, answer.storeRevision());
         assertEquals(-1, answer.deleted());
@@ -84,7 +84,7 @@ class KvClientTest {
             KvClient other = new KvClient(
                     KvClient.httpClient(Runnable::run), URI.create("http://127.0.0.1:" + taken.getLocalPort()));
             Reply reply = other.put("k", "v", WriteOptions.PLAIN);
-            assertTrue(reply instanceof Reply.Unanswered unanswered && unanswered.neverSent(), reply::toString);
+            assertTrue(reply instanceof Reply.NoResponse unanswered && unanswered.neverSent(), reply::toString);
         }
     }
 

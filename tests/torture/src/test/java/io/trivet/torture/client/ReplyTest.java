@@ -26,7 +26,7 @@ class ReplyTest {
         "504, UNKNOWN"
     })
     void when_serverAnswers_then_statusDecides(int status, WriteResult expected) {
-        assertEquals(expected, new Reply.Answered(status, new byte[0], 0, 0, -1, null, null).writeResult());
+        assertEquals(expected, new Reply.Response(status, new byte[0], 0, 0, -1, null, null).writeResult());
     }
 
     @Test
@@ -42,6 +42,6 @@ class ReplyTest {
     }
 
     private static WriteResult after(IOException failure) {
-        return new Reply.Unanswered(failure).writeResult();
+        return new Reply.NoResponse(failure).writeResult();
     }
 }

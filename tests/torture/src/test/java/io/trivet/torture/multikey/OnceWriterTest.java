@@ -34,7 +34,7 @@ class OnceWriterTest {
         nodes.stream().filter(node -> node.client() == client).forEach(node -> sent.add(node + " " + key));
         int status = statuses.isEmpty() ? 200 : statuses.remove();
         return CompletableFuture.completedFuture(
-                new Reply.Answered(status, new byte[0], 0, ++revision, -1, null, null));
+                new Reply.Response(status, new byte[0], 0, ++revision, -1, null, null));
     }
 
     private void write() {

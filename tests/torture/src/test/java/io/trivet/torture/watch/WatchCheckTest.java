@@ -56,7 +56,10 @@ class WatchCheckTest {
         assertEquals(
                 List.of("who watched everything was not told of revision 5: {a=Optional.empty}"),
                 WatchCheck.check(
-                        List.of(new Told(List.of(), events, Set.of(4L))), OPERATIONS, OTHERS, List.of("ends/")));
+                        List.of(new ReceivedEvents(List.of(), events, Set.of(4L))),
+                        OPERATIONS,
+                        OTHERS,
+                        List.of("ends/")));
     }
 
     @ParameterizedTest
@@ -79,7 +82,7 @@ class WatchCheckTest {
             })
     void when_aWatcherIsNotToldTheTruth_then_itIsFound(String events, String prefix, String violation) {
         List<String> prefixes = prefix == null ? List.of() : List.of(prefix);
-        Told told = new Told(
+        ReceivedEvents told = new ReceivedEvents(
                 prefixes,
                 Arrays.stream(events.split(", ")).map(WatchCheckTest::event).toList());
         List<String> violations = WatchCheck.check(List.of(told), OPERATIONS, OTHERS, List.of("ends/"));

@@ -2,9 +2,9 @@ package io.trivet.server.http.etcd.rpc;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.http.connection.HeldAnswer;
+import io.trivet.server.http.connection.HeldResponse;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Problem;
 import io.trivet.server.http.message.Response;
@@ -116,7 +116,7 @@ public final class EtcdErrors {
         if (Threads.unwrap(failure) instanceof StatusException e) {
             return e.status();
         }
-        Problem problem = ErrorAnswers.of(failure);
+        Problem problem = ErrorResponses.of(failure);
         return switch (problem.code()) {
             case "empty_key" -> EMPTY_KEY;
             case "value_too_large", "key_too_long", "range_too_large", "answer_too_large" -> TOO_LARGE;
@@ -149,7 +149,7 @@ public final class EtcdErrors {
 
     /** Maps a failed login to etcd's error: a wrong secret is reported as a wrong password. */
     public static Throwable login(Throwable failure) {
-        return ErrorAnswers.isRefusal(failure) ? LOGIN_FAILED.exception() : Threads.unwrap(failure);
+        return ErrorResponses.isRefusal(failure) ? LOGIN_FAILED.exception() : Threads.unwrap(failure);
     }
 
     /** The HTTP status that Trivet's own API would return. */
@@ -188,7 +188,7 @@ public final class EtcdErrors {
     /** Holds back the response of a node that cannot serve. Must be called before any of it is sent. */
     public static void holdInJson(HttpServerExchange exchange, GrpcStatus status) {
         if (status.equals(NO_LEADER) || status.equals(STARTING)) {
-            HeldAnswer.hold(exchange, LEADERLESS_WAIT);
+            HeldResponse.hold(exchange, LEADERLESS_WAIT);
         }
     }
 

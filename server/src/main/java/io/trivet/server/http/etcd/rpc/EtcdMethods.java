@@ -3,7 +3,7 @@ package io.trivet.server.http.etcd.rpc;
 import com.google.protobuf.Message;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.http.access.Rule;
-import io.trivet.server.http.answer.AnswerLimits;
+import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Endpoint;
 import io.trivet.server.http.message.Json;
@@ -31,7 +31,7 @@ public final class EtcdMethods {
      */
     @FunctionalInterface
     public interface Call<Q extends Message, A> {
-        CompletableFuture<A> answer(Request request, Q message);
+        CompletableFuture<A> respond(Request request, Q message);
     }
 
     /**
@@ -45,7 +45,7 @@ public final class EtcdMethods {
      */
     public record Signature(String name, List<String> gateway, Rule rule, boolean isWrite, int maxBytes) {}
 
-    private final AnswerLimits streams;
+    private final ResponseLimits streams;
     private final long maxJsonBytes;
     private final CallMetrics metrics;
     private final BooleanSupplier hasLeader;
@@ -55,7 +55,7 @@ public final class EtcdMethods {
      * @param streams the limits for streaming calls
      * @param hasLeader whether this node knows a leader
      */
-    public EtcdMethods(AnswerLimits streams, MemoryBudget memory, CallMetrics metrics, BooleanSupplier hasLeader) {
+    public EtcdMethods(ResponseLimits streams, MemoryBudget memory, CallMetrics metrics, BooleanSupplier hasLeader) {
         this.hasLeader = hasLeader;
         this.maxJsonBytes = memory.largestResultBytes() / 2;
         this.streams = streams;
@@ -76,10 +76,10 @@ public final class EtcdMethods {
         add(
                 signature,
                 prototype,
-                (request, message) -> call.answer(request, message).thenApply(EtcdMethods::overGrpc),
+                (request, message) -> call.respond(request, message).thenApply(EtcdMethods::overGrpc),
                 // A write is applied already, and its response is short enough.
-                (request, message) -> call.answer(request, message)
-                        .thenApply(answer -> signature.isWrite() ? inJson(answer) : inJsonIfShort(answer)));
+                (request, message) -> call.respond(request, message)
+                        .thenApply(response -> signature.isWrite() ? inJson(response) : inJsonIfShort(response)));
     }
 
     /**
@@ -93,7 +93,7 @@ public final class EtcdMethods {
         addGateway(signature, request -> {
             Q message = GatewayJson.message(request.body(), prototype);
             requireLeader(request, message);
-            return inJson.answer(request, message);
+            return inJson.respond(request, message);
         });
         addGrpc(signature, prototype, overGrpc);
     }
@@ -104,7 +104,7 @@ public final class EtcdMethods {
         addGrpc(signature, maxBytes + GrpcMessages.HEADER_BYTES, request -> {
             Q message = GrpcMessages.decode(request.body(), prototype, request.header("grpc-encoding"), maxBytes);
             requireLeader(request, message);
-            return overGrpc.answer(request.withTimeout(GrpcTimeout.of(request)), message);
+            return overGrpc.respond(request.withTimeout(GrpcTimeout.of(request)), message);
         });
     }
 
@@ -112,20 +112,20 @@ public final class EtcdMethods {
     private void requireLeader(Request request, Message message) {
         boolean isRefused = LeaderNeed.isImplied(message)
                 ? request.isLeaderless()
-                : LeaderNeed.isStated(request) && (request.isLeaderless() || !hasLeader.getAsBoolean());
+                : LeaderNeed.isRequested(request) && (request.isLeaderless() || !hasLeader.getAsBoolean());
         if (isRefused) {
             throw EtcdErrors.NO_LEADER.exception();
         }
     }
 
     /** A gRPC response with one message. */
-    public static Response overGrpc(Message answer) {
-        return overGrpc(GrpcMessages.encode(answer));
+    public static Response overGrpc(Message response) {
+        return overGrpc(GrpcMessages.encode(response));
     }
 
     /** A gRPC response with one message that is already encoded, including its header. */
-    public static Response overGrpc(byte[] answer) {
-        return new Response(200, Map.of(), GrpcMessages.MEDIA_TYPE, new Body.Whole(answer, OK));
+    public static Response overGrpc(byte[] response) {
+        return new Response(200, Map.of(), GrpcMessages.MEDIA_TYPE, new Body.Whole(response, OK));
     }
 
     /** A gRPC response that is produced part by part. It may hold one message or several. */
@@ -136,15 +136,15 @@ public final class EtcdMethods {
     /**
      * Encodes a response as JSON, unless it is too long: the text needs several times as much memory as the message.
      */
-    private Response inJsonIfShort(Message answer) {
-        if (answer.getSerializedSize() > maxJsonBytes) {
+    private Response inJsonIfShort(Message response) {
+        if (response.getSerializedSize() > maxJsonBytes) {
             throw EtcdErrors.TOO_LONG_FOR_JSON.exception();
         }
-        return inJson(answer);
+        return inJson(response);
     }
 
-    public static Response inJson(Message answer) {
-        byte[] line = (GatewayJson.text(answer) + "\n").getBytes(StandardCharsets.UTF_8);
+    public static Response inJson(Message response) {
+        byte[] line = (GatewayJson.text(response) + "\n").getBytes(StandardCharsets.UTF_8);
         return new Response(200, Map.of(), Json.MEDIA_TYPE, line);
     }
 

@@ -28,8 +28,8 @@ final class GrpcTimeout {
         if (!timeout.matches()) {
             return null;
         }
-        Duration asked = Duration.of(Long.parseLong(timeout.group(1)), UNITS.get(timeout.group(2)));
-        Duration most = request.limits().maxTimeout();
-        return asked.compareTo(most) < 0 ? asked : most;
+        Duration requested = Duration.of(Long.parseLong(timeout.group(1)), UNITS.get(timeout.group(2)));
+        Duration max = request.limits().maxTimeout();
+        return requested.compareTo(max) < 0 ? requested : max;
     }
 }

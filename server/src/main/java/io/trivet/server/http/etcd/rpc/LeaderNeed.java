@@ -24,7 +24,7 @@ public final class LeaderNeed {
     private LeaderNeed() {}
 
     /** Whether the client would rather get an error than a response from a node without a leader. */
-    public static boolean isStated(Request request) {
+    public static boolean isRequested(Request request) {
         return "true".equals(request.header("hasleader")) || "true".equals(request.header("Grpc-Metadata-hasleader"));
     }
 

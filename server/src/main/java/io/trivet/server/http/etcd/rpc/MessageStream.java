@@ -3,13 +3,13 @@ package io.trivet.server.http.etcd.rpc;
 import com.google.protobuf.Message;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.flow.Transfers;
-import io.trivet.server.http.answer.AnswerLimits;
 import io.trivet.server.http.answer.MessageSender;
+import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.answer.Sender;
 import io.trivet.server.http.connection.Flow;
-import io.trivet.server.http.connection.LastingAnswers;
+import io.trivet.server.http.connection.LastingResponses;
 import io.trivet.server.http.message.Body;
-import io.trivet.server.http.message.ErrorAnswers;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.message.Request;
@@ -42,7 +42,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     private static final int READ_BYTES = 16 << 10;
 
     /** How long a client may take to read the end of a call when the node stops. */
-    private static final Duration FAREWELL = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
     private final HttpServerExchange exchange;
     private final StreamFormat<Q> format;
@@ -79,7 +79,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
      * @param call creates a call; may use the stream later
      */
     record Starter<Q extends Message>(
-            AnswerLimits limits, BiFunction<Request, MessageStream<Q>, StreamedCall<Q>> call) {
+            ResponseLimits limits, BiFunction<Request, MessageStream<Q>, StreamedCall<Q>> call) {
 
         /** Starts a gRPC call, whose messages are read as they arrive. */
         Response overGrpc(Request request, StreamFormat<Q> format) {
@@ -121,7 +121,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
 
     private void start() {
         CallMetrics.streams(exchange);
-        LastingAnswers.add(exchange, this::stop);
+        LastingResponses.add(exchange, this::stop);
         sender.start();
     }
 
@@ -174,7 +174,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     /** Closes the call because the node is stopping, and aborts it after a moment if the client reads nothing. */
     private void stop() {
         end(EtcdErrors.STOPPED);
-        sender.cutOffAfter(FAREWELL);
+        sender.abortAfter(STOP_TIMEOUT);
     }
 
     /** Runs a task on the call's thread after some time, unless it is cancelled. */
@@ -210,7 +210,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
             }
         } catch (IOException e) {
             LOG.debug("a client has left", e);
-            sender.cutOff();
+            sender.abort();
         } catch (RuntimeException e) {
             end(EtcdErrors.status(e, true));
         }
@@ -234,8 +234,8 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
         format.discard();
         if (status == null) {
             ProblemException problem = switch (why) {
-                case LATE -> ErrorAnswers.bodyTimeout();
-                case STALLED -> ErrorAnswers.overloaded("too many bytes of messages are under way on this node");
+                case LATE -> ErrorResponses.bodyTimeout();
+                case STALLED -> ErrorResponses.overloaded("too many bytes of messages are under way on this node");
             };
             status = EtcdErrors.status(problem, true);
         }

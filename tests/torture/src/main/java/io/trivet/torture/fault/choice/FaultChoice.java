@@ -3,14 +3,14 @@ package io.trivet.torture.fault.choice;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.client.Http2Clients;
-import io.trivet.torture.fault.disk.DamagedLeader;
+import io.trivet.torture.fault.disk.CorruptLeader;
 import io.trivet.torture.fault.disk.DiskFull;
 import io.trivet.torture.fault.disk.EmptyDisk;
-import io.trivet.torture.fault.disk.FileDamage;
-import io.trivet.torture.fault.disk.Forgetting;
+import io.trivet.torture.fault.disk.FileCorruption;
+import io.trivet.torture.fault.disk.LostWrites;
 import io.trivet.torture.fault.disk.OlderCopy;
 import io.trivet.torture.fault.disk.Replace;
-import io.trivet.torture.fault.disk.TwoDamaged;
+import io.trivet.torture.fault.disk.TwoCorrupt;
 import io.trivet.torture.fault.network.LinkFault;
 import io.trivet.torture.fault.network.WrongNames;
 import io.trivet.torture.fault.operator.MemberChange;
@@ -60,11 +60,11 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
             SwitchFault.HANDOVER,
             Replace.FAULT,
             EmptyDisk.FAULT,
-            FileDamage.BIT_FLIP,
-            FileDamage.BAD_DISK,
-            TwoDamaged.FAULT,
-            Forgetting.FAULT,
-            DamagedLeader.FAULT,
+            FileCorruption.BIT_FLIP,
+            FileCorruption.BAD_DISK,
+            TwoCorrupt.FAULT,
+            LostWrites.FAULT,
+            CorruptLeader.FAULT,
             OlderCopy.FAULT,
             ClockShift.MINUTES,
             ClockShift.DAYS,

@@ -19,11 +19,11 @@ public final class Http2Clients {
      * How long other clients may keep a client from being served. A node reclaims the memory of bodies that never come
      * after {@code http.request_body_timeout}, 30 s, even if no client needs it, so the check has to fail before that.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration SERVICE_TIMEOUT = Duration.ofSeconds(20);
 
     public static final Fault FAULT = Fault.of("http2-clients", Http2Clients::strike, Variant.anyNode(0, 0))
             .withoutOverlap()
-            .mendedIn(Duration.ofSeconds(7));
+            .recoveringIn(Duration.ofSeconds(7));
 
     private Http2Clients() {}
 
@@ -47,8 +47,8 @@ public final class Http2Clients {
 
     private static void requireService(Injection injection, NodeProcess node, Neighbour neighbour, String when) {
         long start = System.nanoTime();
-        if (!injection.hold(PATIENCE, neighbour::isServed) && !injection.stopping()) {
-            injection.violation(node, "did not serve another client for " + PATIENCE.toSeconds() + " s " + when);
+        if (!injection.hold(SERVICE_TIMEOUT, neighbour::isServed) && !injection.stopping()) {
+            injection.violation(node, "did not serve another client for " + SERVICE_TIMEOUT.toSeconds() + " s " + when);
         }
         Duration waited = Duration.ofNanos(System.nanoTime() - start);
         injection.note(when + " " + waited.toMillis() + " ms");

@@ -22,14 +22,14 @@ final class DataFault {
     private static final Duration COMMAND = Duration.ofMinutes(2);
 
     /** The timeout of each of the two steps. Other faults may leave the cluster without a quorum for a long time. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private static final Duration MENDING = Duration.ofSeconds(9);
+    private static final Duration RECOVERY = Duration.ofSeconds(9);
 
     private DataFault() {}
 
     static Fault of(String name, Consumer<Injection> strike, List<Variant> variants) {
-        return Fault.of(name, strike, variants).takingData().mendedIn(MENDING);
+        return Fault.of(name, strike, variants).takingData().recoveringIn(RECOVERY);
     }
 
     /**
@@ -58,13 +58,13 @@ final class DataFault {
     /** @param meanwhile runs once the node has been started, while it loads its data */
     static void replace(Injection injection, NodeProcess node, Runnable meanwhile) {
         node.destroyData();
-        Poll.until(node + " is replaced", PATIENCE, () -> replaced(injection, node));
+        Poll.until(node + " is replaced", TIMEOUT, () -> replaced(injection, node));
         node.start();
         meanwhile.run();
         try {
             Poll.until(
                     node + " has caught up",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> node.requireAlive().client().ready());
             injection.restored(node);
         } catch (IllegalStateException e) {

@@ -91,7 +91,7 @@ public final class DataFiles {
     }
 
     /** Deletes the other members' acknowledged positions from a stopped node. A power failure may do that too. */
-    public static void loseMarks(NodeProcess node) {
+    public static void loseAcknowledgedPositions(NodeProcess node) {
         Unchecked.run(() -> Files.deleteIfExists(node.dataDir().resolve("raft/meta/marks")));
     }
 

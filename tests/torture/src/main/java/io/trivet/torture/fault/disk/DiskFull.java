@@ -36,7 +36,7 @@ public final class DiskFull {
                             Variant.of(Target.FOLLOWER, STARTING, 2000, 5000)))
             .needing(Needs.own(Own.DISK))
             .takingData()
-            .mendedIn(Duration.ofSeconds(3));
+            .recoveringIn(Duration.ofSeconds(3));
 
     private DiskFull() {}
 
@@ -56,21 +56,21 @@ public final class DiskFull {
         } finally {
             disk.free();
         }
-        awaitWriteOrEnd(node);
+        awaitWriteOrExit(node);
         injection.note(
                 node.exitStatus().isEmpty()
                         ? "ran on"
                         : "ended with exit code " + node.exitStatus().getAsInt());
-        injection.bringBack(node, STORAGE_FAILED);
-        awaitWriteOrEnd(node);
-        injection.bringBack(node, STORAGE_FAILED);
+        injection.restartIfExited(node, STORAGE_FAILED);
+        awaitWriteOrExit(node);
+        injection.restartIfExited(node, STORAGE_FAILED);
         injection.restored(node);
     }
 
     /**
      * RocksDB keeps the error of a flush until the next write, so a node may exit some time after it has space again.
      */
-    private static void awaitWriteOrEnd(NodeProcess node) {
+    private static void awaitWriteOrExit(NodeProcess node) {
         Poll.until(
                 node + " applies a write with room again",
                 READY,

@@ -86,11 +86,11 @@ public final class DurableData implements Preload {
         return Tool.system("stat", "--format=%i-%.9W", path.toString()).trim();
     }
 
-    private record Notes(Path folder) {
+    private record Notes(Path directory) {
 
         void restore(String key, Path target) throws IOException {
             Files.createDirectory(target);
-            Path entries = folder.resolve("folders").resolve(key);
+            Path entries = directory.resolve("folders").resolve(key);
             if (!Files.exists(entries)) {
                 return;
             }
@@ -105,12 +105,12 @@ public final class DurableData implements Preload {
         }
 
         private void restoreFile(String key, Path target) throws IOException {
-            Path kept = folder.resolve("files").resolve(key);
+            Path kept = directory.resolve("files").resolve(key);
             if (!Files.exists(kept)) {
                 return; // deleted while the directory was synced
             }
             Files.createLink(target, kept);
-            Path note = folder.resolve("sizes").resolve(key);
+            Path note = directory.resolve("sizes").resolve(key);
             String size = Files.exists(note) ? Files.readString(note) : "";
             long durable = size.isEmpty() ? 0 : Long.parseLong(size); // a kill may leave a note that was only created
             try (FileChannel file = FileChannel.open(target, StandardOpenOption.WRITE)) {
@@ -119,7 +119,7 @@ public final class DurableData implements Preload {
                             target + " had " + durable + " bytes when it was synced, and has " + file.size());
                 }
                 file.truncate(durable);
-                putBack(folder.resolve("replaced").resolve(key), file);
+                putBack(directory.resolve("replaced").resolve(key), file);
             }
         }
 

@@ -28,7 +28,7 @@ public final class EmptyDisk {
                             Variant.of(Target.LEADER, 0, 1000),
                             Variant.of(Target.FOLLOWER, AGAIN, 0, 1000),
                             Variant.of(Target.FOLLOWER, LEADER_CHANGES, 0, 1000)))
-            .mendedIn(Duration.ofSeconds(20))
+            .recoveringIn(Duration.ofSeconds(20))
             .needing(Fault.Needs.settings(
                     spec -> spec.with("cluster.rejoin", "true").with("cluster.max_rejoins_per_day", "1000")));
 

@@ -26,52 +26,52 @@ public final class OlderCopy {
 
     private static final int DIVERGED = 4;
     private static final String KEY = FaultRunner.KEYS + "older-copy";
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     public static final Fault FAULT = DataFault.of(
                     "older-copy", OlderCopy::strike, List.of(Variant.of(Target.ALL, 0, 500)))
-            .mendedIn(Duration.ofSeconds(18));
+            .recoveringIn(Duration.ofSeconds(18));
 
     private OlderCopy() {}
 
     private static void strike(Injection injection) {
         List<NodeProcess> voters = DataFault.takeThreeVoters(injection);
         NodeProcess keeper = voters.get(0);
-        NodeProcess forgetful = voters.get(1);
+        NodeProcess rolledBack = voters.get(1);
         injection.riskData(keeper);
 
         injection.cluster().killAll();
-        DataFiles.keepCopy(forgetful);
-        writeUnseen(keeper, forgetful);
-        DataFiles.putBack(forgetful);
-        injection.note(forgetful + " has forgotten a write that " + keeper + " has");
+        DataFiles.keepCopy(rolledBack);
+        writeUnseen(keeper, rolledBack);
+        DataFiles.putBack(rolledBack);
+        injection.note(rolledBack + " has forgotten a write that " + keeper + " has");
 
         injection.cluster().others(keeper).forEach(NodeProcess::start);
-        write(forgetful.client(), "ann");
+        write(rolledBack.client(), "ann");
         injection.hold();
         keeper.start();
         Poll.until(
                 keeper + " exits or serves",
-                PATIENCE,
+                TIMEOUT,
                 () -> !keeper.alive() || keeper.client().ready());
         check(injection, keeper);
         DataFault.replace(injection, keeper);
     }
 
-    private static void writeUnseen(NodeProcess keeper, NodeProcess forgetful) {
+    private static void writeUnseen(NodeProcess keeper, NodeProcess rolledBack) {
         List<Integer> ports = FreePorts.some(2);
-        String keepers = startAt(keeper, ports.get(0));
-        String forgetfuls = startAt(forgetful, ports.get(1));
+        String keeperConfig = startAt(keeper, ports.get(0));
+        String rolledBackConfig = startAt(rolledBack, ports.get(1));
         KvClient client = keeper.client().at(ports.get(0));
         try {
             write(client, "bob");
             Poll.until(
-                    keeper + " has applied it", PATIENCE, () -> client.get(KEY).ok());
+                    keeper + " has applied it", TIMEOUT, () -> client.get(KEY).ok());
         } finally {
             keeper.kill9();
-            forgetful.kill9();
-            configure(keeper, keepers);
-            configure(forgetful, forgetfuls);
+            rolledBack.kill9();
+            configure(keeper, keeperConfig);
+            configure(rolledBack, rolledBackConfig);
         }
     }
 
@@ -92,15 +92,15 @@ public final class OlderCopy {
     private static void write(KvClient client, String value) {
         Poll.until(
                 "a write of " + value,
-                PATIENCE,
+                TIMEOUT,
                 () -> client.put(KEY, value, WriteOptions.PLAIN).ok());
     }
 
     /** If the leader has compacted its log meanwhile, its snapshot replaces the node's store. */
     private static void check(Injection injection, NodeProcess keeper) {
         if (keeper.alive()) {
-            if (keeper.client().get(KEY) instanceof Reply.Answered answer
-                    && answer.text().equals("bob")) {
+            if (keeper.client().get(KEY) instanceof Reply.Response response
+                    && response.text().equals("bob")) {
                 injection.violation(keeper, "serves a write that the others lack");
             }
             injection.note("a snapshot has replaced its data");

@@ -12,7 +12,7 @@ import java.util.List;
 public final class Replace {
 
     private static final String PAUSES = "with pauses";
-    private static final int MOST_PAUSES = 3;
+    private static final int MAX_PAUSES = 3;
     private static final int LONGEST_PAUSE_MILLIS = 3_000;
     private static final int LONGEST_STEP_MILLIS = 1_500;
 
@@ -35,7 +35,7 @@ public final class Replace {
     }
 
     private static void pause(Injection injection, NodeProcess node) {
-        int pauses = 1 + injection.random().nextInt(MOST_PAUSES);
+        int pauses = 1 + injection.random().nextInt(MAX_PAUSES);
         for (int i = 0; i < pauses && !injection.stopping(); i++) {
             injection.hold(upTo(injection, LONGEST_STEP_MILLIS));
             node.pause();

@@ -2,8 +2,8 @@ package io.trivet.torture.fault.disk;
 
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.torture.cluster.IntegrityProbe;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.SoundnessProbe;
 import io.trivet.torture.fault.Injection;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,11 +18,11 @@ final class Supervisor {
     static final int STORAGE_FAILED = 6;
     private static final String BEGUN = " repairs itself: ";
     private static final String DONE = " has repaired itself";
-    private static final int MOST_KILLS = 2;
+    private static final int MAX_KILLS = 2;
     private static final int LONGEST_LIFE_MILLIS = 400;
 
     /** The timeout of a repair. Other faults may leave the cluster without a quorum for a long time. */
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Injection injection;
     private final List<NodeProcess> nodes;
@@ -32,7 +32,7 @@ final class Supervisor {
     private Supervisor(Injection injection, List<NodeProcess> nodes) {
         this.injection = injection;
         this.nodes = nodes;
-        this.kills = injection.random().nextInt(MOST_KILLS + 1);
+        this.kills = injection.random().nextInt(MAX_KILLS + 1);
     }
 
     /** Raises the limit of repairs: these nodes are corrupted far more often than a disk that is worth keeping. */
@@ -47,23 +47,23 @@ final class Supervisor {
      */
     static void awaitRepair(Injection injection, List<NodeProcess> nodes, boolean restart) {
         Supervisor supervisor = new Supervisor(injection, nodes);
-        if (supervisor.awaitSound() && restart) {
+        if (supervisor.awaitIntact() && restart) {
             nodes.forEach(NodeProcess::kill9);
             nodes.forEach(NodeProcess::start);
-            supervisor.awaitSound();
+            supervisor.awaitIntact();
         }
         for (NodeProcess node : nodes) {
-            injection.note(node + (injection.loggedSinceDamage(node, DONE) > 0 ? DONE : " has logged no repair"));
+            injection.note(node + (injection.loggedSinceCorruption(node, DONE) > 0 ? DONE : " has logged no repair"));
         }
     }
 
-    private boolean awaitSound() {
+    private boolean awaitIntact() {
         for (NodeProcess node : nodes) {
-            SoundnessProbe probe = new SoundnessProbe(node);
+            IntegrityProbe probe = new IntegrityProbe(node);
             try {
-                Poll.until(node + " is sound", PATIENCE, () -> {
+                Poll.until(node + " is sound", TIMEOUT, () -> {
                     nodes.forEach(this::supervise);
-                    return probe.isSound();
+                    return probe.isIntact();
                 });
             } catch (IllegalStateException e) {
                 injection.violation(node, "has not repaired itself");
@@ -78,14 +78,16 @@ final class Supervisor {
         if (node.exitStatus().stream().anyMatch(status -> status != STORAGE_FAILED)) {
             throw new IllegalStateException("a restart does not help");
         }
-        injection.bringBack(node, STORAGE_FAILED);
-        long begun = injection.loggedSinceDamage(node, BEGUN);
+        injection.restartIfExited(node, STORAGE_FAILED);
+        long begun = injection.loggedSinceCorruption(node, BEGUN);
         if (kills > 0 && begun > seen.getOrDefault(node, 0L)) {
             kills--;
             seen.put(node, begun);
             Poll.pause(Duration.ofMillis(injection.random().nextInt(LONGEST_LIFE_MILLIS)));
             injection.note(
-                    injection.loggedSinceDamage(node, DONE) == 0 ? "killed in its repair" : "killed after its repair");
+                    injection.loggedSinceCorruption(node, DONE) == 0
+                            ? "killed in its repair"
+                            : "killed after its repair");
             node.kill9();
             node.start();
         }

@@ -22,9 +22,9 @@ public final class LinkFault {
     private static final int LONGEST_JOIN_MILLIS = 700;
 
     /** The lowest rate, 2 Mbit/s. */
-    private static final int LEAST_KILOBYTES = 250;
+    private static final int MIN_KILOBYTES = 250;
 
-    private static final int MOST_KILOBYTES = 1_000;
+    private static final int MAX_KILOBYTES = 1_000;
 
     /** Isolates one node from all others. */
     public static final Fault PARTITION = steady("partition", Variant.anyNode(500, 6000), LinkFault::isolate);
@@ -107,7 +107,7 @@ public final class LinkFault {
     }
 
     private static Links.Loss slow(Injection injection, NodeProcess target) {
-        int kilobytes = LEAST_KILOBYTES + injection.random().nextInt(MOST_KILOBYTES - LEAST_KILOBYTES + 1);
+        int kilobytes = MIN_KILOBYTES + injection.random().nextInt(MAX_KILOBYTES - MIN_KILOBYTES + 1);
         injection.note(kilobytes + " KB a second");
         return injection.links().slow(target, kilobytes);
     }

@@ -23,7 +23,7 @@ public final class WrongNames {
                             Variant.of(Target.LEADER, 1000, 4000),
                             Variant.of(Target.FOLLOWER, 1000, 4000)))
             .needing(Needs.own(Own.NAME))
-            .mendedIn(Duration.ofSeconds(8))
+            .recoveringIn(Duration.ofSeconds(8))
             .withoutOverlap();
 
     private WrongNames() {}
@@ -45,7 +45,7 @@ public final class WrongNames {
         }
         try {
             nodes.parallelStream().forEach(NodeProcess::kill9);
-            nodes.forEach(node -> injection.bringBack(node, Injection.KILLED));
+            nodes.forEach(node -> injection.restartIfExited(node, Injection.KILLED));
             injection.hold(
                     RECOVERY,
                     () -> nodes.stream()

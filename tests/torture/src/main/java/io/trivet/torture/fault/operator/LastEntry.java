@@ -97,12 +97,12 @@ enum LastEntry {
         }
     }
 
-    private Reply.Answered call(Operator operator, Function<KvClient, Reply> request) {
+    private Reply.Response call(Operator operator, Function<KvClient, Reply> request) {
         return operator.call(toString(), request);
     }
 
     /** A refusal counts too, because a retry is refused if the first request has succeeded. */
-    private static boolean isDecided(Reply.Answered reply) {
+    private static boolean isDecided(Reply.Response reply) {
         return reply.status() < 500;
     }
 

@@ -26,7 +26,7 @@ public final class MemberChange {
                             Variant.of(Target.FOLLOWER, LEAVES, 0, 2000),
                             Variant.of(Target.LEADER, LEAVES, 0, 2000)))
             .takingData()
-            .mendedIn(Duration.ofSeconds(4));
+            .recoveringIn(Duration.ofSeconds(4));
 
     private MemberChange() {}
 

@@ -28,7 +28,7 @@ public final class Quiet {
                     NAME,
                     Quiet::strike,
                     Stream.of(LastEntry.values()).map(Quiet::variant).toList())
-            .mendedIn(Duration.ofSeconds(7));
+            .recoveringIn(Duration.ofSeconds(7));
 
     private Quiet() {}
 

@@ -32,22 +32,22 @@ public final class ClockShift {
 
     /**
      * @param unit the minimum offset of the clock
-     * @param most the maximum offset, in units
+     * @param maxUnits the maximum offset, in units
      */
-    private static Fault of(String name, Duration unit, int most) {
+    private static Fault of(String name, Duration unit, int maxUnits) {
         List<Variant> variants = List.of(
                 Variant.of(Target.LEADER, FORWARDS, 1500, 5000),
                 Variant.of(Target.LEADER, BACKWARDS, 1500, 5000),
                 Variant.of(Target.FOLLOWER, FORWARDS + FROM_ITS_START, 1500, 5000),
                 Variant.of(Target.FOLLOWER, BACKWARDS + FROM_ITS_START, 1500, 5000));
-        return Fault.of(name, injection -> strike(injection, unit, most), variants)
+        return Fault.of(name, injection -> strike(injection, unit, maxUnits), variants)
                 .needing(Needs.own(Own.CLOCK))
-                .mendedIn(Duration.ofSeconds(2));
+                .recoveringIn(Duration.ofSeconds(2));
     }
 
-    private static void strike(Injection injection, Duration unit, int most) {
+    private static void strike(Injection injection, Duration unit, int maxUnits) {
         int seconds = Math.toIntExact(unit.toSeconds());
-        Duration offset = Duration.ofSeconds(seconds + injection.random().nextInt(seconds * (most - 1)));
+        Duration offset = Duration.ofSeconds(seconds + injection.random().nextInt(seconds * (maxUnits - 1)));
         String detail = injection.variant().detail();
         Duration shift = detail.startsWith(FORWARDS) ? offset : offset.negated();
         boolean restarts = detail.endsWith(FROM_ITS_START);
@@ -58,7 +58,7 @@ public final class ClockShift {
             if (restarts) {
                 node.kill9();
                 clock.set(shift);
-                injection.bringBack(node, Injection.KILLED);
+                injection.restartIfExited(node, Injection.KILLED);
                 injection.hold(START, () -> leads(injection, node));
             } else {
                 clock.set(shift);

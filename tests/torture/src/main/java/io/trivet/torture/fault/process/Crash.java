@@ -21,13 +21,13 @@ public final class Crash {
     private static final Variant TWO = Variant.of(Target.TWO, 100, 2000);
     private static final Variant ALL = Variant.of(Target.ALL, 100, 1500);
 
-    public static final Fault KILL = of("kill", false, LEADER, FOLLOWER, TWO).mendedIn(Duration.ofSeconds(2));
+    public static final Fault KILL = of("kill", false, LEADER, FOLLOWER, TWO).recoveringIn(Duration.ofSeconds(2));
 
-    public static final Fault KILL_ALL = of("kill-all", false, ALL).mendedIn(Duration.ofSeconds(4));
+    public static final Fault KILL_ALL = of("kill-all", false, ALL).recoveringIn(Duration.ofSeconds(4));
 
     public static final Fault POWER_LOSS = of("power-loss", true, LEADER, FOLLOWER, TWO, ALL)
             .needing(new Needs(spec -> spec.withPreload(new DurableData()), DurableData::missing))
-            .mendedIn(Duration.ofSeconds(4));
+            .recoveringIn(Duration.ofSeconds(4));
 
     private Crash() {}
 
@@ -42,6 +42,6 @@ public final class Crash {
             nodes.forEach(node -> DurableData.losePower(node.dataDir()));
         }
         injection.hold();
-        nodes.forEach(node -> injection.bringBack(node, Injection.KILLED));
+        nodes.forEach(node -> injection.restartIfExited(node, Injection.KILLED));
     }
 }

@@ -18,7 +18,7 @@ public final class RollingRestart {
 
     public static final Fault FAULT = Fault.of(
                     "restart", RollingRestart::strike, List.of(Variant.of(Target.ALL, "one by one", 0, 0)))
-            .mendedIn(Duration.ofSeconds(9));
+            .recoveringIn(Duration.ofSeconds(9));
 
     private RollingRestart() {}
 
@@ -28,9 +28,9 @@ public final class RollingRestart {
             if (node.awaitExit(STOP).isEmpty()) {
                 injection.violation(node, "has not ended within " + STOP.toSeconds() + " s after SIGTERM");
                 node.kill9();
-                injection.bringBack(node, Injection.KILLED);
+                injection.restartIfExited(node, Injection.KILLED);
             } else {
-                injection.bringBack(node, TERMINATED);
+                injection.restartIfExited(node, TERMINATED);
             }
             Poll.until(
                     node + " is ready again",

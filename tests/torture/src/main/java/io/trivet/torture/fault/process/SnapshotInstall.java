@@ -23,7 +23,7 @@ public final class SnapshotInstall {
 
     public static final Fault FAULT = Fault.of("snapshot", SnapshotInstall::strike, Variant.anyNode(6000, 9000))
             .needing(Needs.settings(SnapshotInstall::prepare))
-            .mendedIn(Duration.ofSeconds(4));
+            .recoveringIn(Duration.ofSeconds(4));
 
     private SnapshotInstall() {}
 
@@ -40,7 +40,7 @@ public final class SnapshotInstall {
         node.kill9();
         injection.hold(injection.lasting(), () -> saved(others) - before >= SNAPSHOTS);
         injection.note("the others took at least " + (saved(others) - before) + " snapshots each");
-        injection.bringBack(node, Injection.KILLED);
+        injection.restartIfExited(node, Injection.KILLED);
         injection.hold(READY, () -> node.client().ready());
         injection.note(node.logged(LOADED) > loaded ? "one was installed" : "the log sufficed so far");
     }

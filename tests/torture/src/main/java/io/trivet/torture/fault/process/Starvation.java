@@ -13,8 +13,8 @@ import java.util.List;
 /** Leaves one node, or all, hardly any processor time, as on a machine that has much else to do. */
 public final class Starvation {
 
-    private static final int LEAST_PERCENT = 5;
-    private static final int MOST_PERCENT = 25;
+    private static final int MIN_PERCENT = 5;
+    private static final int MAX_PERCENT = 25;
 
     public static final Fault FAULT = Fault.of(
                     FaultEvent.STARVATION,
@@ -28,7 +28,7 @@ public final class Starvation {
     private Starvation() {}
 
     private static void strike(Injection injection) {
-        int percent = LEAST_PERCENT + injection.random().nextInt(MOST_PERCENT - LEAST_PERCENT + 1);
+        int percent = MIN_PERCENT + injection.random().nextInt(MAX_PERCENT - MIN_PERCENT + 1);
         injection.note(percent + " % of a core");
         List<CpuShare> shares = new ArrayList<>();
         try {

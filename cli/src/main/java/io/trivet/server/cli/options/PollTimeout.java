@@ -1,0 +1,23 @@
+package io.trivet.server.cli.options;
+
+import java.time.Duration;
+
+/** The timeout of a polling loop. */
+public final class PollTimeout {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private final long deadline;
+
+    public PollTimeout(Duration time) {
+        deadline = System.nanoTime() + time.toNanos();
+    }
+
+    /** Sleeps until the next poll. Returns false immediately if the timeout has passed. */
+    public boolean pause() throws InterruptedException {
+        if (System.nanoTime() - deadline >= 0) {
+            return false;
+        }
+        Thread.sleep(POLL_INTERVAL.toMillis());
+        return true;
+    }
+}

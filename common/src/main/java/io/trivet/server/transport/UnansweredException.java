@@ -1,8 +1,0 @@
-package io.trivet.server.transport;
-
-/** A request was sent, or may have been, and no response will be delivered. */
-public final class UnansweredException extends RuntimeException {
-    UnansweredException(String message) {
-        super(message, null, false, false);
-    }
-}

@@ -1,0 +1,57 @@
+package io.trivet.server.http.etcd.rpc;
+
+import com.google.protobuf.Message;
+import io.trivet.server.concurrent.Threads;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The responses to the messages of a {@link StreamedCall}, in the order of those messages, even if a later one
+ * completes first. Used on the call's thread.
+ */
+public final class OrderedResponses {
+    /** The limit of pending messages, which is more than any client needs. */
+    public static final int MAX_PENDING = 10_000;
+
+    private final MessageStream<?> stream;
+    private final Queue<CompletableFuture<? extends Message>> pending = new ArrayDeque<>(1);
+
+    public OrderedResponses(MessageStream<?> stream) {
+        this.stream = stream;
+    }
+
+    /** Adds the response to the client's latest message. If it fails, the call fails with that error. */
+    public void add(CompletableFuture<? extends Message> response) {
+        if (pending.size() == MAX_PENDING) {
+            throw EtcdErrors.TOO_MANY_PENDING.exception();
+        }
+        pending.add(response);
+        response.whenComplete((done, failure) -> stream.wake());
+    }
+
+    /** Adds a response that is ready. */
+    public void add(Message response) {
+        add(CompletableFuture.completedFuture(response));
+    }
+
+    public boolean isEmpty() {
+        return pending.isEmpty();
+    }
+
+    /** The next response; null if it is not ready yet. */
+    public @Nullable Message next() {
+        CompletableFuture<? extends Message> first = pending.peek();
+        if (first == null || !first.isDone()) {
+            return null;
+        }
+        pending.remove();
+        try {
+            return first.join();
+        } catch (RuntimeException e) {
+            stream.end(EtcdErrors.status(Threads.unwrap(e), true));
+            return null;
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package io.trivet.simulation.cluster;
+
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.simulation.raft.RaftFiles;
+
+/** The simulated data directory that a node starts from. */
+record SimulatedDirectory(NodeIdentity identity, RaftFiles raft) {
+    static SimulatedDirectory empty(int id, String instance) {
+        return new SimulatedDirectory(
+                new NodeIdentity("n" + id, "simulation", instance, NodeIdentity.EMPTY, NodeIdentity.State.NEW, null),
+                RaftFiles.EMPTY);
+    }
+
+    SimulatedDirectory with(RaftFiles files) {
+        return new SimulatedDirectory(identity, files);
+    }
+}
