@@ -9,8 +9,6 @@ import io.trivet.torture.cluster.Tool;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,19 +16,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * etcd processes with default settings, for comparison. Needs {@code etcd} and {@code etcdctl} on the path.
- * Closing it kills them; so does the end of this JVM. Used by one thread, except for {@link #transactAsync}.
+ * Closing it kills them; so does the end of this JVM. Used by one thread.
  */
 public final class EtcdCluster implements FailingCluster {
 
     private static final List<String> COMMANDS = List.of("etcd", "etcdctl");
     private static final Duration PROBE = Duration.ofSeconds(2);
-    private static final Duration CALL = Duration.ofSeconds(60);
     private static final Duration TOOL = Duration.ofMinutes(10);
     private static final String TOKEN = "trivet-comparison";
     private static final String QUOTA_BYTES = Long.toString(8L << 30);
@@ -150,30 +146,6 @@ public final class EtcdCluster implements FailingCluster {
         for (NodeAddress member : members) {
             Poll.until("etcd's " + member.id() + " is healthy", limit, () -> healthy(member));
         }
-    }
-
-    /** Kills every process with SIGKILL. */
-    public void killAll() {
-        processes.killAll();
-    }
-
-    /**
-     * Sends one transaction to a member, in the JSON of etcd's gateway.
-     *
-     * @return a future that fails unless the answer is 200
-     */
-    public CompletableFuture<HttpResponse<String>> transactAsync(int member, String json) {
-        URI call = URI.create(client(members.get(member % members.size())) + "/v3/kv/txn");
-        HttpRequest request = HttpRequest.newBuilder(call)
-                .timeout(CALL)
-                .POST(BodyPublishers.ofString(json))
-                .build();
-        return http.sendAsync(request, BodyHandlers.ofString()).thenApply(answer -> {
-            if (answer.statusCode() != 200) {
-                throw new IllegalStateException("etcd answered " + answer.statusCode() + " " + answer.body());
-            }
-            return answer;
-        });
     }
 
     /** {@code etcdctl snapshot save}. */

@@ -1,7 +1,7 @@
 package io.trivet.bench.load.archive;
 
-import io.trivet.torture.archive.Archive;
 import io.trivet.torture.archive.Archive.Timeline;
+import io.trivet.torture.archive.Archive;
 import io.trivet.torture.archive.Backup;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.cluster.Unchecked;
