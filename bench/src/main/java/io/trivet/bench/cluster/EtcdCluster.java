@@ -1,5 +1,7 @@
 package io.trivet.bench.cluster;
 
+import io.trivet.bench.load.etcd.EtcdGateway;
+import io.trivet.bench.load.generator.Connector;
 import io.trivet.testing.Poll;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.cluster.Namespaces;
@@ -8,11 +10,10 @@ import io.trivet.torture.cluster.Own;
 import io.trivet.torture.cluster.Tool;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,11 +24,10 @@ import org.jspecify.annotations.Nullable;
  * etcd processes with default settings, for comparison. Needs {@code etcd} and {@code etcdctl} on the path.
  * Closing it kills them; so does the end of this JVM. Used by one thread.
  */
-public final class EtcdCluster implements FailingCluster {
+public final class EtcdCluster extends GrpcTarget implements FailingCluster {
 
     private static final List<String> COMMANDS = List.of("etcd", "etcdctl");
-    private static final Duration PROBE = Duration.ofSeconds(2);
-    private static final Duration TOOL = Duration.ofMinutes(10);
+    private static final Duration START = Duration.ofSeconds(60);
     private static final String TOKEN = "trivet-comparison";
     private static final String QUOTA_BYTES = Long.toString(8L << 30);
 
@@ -40,11 +40,15 @@ public final class EtcdCluster implements FailingCluster {
     private List<String> wrapper = List.of();
 
     private EtcdCluster(
-            Path folder,
+            Path parent,
+            String name,
             List<NodeAddress> members,
             @Nullable Namespaces namespaces,
             @Nullable KubeadmCertificates tls) {
-        this.folder = folder;
+        super(members.stream()
+                .map(member -> URI.create(scheme(tls) + member.http().getAuthority()))
+                .toList());
+        this.folder = ProcessGroup.emptyDirectory(parent, name);
         this.members = members;
         this.namespaces = namespaces;
         this.tls = tls;
@@ -64,27 +68,35 @@ public final class EtcdCluster implements FailingCluster {
 
     /** Creates an empty directory below {@code parent} for members on free loopback ports; starts nothing. */
     public static EtcdCluster layOut(Path parent, String name, int members) {
-        return layOut(parent, name, members, null);
+        return new EtcdCluster(parent, name, NodeAddress.onLoopback(members), null, null);
     }
 
-    /** The same for members that require these certificates of clients and of each other. */
-    public static EtcdCluster layOut(Path parent, String name, int members, @Nullable KubeadmCertificates tls) {
-        return new EtcdCluster(ProcessGroup.emptyDirectory(parent, name), NodeAddress.onLoopback(members), null, tls);
+    /** Starts three members below {@code parent}; does not wait until they serve. */
+    public static EtcdCluster start(Path parent) {
+        return start(parent, 3, null, List.of());
     }
 
-    /** Starts three members, each in a network namespace if the machine permits it. {@link #isolate} needs that. */
-    public static EtcdCluster startApart(Path parent) {
-        Path folder = ProcessGroup.emptyDirectory(parent, "etcd");
-        Namespaces namespaces = Own.NETWORK.missing().isEmpty() ? Namespaces.create(3) : null;
-        List<NodeAddress> members = namespaces == null ? NodeAddress.onLoopback(3) : namespaces.members();
-        EtcdCluster cluster = new EtcdCluster(folder, members, namespaces, null);
+    /**
+     * Starts members below {@code parent}; does not wait until they serve.
+     *
+     * @param tls the certificates that members require of clients and of each other; {@link #interfaces} cannot use them
+     * @param wrapper see {@link #wrap}
+     */
+    public static EtcdCluster start(Path parent, int members, @Nullable KubeadmCertificates tls, List<String> wrapper) {
+        EtcdCluster cluster = new EtcdCluster(parent, "etcd", NodeAddress.onLoopback(members), null, tls);
+        cluster.wrap(wrapper);
         cluster.startAll();
         return cluster;
     }
 
-    @Override
-    public String name() {
-        return "etcd";
+    /** Starts three members, each in a network namespace if the machine permits it. {@link #isolate} needs that. */
+    public static EtcdCluster startApart(Path parent) {
+
+        Namespaces namespaces = Own.NETWORK.missing().isEmpty() ? Namespaces.create(3) : null;
+        List<NodeAddress> members = namespaces == null ? NodeAddress.onLoopback(3) : namespaces.members();
+        EtcdCluster cluster = new EtcdCluster(parent, "etcd", members, namespaces, null);
+        cluster.startAll();
+        return cluster;
     }
 
     /** Sets the words before the members' command lines. That program must keep the process id. */
@@ -131,36 +143,53 @@ public final class EtcdCluster implements FailingCluster {
         Objects.requireNonNull(namespaces).reconnect();
     }
 
+    /** With the JSON gateway, each client has its own connection. */
     @Override
-    public List<URI> endpoints() {
-        return members.stream().map(member -> URI.create(client(member))).toList();
+    public Map<String, Connector> interfaces(boolean linearizable) {
+        Map<String, Connector> interfaces = new LinkedHashMap<>();
+        interfaces.put(GRPC, channels().connector(linearizable));
+        interfaces.put("JSON", (loop, client) -> new EtcdGateway(loop, member(client), linearizable));
+        return interfaces;
     }
 
-    /** The ids of the running processes, by member. */
-    public Map<String, Long> pids() {
+    @Override
+    public Map<String, Long> processes() {
         return processes.pids();
+    }
+
+    @Override
+    public void awaitReady() {
+        awaitHealthy(START);
     }
 
     /** Waits until every member reports that it is healthy, which requires a linearizable read. */
     public void awaitHealthy(Duration limit) {
         for (NodeAddress member : members) {
-            Poll.until("etcd's " + member.id() + " is healthy", limit, () -> healthy(member));
+            KvClient probe = new KvClient(http, URI.create(client(member)));
+            Poll.until(
+                    "etcd's " + member.id() + " is healthy",
+                    limit,
+                    () -> probe.call("GET", "/health").ok());
         }
     }
 
-    /** {@code etcdctl snapshot save}. */
-    public Tool save(Path file) {
-        return etcdctl(List.of("--endpoints", client(members.get(0)), "snapshot", "save", file.toString()));
+    @Override
+    public Duration save(Path file) {
+        return etcdctl(List.of("--endpoints", member(0).toString(), "snapshot", "save", file.toString()));
     }
 
-    /** {@code etcdctl snapshot restore} into the folder of one member. */
-    public Tool restore(Path file, int number) {
-        NodeAddress member = members.get(number);
+    @Override
+    public Restored restore(Path file, Path parent) {
+        EtcdCluster restored = layOut(parent, "etcd", 1);
+        NodeAddress member = restored.members.get(0);
         List<String> words = new ArrayList<>(List.of("snapshot", "restore", file.toString()));
-        words.addAll(List.of("--name", member.id(), "--data-dir", data(member).toString()));
-        words.addAll(List.of("--initial-cluster", initialCluster(), "--initial-cluster-token", TOKEN));
-        words.addAll(List.of("--initial-advertise-peer-urls", peer(member)));
-        return etcdctl(words);
+        words.addAll(List.of(
+                "--name", member.id(), "--data-dir", restored.data(member).toString()));
+        words.addAll(List.of("--initial-cluster", restored.initialCluster(), "--initial-cluster-token", TOKEN));
+        words.addAll(List.of("--initial-advertise-peer-urls", restored.peer(member)));
+        Duration took = etcdctl(words);
+        restored.startAll();
+        return new Restored(restored, took);
     }
 
     @Override
@@ -171,19 +200,12 @@ public final class EtcdCluster implements FailingCluster {
         }
     }
 
-    private static Tool etcdctl(List<String> words) {
+    private static Duration etcdctl(List<String> words) {
         List<String> command = new ArrayList<>(List.of("etcdctl"));
         command.addAll(words);
-        return Tool.run(TOOL, Map.of("ETCDCTL_API", "3"), command).checked();
-    }
-
-    private boolean healthy(NodeAddress member) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(client(member) + "/health"))
-                .timeout(PROBE)
-                .build();
-        return http.sendAsync(request, BodyHandlers.ofString())
-                .handle((answer, failure) -> failure == null && answer.statusCode() == 200)
-                .join();
+        return Tool.run(BACKUP_TIMEOUT, Map.of("ETCDCTL_API", "3"), command)
+                .checked()
+                .took();
     }
 
     private String initialCluster() {
@@ -195,14 +217,14 @@ public final class EtcdCluster implements FailingCluster {
     }
 
     private String client(NodeAddress member) {
-        return scheme() + member.http().getAuthority();
+        return scheme(tls) + member.http().getAuthority();
     }
 
     private String peer(NodeAddress member) {
-        return scheme() + member.raft();
+        return scheme(tls) + member.raft();
     }
 
-    private String scheme() {
+    private static String scheme(@Nullable KubeadmCertificates tls) {
         return tls == null ? "http://" : "https://";
     }
 }

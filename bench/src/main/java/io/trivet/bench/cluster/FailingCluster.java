@@ -1,15 +1,16 @@
 package io.trivet.bench.cluster;
 
+import io.trivet.bench.load.etcd.GrpcChannels;
 import java.net.URI;
 import java.util.List;
 
 /** Three members whose processes and links can fail. Members are numbered from 0. Closing it kills them. */
-public interface FailingCluster extends AutoCloseable {
+public interface FailingCluster extends Target {
 
-    String name();
-
-    /** The members' addresses, at which they speak etcd's API. */
+    /** Returns the members' addresses, at which they serve etcd's API. */
     List<URI> endpoints();
+
+    GrpcChannels channels();
 
     /** The member's process. */
     ProcessHandle process(int member);
@@ -22,7 +23,4 @@ public interface FailingCluster extends AutoCloseable {
 
     /** Ends {@link #isolate}. */
     void reconnect();
-
-    @Override
-    void close();
 }

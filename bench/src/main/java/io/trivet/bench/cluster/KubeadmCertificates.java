@@ -1,18 +1,17 @@
 package io.trivet.bench.cluster;
 
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.trivet.torture.cluster.Tool;
+import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Certificates like those that kubeadm creates for etcd, and the options that require them: RSA keys of 2,048 bits, one CA,
@@ -20,7 +19,6 @@ import javax.net.ssl.TrustManagerFactory;
  */
 public final class KubeadmCertificates {
     private static final String CLIENT = "apiserver-etcd-client";
-    private static final String PASSWORD = "bench";
 
     private final Path directory;
 
@@ -35,11 +33,12 @@ public final class KubeadmCertificates {
         made.sign("server", "serverAuth,clientAuth");
         made.sign("peer", "serverAuth,clientAuth");
         made.sign(CLIENT, "clientAuth");
-        try {
-            SSLContext.setDefault(made.clientContext());
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JVM cannot use the certificates in " + made.directory, e);
-        }
+        SslContext client = SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .keyManager(new File(made.certificate(CLIENT)), new File(made.key(CLIENT)))
+                .trustManager(new File(made.certificate("ca")))
+                .build();
+        SSLContext.setDefault(((JdkSslContext) client).context());
         return made;
     }
 
@@ -85,26 +84,6 @@ public final class KubeadmCertificates {
         command.addAll(List.of("-keyout", key(name), "-out", certificate(name)));
         command.addAll(options);
         Tool.system(command.toArray(String[]::new));
-    }
-
-    private SSLContext clientContext() throws IOException, GeneralSecurityException {
-        Path file = directory.resolve(CLIENT + ".p12");
-        List<String> command = new ArrayList<>(List.of("openssl", "pkcs12", "-export", "-name", CLIENT));
-        command.addAll(List.of("-in", certificate(CLIENT), "-inkey", key(CLIENT), "-certfile", certificate("ca")));
-        command.addAll(List.of("-out", file.toString(), "-passout", "pass:" + PASSWORD));
-        Tool.system(command.toArray(String[]::new));
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(file)) {
-            store.load(in, PASSWORD.toCharArray());
-        }
-        store.setCertificateEntry("ca", store.getCertificateChain(CLIENT)[1]);
-        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(store, PASSWORD.toCharArray());
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        return context;
     }
 
     private String certificate(String name) {

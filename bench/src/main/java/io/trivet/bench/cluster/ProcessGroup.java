@@ -1,8 +1,7 @@
 package io.trivet.bench.cluster;
 
 import io.trivet.torture.cluster.LocalCluster;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.trivet.torture.cluster.Unchecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -32,12 +31,8 @@ public final class ProcessGroup implements AutoCloseable {
     /** Creates a directory for a group's files, and deletes what an earlier group has left there. */
     public static Path emptyDirectory(Path parent, String name) {
         Path directory = parent.toAbsolutePath().resolve(name);
-        try {
-            LocalCluster.deleteTree(directory);
-            return Files.createDirectories(directory);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> LocalCluster.deleteTree(directory));
+        return Unchecked.get(() -> Files.createDirectories(directory));
     }
 
     /** Starts a process, once an earlier one of this name has ended; its output is appended to {@code log}. */
@@ -48,11 +43,7 @@ public final class ProcessGroup implements AutoCloseable {
         }
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        try {
-            processes.put(name, builder.start());
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot start " + command, e);
-        }
+        processes.put(name, Unchecked.get(builder::start));
     }
 
     /** The process that was started last by this name. */

@@ -1,4 +1,4 @@
-/** Clusters of other systems as processes on this machine. */
+/** The clusters that are put under load, and their processes on this machine. */
 @NullMarked
 package io.trivet.bench.cluster;
 

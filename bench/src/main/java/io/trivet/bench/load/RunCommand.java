@@ -1,23 +1,24 @@
 package io.trivet.bench.load;
 
-import io.trivet.bench.load.generator.Generator;
+import io.trivet.bench.cluster.Target;
+import io.trivet.bench.cluster.TrivetCluster;
+import io.trivet.bench.cluster.TrivetEndpoints;
+import io.trivet.bench.load.driver.Benchmark;
+import io.trivet.bench.load.driver.Contender;
+import io.trivet.bench.load.driver.Driver;
+import io.trivet.bench.load.driver.Load;
+import io.trivet.bench.load.driver.Measured;
+import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.generator.Keyspace;
-import io.trivet.bench.load.generator.Ledger;
-import io.trivet.bench.load.generator.LoadResult;
 import io.trivet.bench.load.generator.Mix;
 import io.trivet.bench.load.generator.Schedule;
 import io.trivet.bench.load.generator.Second;
 import io.trivet.bench.load.generator.Work;
-import io.trivet.bench.load.measure.Measured;
-import io.trivet.bench.load.measure.Measurement;
-import io.trivet.bench.load.measure.Settling;
-import io.trivet.bench.load.system.Target;
-import io.trivet.bench.load.system.TrivetCluster;
-import io.trivet.bench.load.system.TrivetEndpoints;
+import io.trivet.bench.load.measure.WarmUp;
+import io.trivet.bench.load.report.Report;
 import io.trivet.torture.options.UsageException;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Option;
             "Generates load; starts its own cluster by default.",
             "For https:// its JVM has to trust the CA: TRIVET_BENCH_OPTS=-Djavax.net.ssl.trustStore=FILE"
         })
-final class RunCommand extends Measurement {
+final class RunCommand extends Benchmark {
 
     @Option(
             names = "--workload",
@@ -62,7 +63,7 @@ final class RunCommand extends Measurement {
     @Option(names = "--seconds", paramLabel = "1..86400", description = "how long to measure")
     private Duration length = Duration.ofSeconds(30);
 
-    @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP)
+    @Option(names = "--settle", paramLabel = "0..3600", description = WarmUp.HELP)
     private Duration settle = Duration.ZERO;
 
     @Option(names = "--warm-up", paramLabel = "0..86400", description = "seconds of warm-up with the same load")
@@ -98,32 +99,22 @@ final class RunCommand extends Measurement {
     }
 
     @Override
-    protected boolean measure() throws IOException {
-        Files.createDirectories(report());
+    protected void measure(Driver driver) throws IOException {
         out.println(describe());
+        Contender<Target> trivet = driver.start(
+                "trivet",
+                () -> endpoints.isEmpty() ? TrivetCluster.start(directory(), tls) : new TrivetEndpoints(endpoints));
         Keyspace keyspace = new Keyspace(keys, valueBytes);
-        Ledger ledger = new Ledger(keyspace);
-        Measured measured;
-        try (Target target = target();
-                Generator generator =
-                        new Generator(target.connector(isLinearizable()), clients, ledger, isLinearizable())) {
-            LoadResult fill = generator.fill(keyspace.atOnce(), this::show);
-            out.printf(Locale.ROOT, "  wrote every key in %.1f s%n", fill.seconds());
-            LongFunction<Work> work = seed -> Work.random(mix, keys, seed);
-            new Settling(target.name(), settle, out).under(target, Measured.load(generator, work, schedule()));
-            measured = Measured.of(target, generator, work, schedule(), warmUp, length, this::show);
-        }
-        out.print(Summary.of(measured));
-        List<String> violations = ledger.violations();
-        new Report(describe(), measured, violations).write(report());
-        out.println("report: " + report().resolve("report.html"));
-        violations.forEach(violation -> out.println("WRONG: " + violation));
-        out.println(violations.isEmpty() ? "every answer was right" : "an answer was WRONG");
-        return violations.isEmpty();
-    }
-
-    private Target target() {
-        return endpoints.isEmpty() ? TrivetCluster.start(report(), tls) : new TrivetEndpoints(endpoints);
+        print("  wrote every key in %.1f s", trivet.fill(keyspace, this::show).seconds());
+        Connector connector = trivet.target().connector(isLinearizable());
+        Schedule schedule = Schedule.of(rate, clients);
+        LongFunction<Work> work = seed -> Work.random(mix, keys, seed);
+        Load load = new Load(connector, clients, trivet.ledger(keyspace), isLinearizable(), work, schedule);
+        trivet.warmUp(new WarmUp(settle, out), trivet.name(), load);
+        Measured measured = trivet.measure(load, warmUp, length, this::show);
+        Report report = RunReport.of(describe(), measured);
+        out.print(report.text());
+        report.write(directory(), describe(), driver.violations(), out);
     }
 
     private boolean isLinearizable() {
@@ -131,19 +122,9 @@ final class RunCommand extends Measurement {
     }
 
     private void show(Second second) {
-        out.printf(
-                Locale.ROOT,
-                "  %4.0f s  %,8d answered, %d failed, p50 %.2f ms, p99 %.2f ms, longest %.2f ms%n",
-                second.at(),
-                second.answered(),
-                second.failed(),
-                second.p50(),
-                second.p99(),
-                second.longest());
-    }
-
-    private Schedule schedule() {
-        return rate == 0 ? Schedule.closedLoop() : Schedule.fixedRate(rate, clients);
+        print(
+                "  %4.0f s  %,8d answered, %d failed, p50 %.2f ms, p99 %.2f ms, longest %.2f ms",
+                second.at(), second.answered(), second.failed(), second.p50(), second.p99(), second.longest());
     }
 
     /** Describes the run in one line. */

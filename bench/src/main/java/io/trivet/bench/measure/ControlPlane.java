@@ -2,14 +2,14 @@ package io.trivet.bench.measure;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.bench.cluster.ApiServer;
+import io.trivet.bench.cluster.GrpcTarget;
 import io.trivet.bench.cluster.KubeadmCertificates;
+import io.trivet.bench.load.driver.Contender;
 import io.trivet.bench.load.measure.Cost;
 import io.trivet.bench.load.measure.Meter;
 import io.trivet.bench.load.measure.Usage;
-import io.trivet.bench.load.system.GrpcTarget;
 import io.trivet.testing.Poll;
 import io.trivet.torture.client.KvClient;
-import io.trivet.torture.cluster.Signal;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.cluster.Unchecked;
 import java.io.IOException;
@@ -28,8 +28,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A real API server of Kubernetes on a store. Both are frozen between their turns. The API server counts as the generator. */
-final class ControlPlane implements AutoCloseable {
+/** A real API server of Kubernetes on a store. It is frozen and stopped with the store, and counts as the generator. */
+final class ControlPlane {
     private static final int IN_PARALLEL = 3_000;
     private static final int ONE_BY_ONE = 500;
     private static final int DELETIONS = 500;
@@ -41,7 +41,7 @@ final class ControlPlane implements AutoCloseable {
     private static final String OBJECT =
             "{\"metadata\":{\"generateName\":\"bench-\"},\"data\":{\"value\":\"" + "v".repeat(1_000) + "\"}}";
 
-    private final GrpcTarget store;
+    private final Contender<GrpcTarget> store;
     private final ApiServer server;
     private final PrintStream out;
     private final HttpClient http = KvClient.httpClient(Runnable::run);
@@ -53,24 +53,17 @@ final class ControlPlane implements AutoCloseable {
         }
     }
 
-    /** Starts the API server. The store is closed with it. */
-    ControlPlane(Path parent, GrpcTarget store, @Nullable KubeadmCertificates tls, PrintStream out) throws IOException {
+    /** Starts the API server. */
+    ControlPlane(Path parent, Contender<GrpcTarget> store, @Nullable KubeadmCertificates tls, PrintStream out)
+            throws IOException {
         this.store = store;
         this.out = out;
-        try {
-            store.awaitReady();
-            this.server = new ApiServer(parent, store.endpoints(), tls);
-        } catch (IOException | RuntimeException e) {
-            store.close();
-            throw e;
-        }
+        this.server = new ApiServer(parent, store.target().endpoints(), tls);
+        store.attach(server.pid());
     }
 
     /** Creates, lists and deletes objects, and prints a line with this label for each step. */
     Turn turn(String label) {
-        store.send(Signal.CONT);
-        store.awaitReady();
-        Signal.CONT.send(server.pid());
         server.awaitReady();
         Map<String, Usage> steps = new LinkedHashMap<>();
         steps.put("create, 8 clients", time(PATH, IN_PARALLEL, "--json", OBJECT, "--parallel", "--parallel-max", "8"));
@@ -82,20 +75,12 @@ final class ControlPlane implements AutoCloseable {
         deleteInStore();
         // The API server's cache lags: it takes a revision's first event for the whole revision.
         Poll.until(store.name() + " has no objects", CLEANUP, () -> objects() == 0);
-        Signal.STOP.send(server.pid());
-        store.send(Signal.STOP);
         steps.forEach((step, usage) -> print(label, step, usage));
         return new Turn(steps);
     }
 
-    @Override
-    public void close() {
-        server.close();
-        store.close();
-    }
-
     private Usage time(String path, int requests, String... options) {
-        try (Meter meter = new Meter(store, server.pid())) {
+        try (Meter meter = new Meter(store.target(), server.pid())) {
             Tool run = server.request(path, requests, options).checked();
             return new Usage(run.took().toNanos() / 1e9, meter.read().costs());
         }
@@ -108,7 +93,7 @@ final class ControlPlane implements AutoCloseable {
                 (KEYS + "/").getBytes(StandardCharsets.UTF_8),
                 "range_end",
                 (KEYS + "0").getBytes(StandardCharsets.UTF_8));
-        HttpRequest request = HttpRequest.newBuilder(store.member(0).resolve("/v3/kv/deleterange"))
+        HttpRequest request = HttpRequest.newBuilder(store.target().member(0).resolve("/v3/kv/deleterange"))
                 .timeout(CLEANUP)
                 .POST(BodyPublishers.ofString(Unchecked.get(() -> new ObjectMapper().writeValueAsString(range))))
                 .build();

@@ -6,13 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.bench.load.driver.Measured;
 import io.trivet.bench.load.generator.Kind;
 import io.trivet.bench.load.generator.LoadResult;
 import io.trivet.bench.load.generator.Second;
 import io.trivet.bench.load.measure.Cost;
-import io.trivet.bench.load.measure.Measured;
 import io.trivet.bench.load.measure.Usage;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,12 +43,21 @@ class ReportTest {
                 Map.of("no_leader", 3L),
                 7,
                 List.of(new Second(1, 40, 3, 10, 20, 30), new Second(2, 60, 0, 11, 21, 31)));
-        return new Measured(load, new Usage(2, Map.of("node1", new Cost(0.5, 0.05, 0.2, 200, 230))));
+        return new Measured(load, new Usage(2, Map.of("node1", new Cost(0.5, 0.05, 0.2, 0, 200, 230))));
+    }
+
+    private void write(List<String> violations) throws IOException {
+        RunReport.of("get <fast>", measured())
+                .write(
+                        folder,
+                        "get <fast>",
+                        violations,
+                        new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8));
     }
 
     @Test
     void when_runIsWritten_then_jsonHasItsFigures() throws IOException {
-        new Report("get <fast>", measured(), List.of()).write(folder);
+        write(List.of());
         JsonNode json =
                 new ObjectMapper().readTree(folder.resolve("result.json").toFile());
         assertEquals(50, json.path("throughput").asDouble());
@@ -62,16 +74,16 @@ class ReportTest {
 
     @Test
     void when_runIsWritten_then_htmlStandsAlone() throws IOException {
-        new Report("get <fast>", measured(), List.of("key 3 is missing")).write(folder);
+        write(List.of("key 3 is missing"));
         String html = Files.readString(folder.resolve("report.html"));
-        assertTrue(html.contains("WRONG ANSWERS") && html.contains("key 3 is missing"), html);
+        assertTrue(html.contains("WRONG RESPONSES") && html.contains("key 3 is missing"), html);
         assertTrue(html.contains("get &lt;fast&gt;") && html.contains("<polyline"), html);
         assertFalse(html.contains("src=") || html.contains("href="), html);
     }
 
     @Test
     void when_summaryIsMade_then_itTellsCostsAndErrors() {
-        String text = Summary.of(measured());
+        String text = RunReport.of("get", measured()).text();
         assertTrue(text.contains("throughput 50 a second, 100 calls answered in 2.0 s"), text);
         assertTrue(text.contains("7 calls were due and could not be sent in time"), text);
         assertTrue(text.contains("0.50 s of CPU, 5000 us a call, 200 MiB resident"), text);

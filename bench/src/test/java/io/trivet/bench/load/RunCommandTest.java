@@ -116,7 +116,7 @@ class RunCommandTest {
     @Test
     void when_answersAreRight_then_itSaysSo() throws Exception {
         assertEquals(RunCommand.CORRECT, run(), this::told);
-        assertTrue(told().endsWith("every answer was right\n"), told());
+        assertTrue(told().endsWith("every response was right\n"), told());
     }
 
     @Test

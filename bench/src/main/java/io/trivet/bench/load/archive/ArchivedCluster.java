@@ -1,11 +1,12 @@
 package io.trivet.bench.load.archive;
 
-import io.trivet.bench.load.measure.Measured;
+import io.trivet.bench.cluster.TrivetCluster;
+import io.trivet.bench.load.driver.Contender;
+import io.trivet.bench.load.driver.Measured;
 import io.trivet.testing.Poll;
 import io.trivet.torture.archive.Archive;
 import io.trivet.torture.archive.Archiver;
 import io.trivet.torture.cluster.ProcessFigures;
-import io.trivet.torture.cluster.Signal;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The archiver of a cluster. Closing it leaves the nodes running. One thread. */
 final class ArchivedCluster implements AutoCloseable {
@@ -26,19 +28,20 @@ final class ArchivedCluster implements AutoCloseable {
      */
     record Turn(Measured sets, Duration rest, Duration archiverCpu, Duration worstDelay) {}
 
-    private final LoadedCluster cluster;
+    private final TrivetCluster cluster;
     private final Archive archive;
     private final Archiver archiver;
 
-    /** Starts the archiver. */
-    ArchivedCluster(LoadedCluster cluster, Archive archive, Duration interval) {
-        this.cluster = cluster;
+    /** Starts the archiver, which is frozen whenever the nodes are. */
+    ArchivedCluster(Contender<TrivetCluster> contender, Archive archive, Duration interval) {
+        this.cluster = contender.target();
         this.archive = archive;
         List<String> options = new ArrayList<>(List.of("--interval", interval.toSeconds() + "s"));
-        for (URI node : cluster.nodes().endpoints()) {
+        for (URI node : cluster.endpoints()) {
             options.addAll(List.of("--endpoint", node.toString()));
         }
         this.archiver = new Archiver(archive, options, Map.of());
+        contender.attach(archiver.pid());
     }
 
     boolean hasBase() {
@@ -55,10 +58,10 @@ final class ArchivedCluster implements AutoCloseable {
     }
 
     /** The archive must have all earlier writes. */
-    Turn turn(Duration length) {
+    Turn turn(Supplier<Measured> load) {
         Duration cpu = figures().cpu();
         Instant start = Instant.now();
-        Measured sets = cluster.turn(length);
+        Measured sets = load.get();
         Duration rest = catchUp();
         return new Turn(sets, rest, figures().cpu().minus(cpu), Stored.worstDelay(objects(), start));
     }
@@ -92,12 +95,6 @@ final class ArchivedCluster implements AutoCloseable {
     ProcessFigures figures() {
         archiver.requireAlive();
         return ProcessFigures.of(archiver.pid());
-    }
-
-    /** To the archiver and the nodes. */
-    void send(Signal signal) {
-        signal.send(archiver.pid());
-        cluster.nodes().send(signal);
     }
 
     @Override

@@ -9,11 +9,11 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -28,18 +28,18 @@ final class ReplaySpeed {
     private final long keys;
     private final long bytesOfSet;
     private final PrintStream out;
-    private final List<String> violations = new ArrayList<>();
+    private final Consumer<String> violations;
 
     /** @param keys how many each extract must have */
-    ReplaySpeed(Archive archive, long keys, long bytesOfSet, PrintStream out) {
+    ReplaySpeed(Archive archive, long keys, long bytesOfSet, PrintStream out, Consumer<String> violations) {
         this.archive = archive;
         this.keys = keys;
         this.bytesOfSet = bytesOfSet;
         this.out = out;
+        this.violations = violations;
     }
 
-    /** Returns what is wrong with the extracts. */
-    List<String> measure(Timeline timeline, long lastRevision) {
+    void measure(Timeline timeline, long lastRevision) {
         List<Long> bases = archive.stored().stream()
                 .map(Stored::of)
                 .filter(Stored::isBase)
@@ -63,7 +63,6 @@ final class ReplaySpeed {
         if (whole.compareTo(base) > 0) {
             print("less the extract of its base", to - from, whole.minus(base));
         }
-        return violations;
     }
 
     private Duration extract(Timeline timeline, long revision, String... point) {
@@ -72,7 +71,7 @@ final class ReplaySpeed {
         Duration took = tool.took();
         Backup extract = Backup.of(file);
         if (extract.revision() != revision || extract.keys() != keys) {
-            violations.add("the extract of revision " + revision + " with " + keys + " keys has revision "
+            violations.accept("the extract of revision " + revision + " with " + keys + " keys has revision "
                     + extract.revision() + " and " + extract.keys() + " keys");
         }
         long bytes = Unchecked.get(() -> Files.size(file));

@@ -1,15 +1,23 @@
 package io.trivet.bench.load.compare;
 
-import io.trivet.bench.load.compare.Comparison.Figures;
+import io.trivet.bench.cluster.EtcdCluster;
+import io.trivet.bench.cluster.GrpcTarget;
+import io.trivet.bench.cluster.TrivetCluster;
 import io.trivet.bench.load.constant.ConstantTarget;
+import io.trivet.bench.load.driver.Benchmark;
+import io.trivet.bench.load.driver.Contender;
+import io.trivet.bench.load.driver.Driver;
+import io.trivet.bench.load.driver.Load;
+import io.trivet.bench.load.driver.Rounds;
 import io.trivet.bench.load.generator.Keyspace;
-import io.trivet.bench.load.measure.Measured;
-import io.trivet.bench.load.measure.Measurement;
-import io.trivet.bench.load.measure.Settling;
-import io.trivet.bench.load.system.Target;
-import io.trivet.bench.load.system.TrivetCluster;
+import io.trivet.bench.load.generator.Ledger;
+import io.trivet.bench.load.measure.Spread;
+import io.trivet.bench.load.measure.WarmUp;
+import io.trivet.bench.load.report.Figures;
+import io.trivet.bench.load.report.Report;
+import io.trivet.bench.load.report.Table;
+import io.trivet.bench.load.zookeeper.ZooKeeperTarget;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,9 +33,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bin/bench compare}: starts and fills every system once. Then, in each round and for each contest, the systems
- * have their turn one after the other, while the others are frozen. A first round is not counted, so that the systems
- * can warm up.
+ * {@code bin/bench compare}: starts, fills and warms up every system once. Then each interface of each system has a turn at each
+ * contest, in each round.
  */
 @Command(
         name = "compare",
@@ -41,18 +48,13 @@ import picocli.CommandLine.Option;
             "  k8s-heartbeat   updates the leases of 5,000 nodes",
             "  k8s-event       creates events that expire"
         })
-public final class CompareCommand extends Measurement {
+public final class CompareCommand extends Benchmark {
 
-    @Option(names = "--with", paramLabel = "PEER", description = "etcd or zookeeper; may be given twice, and left out")
-    private Set<Peer> peers = new LinkedHashSet<>();
+    @Option(names = "--with", paramLabel = "etcd|zookeeper", description = "may be given twice, and left out")
+    private Set<String> peers = new LinkedHashSet<>();
 
-    @Option(
-            names = "--workloads",
-            paramLabel = "W",
-            split = ",",
-            completionCandidates = Contest.Workloads.class,
-            description = "${COMPLETION-CANDIDATES}")
-    private List<String> workloads = List.of("set", "get", "mixed");
+    @Option(names = "--workloads", paramLabel = "W", split = ",", description = "${COMPLETION-CANDIDATES}")
+    private List<Workload> workloads = List.of(Workload.SET, Workload.GET, Workload.MIXED);
 
     @Option(names = "--clients", paramLabel = "1..10000", split = ",", description = "how many clients")
     private List<Integer> clients = List.of(64);
@@ -69,7 +71,7 @@ public final class CompareCommand extends Measurement {
             description = "how many keys of 16 bytes, preloaded and chosen uniformly")
     private int keys = 100_000;
 
-    @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP + "; the workloads share them")
+    @Option(names = "--settle", paramLabel = "0..3600", description = WarmUp.HELP + "; the workloads share them")
     private Duration settle = Duration.ofMinutes(3);
 
     @Option(names = "--rounds", paramLabel = "1..1000", description = "how many turns each system gets")
@@ -81,103 +83,104 @@ public final class CompareCommand extends Measurement {
     @Option(names = "--warm-up", paramLabel = "0..3600", description = "seconds of warm-up with the same load")
     private Duration warmUp = Duration.ofSeconds(3);
 
-    private final List<Contender> contenders = new ArrayList<>();
-    private final Map<Contest, Comparison> results = new LinkedHashMap<>();
-    private final List<Double> syncRates = new ArrayList<>();
+    private final List<Contender<?>> contenders = new ArrayList<>();
 
     @Override
-    protected boolean measure() throws IOException {
-        peers.forEach(Peer::requireInstalled);
-        Files.createDirectories(report());
-        contests().forEach(contest -> results.put(contest, new Comparison()));
-        try {
-            start();
-            settle();
-            for (int i = 1; i <= rounds; i++) {
-                out.printf(Locale.ROOT, "round %d of %d%n", i, rounds);
-                round();
+    protected void measure(Driver driver) throws IOException {
+        if (peers.contains("etcd")) { // ZooKeeper comes with the build
+            EtcdCluster.requireInstalled();
+        }
+        Map<Contest, Rounds<Figures>> results = new LinkedHashMap<>();
+        for (Workload workload : workloads) {
+            clients.forEach(wanted -> results.put(new Contest(workload, workload.clients(wanted)), new Rounds<>()));
+        }
+        start(driver);
+        if (!settle.isZero()) {
+            print("each system serves for up to %d s, which do not count", settle.toSeconds());
+            WarmUp each = new WarmUp(settle.dividedBy(results.size()), out);
+            for (Contest contest : results.keySet()) {
+                Turn turn = (name, contender, load) -> contender.warmUp(each, "  " + contest + ": " + name, load);
+                takeTurns(driver, contest, turn);
             }
-        } finally {
-            contenders.forEach(Contender::close);
         }
-        List<String> violations = contenders.stream()
-                .flatMap(contender -> contender.violations().stream()
-                        .map(violation -> contender.target().name() + ": " + violation))
-                .toList();
-        Report report = new Report(describe(), results, syncRates, violations);
-        out.print(report.table());
-        report.write(report());
-        out.println("report: " + report().resolve("report.html"));
-        violations.forEach(violation -> out.println("WRONG: " + violation));
-        out.println(violations.isEmpty() ? "every answer was right" : "an answer was WRONG");
-        return violations.isEmpty();
+        List<Double> syncRates = new ArrayList<>();
+        for (int round = 1; round <= rounds; round++) {
+            print("round %d of %d", round, rounds);
+            results.forEach((contest, earlier) -> earlier.add(round(driver, contest)));
+            driver.freezeAll();
+            syncRates.add(SyncRate.measure(directory()));
+        }
+        Report report = report(results, syncRates);
+        out.print(report.text());
+        report.write(directory(), describe(), driver.violations(), out);
     }
 
-    private void start() {
-        Keyspace keyspace = new Keyspace(keys, valueBytes);
-        TrivetCluster ours = TrivetCluster.start(report(), false);
-        enter(ours, keyspace);
-        for (Peer peer : peers) {
-            enter(peer.start(report()), keyspace);
+    private void start(Driver driver) {
+        Contender<?> ours = fill(driver.start("trivet", () -> TrivetCluster.start(directory(), false)));
+        for (String peer : peers) {
+            fill(driver.start(
+                    peer,
+                    () -> peer.equals("etcd") ? EtcdCluster.start(directory()) : new ZooKeeperTarget(directory())));
         }
-        if (results.keySet().stream().anyMatch(Contest::reads)) {
-            long node = ours.processes().values().iterator().next();
-            enter(ConstantTarget.start(report(), node, valueBytes), new Keyspace(1, valueBytes));
+        if (workloads.contains(Workload.GET) || workloads.contains(Workload.STALE)) {
+            long node = ours.target().processes().values().iterator().next();
+            fill(driver.start("constant", () -> new ConstantTarget(directory(), node, valueBytes)));
         }
     }
 
-    private void enter(Target target, Keyspace keyspace) {
-        Contender contender = new Contender(target, keyspace);
+    private Contender<?> fill(Contender<?> contender) {
         contenders.add(contender);
-        out.printf(Locale.ROOT, "%s: writing the keys%n", target.name());
-        contender.fill(results.keySet());
+        print("%s: writing the keys", contender.name());
+        workloads.stream()
+                .filter(workload -> workload.includes(contender.target()) && workload.needsRecords())
+                .map(workload -> keyspace(workload, contender))
+                .distinct()
+                .forEach(keyspace -> contender.fill(keyspace, second -> {}));
+        return contender;
     }
 
-    private void settle() {
-        if (settle.isZero()) {
-            return;
-        }
-        out.printf(Locale.ROOT, "each system serves for up to %d s, which do not count%n", settle.toSeconds());
-        Duration each = settle.dividedBy(results.size());
-        for (Contest contest : results.keySet()) {
-            contenders(contest).forEach(contender -> contender.settle(contest, byGrpc(), each, out));
-        }
+    private Keyspace keyspace(Workload workload, Contender<?> contender) {
+        return workload.keyspace(new Keyspace(contender.target() instanceof ConstantTarget ? 1 : keys, valueBytes));
     }
 
-    private void round() throws IOException {
-        results.forEach((contest, comparison) -> {
-            Map<String, Figures> figures = new TreeMap<>();
-            measure(contest).forEach((name, measured) -> figures.put(name, Figures.of(measured)));
-            comparison.add(figures);
-            figures.forEach((name, one) ->
-                    out.printf(Locale.ROOT, "  %-26s %-18s %,9.0f a second%n", contest, name, one.throughput()));
+    private Map<String, Figures> round(Driver driver, Contest contest) {
+        Map<String, Figures> round = new TreeMap<>();
+        takeTurns(driver, contest, (name, contender, load) -> {
+            Figures figures = Figures.of(contender.measure(load, warmUp, length, second -> {}));
+            print("  %-26s %-18s %,9.0f a second", contest, name, figures.throughput());
+            round.put(name, figures);
         });
-        syncRates.add(SyncRate.measure(report()));
+        return round;
     }
 
-    /** Measures each system that takes part in a contest. */
-    private Map<String, Measured> measure(Contest contest) {
-        Map<String, Measured> measured = new TreeMap<>();
-        contenders(contest).forEach(contender -> measured.putAll(contender.measure(contest, byGrpc(), warmUp, length)));
-        return measured;
+    private interface Turn {
+        void take(String name, Contender<?> contender, Load load);
     }
 
-    private List<Contender> contenders(Contest contest) {
-        return contenders.stream()
-                .filter(contender -> contest.includes(contender.target()))
-                .toList();
-    }
-
-    private boolean byGrpc() {
-        return peers.contains(Peer.ETCD) || results.keySet().stream().anyMatch(Contest::needsGrpc);
-    }
-
-    private List<Contest> contests() {
-        List<Contest> contests = new ArrayList<>();
-        for (String workload : workloads) {
-            clients.forEach(number -> contests.add(Contest.of(workload, number)));
+    /** Gives a turn to each interface of each system that takes part. Trivet's gRPC is measured only beside etcd or for Kubernetes. */
+    private void takeTurns(Driver driver, Contest contest, Turn turn) {
+        Workload workload = contest.workload();
+        boolean withGrpc = peers.contains("etcd") || workloads.stream().anyMatch(Workload::isKubernetes);
+        for (Contender<?> contender : contenders) {
+            if (workload.includes(contender.target())) {
+                driver.switchTo(contender);
+                Ledger ledger = contender.ledger(keyspace(workload, contender));
+                workload.loads(contender, ledger, contest.clients()).forEach((api, load) -> {
+                    if (withGrpc || !api.equals(GrpcTarget.GRPC)) {
+                        turn.take(contender.name() + ", " + api, contender, load);
+                    }
+                });
+            }
         }
-        return contests;
+    }
+
+    /** @param syncRates how often per second the disk could sync, after each round */
+    static Report report(Map<Contest, Rounds<Figures>> results, List<Double> syncRates) {
+        StringBuilder text = new StringBuilder();
+        results.forEach((contest, rounds) -> text.append(Table.of(contest, rounds)));
+        String syncs = Spread.of(syncRates, rate -> rate).toString("%,.0f");
+        text.append(Table.ratios(results)).append("\nthe disk syncs " + syncs + " times a second, 4 KiB each\n");
+        return Report.ofComparison(results, Map.of("syncs_a_second", syncRates), text.toString());
     }
 
     /** Describes the comparison in one line. */
@@ -185,11 +188,8 @@ public final class CompareCommand extends Measurement {
         return String.format(
                 Locale.ROOT,
                 "%s: %s by %s clients, %,d keys, values of %,d bytes, rounds: %d of %d s after %d s, and up to %d s before the first",
-                Stream.concat(
-                                Stream.of("trivet"),
-                                peers.stream().map(Peer::toString).sorted())
-                        .collect(Collectors.joining(", ")),
-                String.join(", ", workloads),
+                Stream.concat(Stream.of("trivet"), peers.stream().sorted()).collect(Collectors.joining(", ")),
+                workloads.stream().map(String::valueOf).collect(Collectors.joining(", ")),
                 clients.stream().map(String::valueOf).collect(Collectors.joining(", ")),
                 keys,
                 valueBytes,

@@ -1,15 +1,14 @@
 package io.trivet.bench.load.constant;
 
 import io.trivet.bench.cluster.ProcessGroup;
+import io.trivet.bench.cluster.Target;
 import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.generator.Mix;
 import io.trivet.bench.load.http.KvConnection;
-import io.trivet.bench.load.system.Target;
 import io.trivet.testing.FreePorts;
 import io.trivet.testing.Poll;
+import io.trivet.torture.client.KvClient;
 import io.trivet.torture.cluster.JavaProgram;
-import java.io.IOException;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,11 +21,7 @@ public final class ConstantTarget implements Target {
     private static final Duration START = Duration.ofSeconds(60);
 
     private final ProcessGroup processes = new ProcessGroup("constant");
-    private final URI endpoint;
-
-    private ConstantTarget(URI endpoint) {
-        this.endpoint = endpoint;
-    }
+    private final URI endpoint = URI.create("http://127.0.0.1:" + FreePorts.one());
 
     /**
      * Starts it; does not wait until it serves.
@@ -34,21 +29,13 @@ public final class ConstantTarget implements Target {
      * @param parent the folder for its log
      * @param node the process id of a node, whose JVM options it gets too
      */
-    public static ConstantTarget start(Path parent, long node, int valueBytes) {
-        URI endpoint = URI.create("http://127.0.0.1:" + FreePorts.one());
+    public ConstantTarget(Path parent, long node, int valueBytes) {
         List<String> arguments =
                 List.of(endpoint.getHost(), Integer.toString(endpoint.getPort()), Integer.toString(valueBytes));
-        ConstantTarget target = new ConstantTarget(endpoint);
-        target.processes.start(
+        processes.start(
                 "constant",
                 JavaProgram.like(node, ConstantServer.class.getName(), arguments),
                 parent.resolve("constant.log"));
-        return target;
-    }
-
-    @Override
-    public String name() {
-        return "constant";
     }
 
     @Override
@@ -68,15 +55,11 @@ public final class ConstantTarget implements Target {
 
     @Override
     public void awaitReady() {
-        Poll.until("the constant server listens", START, this::listens);
-    }
-
-    private boolean listens() {
-        try (Socket socket = new Socket(endpoint.getHost(), endpoint.getPort())) {
-            return socket.isConnected();
-        } catch (IOException e) {
-            return false;
-        }
+        KvClient client = new KvClient(KvClient.httpClient(Runnable::run), endpoint);
+        Poll.until(
+                "the constant server responds",
+                START,
+                () -> client.call("GET", "/").ok());
     }
 
     @Override

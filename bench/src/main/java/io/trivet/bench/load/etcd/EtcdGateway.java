@@ -1,8 +1,6 @@
 package io.trivet.bench.load.etcd;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
 import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Entry;
@@ -18,12 +16,6 @@ import java.util.stream.Collectors;
 /** etcd's JSON gateway, over one connection to one member. */
 public final class EtcdGateway extends HttpConnection {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Reading FOUND = json(EtcdGateway::found);
-    private static final Reading LISTED = json(EtcdGateway::listed);
-    private static final Reading COMPARED = json(EtcdGateway::compared);
-    private static final Reading WRITTEN = json((answer, listener) -> listener.written(revision(answer)));
-
     private final String range;
 
     public EtcdGateway(EventLoop loop, URI member, boolean linearizable) {
@@ -33,30 +25,22 @@ public final class EtcdGateway extends HttpConnection {
 
     @Override
     public void get(byte[] key, AnswerListener listener) {
-        call("range", "{\"key\":\"" + base64(key) + range, listener, FOUND);
+        call("range", "{\"key\":\"" + base64(key) + range, listener, EtcdGateway::found);
     }
 
     @Override
     public void set(byte[] key, byte[] value, AnswerListener listener) {
-        call("put", put(key, value), listener, WRITTEN);
-    }
-
-    @Override
-    public void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
-        transact(unchanged(key, revision), List.of(new Entry(key, value)), listener);
+        call("put", put(key, value), listener, (answer, to) -> to.written(revision(answer)));
     }
 
     @Override
     public void setAll(List<Entry> records, long revision, AnswerListener listener) {
-        transact(revision == 0 ? "" : unchanged(records.get(0).key(), revision), records, listener);
-    }
-
-    private void transact(String compare, List<Entry> records, AnswerListener listener) {
+        String compare = revision == 0 ? "" : unchanged(records.get(0).key(), revision);
         String puts = records.stream()
                 .map(record -> "{\"requestPut\":" + put(record.key(), record.value()) + "}")
                 .collect(Collectors.joining(","));
         String transaction = "{\"compare\":[" + compare + "],\"success\":[" + puts + "]}";
-        call("txn", transaction, listener, COMPARED);
+        call("txn", transaction, listener, EtcdGateway::compared);
     }
 
     private static String unchanged(byte[] key, long revision) {
@@ -66,21 +50,12 @@ public final class EtcdGateway extends HttpConnection {
     @Override
     public void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
         String to = "\",\"range_end\":\"" + base64(end) + "\",\"limit\":\"" + limit;
-        call("range", "{\"key\":\"" + base64(start) + to + range, listener, LISTED);
+        call("range", "{\"key\":\"" + base64(start) + to + range, listener, EtcdGateway::listed);
     }
 
-    private void call(String name, String json, AnswerListener listener, Reading reading) {
-        send(requests.post("/v3/kv/" + name, json.getBytes(StandardCharsets.US_ASCII)), listener, reading);
-    }
-
-    private static Reading json(BiConsumer<JsonNode, AnswerListener> success) {
-        return (response, listener) -> {
-            if (response.status().code() == 200) {
-                success.accept(JSON.readTree(ByteBufUtil.getBytes(response.content())), listener);
-            } else {
-                listener.failed("status_" + response.status().code());
-            }
-        };
+    private void call(String name, String json, AnswerListener listener, BiConsumer<JsonNode, AnswerListener> success) {
+        Reading reading = ifOk((response, to) -> success.accept(json(response), to));
+        send("POST /v3/kv/" + name, "", json.getBytes(StandardCharsets.US_ASCII), listener, reading);
     }
 
     private static void found(JsonNode answer, AnswerListener listener) {

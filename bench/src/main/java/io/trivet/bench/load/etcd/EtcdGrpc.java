@@ -12,9 +12,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.CallOptions;
-import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.trivet.bench.load.generator.AnswerListener;
@@ -23,7 +21,6 @@ import io.trivet.bench.load.generator.Entry;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's gRPC interface. It uses jetcd's stubs on gRPC's own Netty transport, because jetcd's client adds a second
@@ -33,19 +30,14 @@ public class EtcdGrpc implements Connection {
 
     private final ManagedChannel channel;
     private final boolean linearizable;
-    private final Runnable release;
-    private @Nullable Call<?> pending;
 
-    /**
-     * One client's use of a shared channel.
-     *
-     * @param channel whose callbacks run on the event loop thread
-     * @param release called when the client does not need the channel any more
-     */
-    public EtcdGrpc(ManagedChannel channel, boolean linearizable, Runnable release) {
+    /** The number of the call whose response is awaited. */
+    private long current;
+
+    /** @param channel is shared with other clients; its callbacks run on the event loop thread */
+    public EtcdGrpc(ManagedChannel channel, boolean linearizable) {
         this.linearizable = linearizable;
         this.channel = channel;
-        this.release = release;
     }
 
     @Override
@@ -63,18 +55,11 @@ public class EtcdGrpc implements Connection {
     }
 
     @Override
-    public void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
-        transact(List.of(unchanged(ByteString.copyFrom(key), revision)), List.of(new Entry(key, value)), listener);
-    }
-
-    @Override
     public void setAll(List<Entry> records, long revision, AnswerListener listener) {
-        ByteString first = ByteString.copyFrom(records.get(0).key());
-        transact(revision == 0 ? List.of() : List.of(unchanged(first, revision)), records, listener);
-    }
-
-    private void transact(List<Compare> compare, List<Entry> records, AnswerListener listener) {
-        TxnRequest.Builder request = TxnRequest.newBuilder().addAllCompare(compare);
+        TxnRequest.Builder request = TxnRequest.newBuilder();
+        if (revision != 0) {
+            request.addCompare(unchanged(ByteString.copyFrom(records.get(0).key()), revision));
+        }
         for (Entry record : records) {
             request.addSuccess(RequestOp.newBuilder().setRequestPut(put(record.key(), record.value())));
         }
@@ -82,7 +67,7 @@ public class EtcdGrpc implements Connection {
     }
 
     /** The comparison that holds if a record has this revision, which is 0 for one that does not exist. */
-    public static Compare unchanged(ByteString key, long revision) {
+    protected static Compare unchanged(ByteString key, long revision) {
         return Compare.newBuilder()
                 .setTarget(Compare.CompareTarget.MOD)
                 .setKey(key)
@@ -92,13 +77,16 @@ public class EtcdGrpc implements Connection {
 
     @Override
     public void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
-        RangeRequest request = RangeRequest.newBuilder()
+        RangeRequest request =
+                range(start, end, limit).setSerializable(!linearizable).build();
+        call(KVGrpc.getRangeMethod(), request, listener, EtcdGrpc::listed);
+    }
+
+    protected static RangeRequest.Builder range(byte[] start, byte[] end, int limit) {
+        return RangeRequest.newBuilder()
                 .setKey(ByteString.copyFrom(start))
                 .setRangeEnd(ByteString.copyFrom(end))
-                .setLimit(limit)
-                .setSerializable(!linearizable)
-                .build();
-        call(KVGrpc.getRangeMethod(), request, listener, EtcdGrpc::listed);
+                .setLimit(limit);
     }
 
     /** The put of a record. */
@@ -143,57 +131,36 @@ public class EtcdGrpc implements Connection {
         }
     }
 
-    /** Makes a call, whose answer {@code success} reads; the listener itself hears of a failure. */
+    /** Makes a call. {@code success} reads its response, and a failure goes to {@link #failed}. */
     protected final <Q, A> void call(
             MethodDescriptor<Q, A> method, Q request, AnswerListener listener, BiConsumer<A, AnswerListener> success) {
-        ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT);
-        Call<A> made = new Call<>(listener, success);
-        pending = made;
-        call.start(made, new Metadata());
-        call.request(2);
-        call.sendMessage(request);
-        call.halfClose();
+        long number = ++current;
+        Runnable retry = () -> unlessAbandoned(number, () -> call(method, request, listener, success));
+        GrpcCalls.send(
+                channel().newCall(method, CallOptions.DEFAULT),
+                request,
+                response -> unlessAbandoned(number, () -> success.accept(response, listener)),
+                status -> unlessAbandoned(number, () -> failed(status, listener, retry)));
+    }
+
+    /** Returns the channel for the next call. */
+    protected ManagedChannel channel() {
+        return channel;
+    }
+
+    /** Reports a failed call. A subclass may retry it instead. */
+    protected void failed(Status status, AnswerListener listener, Runnable retry) {
+        listener.failed(status.getCode().name().toLowerCase(Locale.ROOT));
+    }
+
+    private void unlessAbandoned(long number, Runnable step) {
+        if (number == current) {
+            step.run();
+        }
     }
 
     @Override
     public void abandon() {
-        pending = null;
-    }
-
-    @Override
-    public void close() {
-        abandon();
-        release.run();
-    }
-
-    /** One call, until it ends. */
-    private final class Call<A> extends ClientCall.Listener<A> {
-
-        private final AnswerListener listener;
-        private final BiConsumer<A, AnswerListener> success;
-        private @Nullable A answer;
-
-        Call(AnswerListener listener, BiConsumer<A, AnswerListener> success) {
-            this.listener = listener;
-            this.success = success;
-        }
-
-        @Override
-        public void onMessage(A message) {
-            answer = message;
-        }
-
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            if (pending != this) {
-                return;
-            }
-            pending = null;
-            if (status.isOk() && answer != null) {
-                success.accept(answer, listener);
-            } else {
-                listener.failed(status.getCode().name().toLowerCase(Locale.ROOT));
-            }
-        }
+        current++;
     }
 }

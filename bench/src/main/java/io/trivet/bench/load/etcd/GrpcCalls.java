@@ -3,23 +3,41 @@ package io.trivet.bench.load.etcd;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.StatusRequest;
 import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
+import io.trivet.testing.Poll;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Calls over gRPC as futures. */
+/** Calls over gRPC with one request and one response. */
 public final class GrpcCalls {
+
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     private GrpcCalls() {}
 
-    /** Asks a member whether it is the leader, and waits for its response. False if there is none. */
-    public static boolean leads(ManagedChannel member, Duration timeout) {
-        return call(member, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), timeout)
+    /** Waits until one of the members reports that it leads, and returns its number. */
+    public static int awaitLeader(List<ManagedChannel> members) {
+        return Poll.untilPresent(
+                "a member that leads",
+                ELECTION_TIMEOUT,
+                () -> IntStream.range(0, members.size())
+                        .boxed()
+                        .filter(member -> leads(members.get(member)))
+                        .findFirst());
+    }
+
+    private static boolean leads(ManagedChannel member) {
+        return call(member, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), STATUS_TIMEOUT)
                 .thenApply(status -> status.getLeader() == status.getHeader().getMemberId())
                 .exceptionally(failure -> false)
                 .join();
@@ -34,26 +52,36 @@ public final class GrpcCalls {
             ManagedChannel channel, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
         CompletableFuture<A> response = new CompletableFuture<>();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        ClientCalls.asyncUnaryCall(channel.newCall(method, options), request, new StreamObserver<A>() {
+        send(
+                channel.newCall(method, options),
+                request,
+                response::complete,
+                status -> response.completeExceptionally(status.asRuntimeException()));
+        return response;
+    }
+
+    /** Sends the request of a call. When the call closes, one of the two callbacks runs on the channel's thread. */
+    static <Q, A> void send(ClientCall<Q, A> call, Q request, Consumer<A> success, Consumer<Status> failure) {
+        ClientCall.Listener<A> listener = new ClientCall.Listener<>() {
+            private @Nullable A response;
+
             @Override
-            public void onNext(A message) {
-                response.complete(message);
+            public void onMessage(A message) {
+                response = message;
             }
 
             @Override
-            public void onError(Throwable failure) {
-                response.completeExceptionally(failure);
-            }
-
-            @Override
-            public void onCompleted() {
-                if (!response.isDone()) {
-                    onError(Status.INTERNAL
-                            .withDescription("the call has ended without a response")
-                            .asRuntimeException());
+            public void onClose(Status status, Metadata trailers) {
+                if (status.isOk() && response != null) {
+                    success.accept(response);
+                } else {
+                    failure.accept(status.isOk() ? Status.INTERNAL.withDescription("there was no response") : status);
                 }
             }
-        });
-        return response;
+        };
+        call.start(listener, new Metadata());
+        call.request(2);
+        call.sendMessage(request);
+        call.halfClose();
     }
 }

@@ -12,18 +12,18 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.trivet.bench.load.generator.Connection;
 import io.trivet.bench.load.generator.Connector;
-import io.trivet.bench.load.generator.Shared;
 import java.net.URI;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** The gRPC connections to the members of a cluster. All clients of a member share one, which costs both sides the least. */
 public final class GrpcChannels {
     private final List<URI> members;
-    private final Shared<Route, ManagedChannel> channels = new Shared<>(Route::open, ManagedChannel::shutdownNow);
+    private final Map<URI, ManagedChannel> channels = new ConcurrentHashMap<>();
 
     /** @param members their addresses; clients are spread over all of them */
     public GrpcChannels(List<URI> members) {
@@ -32,22 +32,33 @@ public final class GrpcChannels {
 
     /** Clients of etcd's API. */
     public Connector connector(boolean linearizable) {
-        return connector((channel, release) -> new EtcdGrpc(channel, linearizable, release));
+        return (loop, client) -> new EtcdGrpc(channel(loop, client), linearizable);
     }
 
-    /** Clients of another kind; each gets its member's connection, and what to run when it does not need it any more. */
-    public Connector connector(BiFunction<ManagedChannel, Runnable, Connection> client) {
-        return (loop, number) -> client.apply(acquire(loop, number), () -> release(loop, number));
+    /** Returns the connection to a client's member, and opens it if necessary. All clients must run on the same loop. */
+    public ManagedChannel channel(EventLoop loop, int client) {
+        return channels.computeIfAbsent(
+                members.get(client % members.size()),
+                member -> NettyChannelBuilder.forAddress(member.getHost(), member.getPort())
+                        .usePlaintext()
+                        .eventLoopGroup(loop)
+                        .channelType(EpollSocketChannel.class)
+                        .directExecutor()
+                        .maxInboundMessageSize(Integer.MAX_VALUE) // as etcd's own client
+                        .build());
     }
 
-    /** The connection to a client's member, until {@link #release}. */
-    public ManagedChannel acquire(EventLoop loop, int client) {
-        return channels.acquire(route(loop, client));
+    /** Returns the connections to all members. */
+    public List<ManagedChannel> all(EventLoop loop) {
+        return IntStream.range(0, members.size())
+                .mapToObj(member -> channel(loop, member))
+                .toList();
     }
 
-    /** Says that a client does not need its connection any more. */
-    public void release(EventLoop loop, int client) {
-        channels.release(route(loop, client));
+    /** Closes the connections. Later clients get new ones. */
+    public void disconnect() {
+        channels.values().forEach(ManagedChannel::shutdownNow);
+        channels.clear();
     }
 
     /**
@@ -55,7 +66,7 @@ public final class GrpcChannels {
      *
      * @param answers receives each answer, on the event loop thread
      * @param ended receives one sentence that says why the watch has ended, also when its client has ended it
-     * @return ends the watch, and releases the connection
+     * @return cancels the watch
      */
     public Runnable watch(
             EventLoop loop,
@@ -64,7 +75,7 @@ public final class GrpcChannels {
             Consumer<WatchResponse> answers,
             Consumer<String> ended) {
         ClientCall<WatchRequest, WatchResponse> call =
-                acquire(loop, client).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+                channel(loop, client).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
         ClientCall.Listener<WatchResponse> listener = new ClientCall.Listener<>() {
             @Override
             public void onMessage(WatchResponse response) {
@@ -83,27 +94,6 @@ public final class GrpcChannels {
         call.start(listener, new Metadata());
         call.sendMessage(WatchRequest.newBuilder().setCreateRequest(request).build());
         call.request(1);
-        return () -> {
-            call.cancel("it is over", null);
-            release(loop, client);
-        };
-    }
-
-    private Route route(EventLoop loop, int client) {
-        return new Route(loop, members.get(client % members.size()));
-    }
-
-    /** The member that a channel leads to, and the thread that serves it. */
-    private record Route(EventLoop loop, URI member) {
-
-        ManagedChannel open() {
-            return NettyChannelBuilder.forAddress(member.getHost(), member.getPort())
-                    .usePlaintext()
-                    .eventLoopGroup(loop)
-                    .channelType(EpollSocketChannel.class)
-                    .directExecutor()
-                    .maxInboundMessageSize(Integer.MAX_VALUE) // as etcd's own client
-                    .build();
-        }
+        return () -> call.cancel("it is over", null);
     }
 }

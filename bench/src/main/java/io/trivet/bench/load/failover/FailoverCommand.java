@@ -2,25 +2,24 @@ package io.trivet.bench.load.failover;
 
 import io.trivet.bench.cluster.EtcdCluster;
 import io.trivet.bench.cluster.FailingCluster;
-import io.trivet.bench.load.measure.Measurement;
-import io.trivet.bench.load.measure.Spread;
+import io.trivet.bench.cluster.TrivetCluster;
+import io.trivet.bench.load.driver.Benchmark;
+import io.trivet.bench.load.driver.Contender;
+import io.trivet.bench.load.driver.Driver;
+import io.trivet.bench.load.driver.Rounds;
+import io.trivet.bench.load.driver.WithEtcd;
+import io.trivet.bench.load.report.Table;
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.CpuShare;
 import io.trivet.torture.cluster.Own;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -32,7 +31,7 @@ import picocli.CommandLine.Option;
         description =
                 "Measures how long writes are unavailable when the leader is killed, stopped, frozen or partitioned;"
                         + " partitions need root.")
-public final class FailoverCommand extends Measurement {
+public final class FailoverCommand extends Benchmark {
 
     /** Clients write for so long before a failure. */
     private static final Duration BEFORE = Duration.ofSeconds(1);
@@ -40,11 +39,13 @@ public final class FailoverCommand extends Measurement {
     /** Longer than an election usually takes, so that a second one counts too. */
     private static final Duration AFTER = Duration.ofSeconds(5);
 
-    private static final String LINE = "%-15s";
-    private static final String COLUMN = "%28s";
+    /** How often every member gets a write. It is also the resolution of the gaps. */
+    private static final Duration WRITE_INTERVAL = Duration.ofMillis(5);
 
-    @Option(names = "--with", paramLabel = "etcd", description = "measures three members of etcd too")
-    private @Nullable String peer;
+    private static final String LINE = "%-15s";
+
+    @Mixin
+    private WithEtcd systems = new WithEtcd();
 
     @Option(
             names = "--settle",
@@ -70,99 +71,67 @@ public final class FailoverCommand extends Measurement {
     Duration time = Duration.ofSeconds(60);
 
     @Override
-    protected boolean measure() throws IOException {
-        if (peer != null) {
-            EtcdCluster.requireInstalled();
-        }
+    protected void measure(Driver driver) {
         if (share > 0) {
             CpuShare.missing().ifPresent(why -> {
                 throw new IllegalStateException(why);
             });
         }
-        Files.createDirectories(report());
         Set<Failure> failures = EnumSet.allOf(Failure.class);
-        Optional<String> missing = Own.NETWORK.missing();
-        if (missing.isPresent()) {
-            out.println("without a " + Failure.CUT + ": " + missing.get());
+        Own.NETWORK.missing().ifPresent(why -> {
+            out.println("without a " + Failure.CUT + ": " + why);
             failures.remove(Failure.CUT);
-        }
-        List<FailingCluster> systems = new ArrayList<>();
-        try {
-            systems.add(new TrivetMembers(report()));
-            if (peer != null) {
-                systems.add(EtcdCluster.startApart(report()));
+        });
+        driver.neverFreeze();
+        List<Contender<FailingCluster>> contenders = systems.start(
+                driver, () -> TrivetCluster.startApart(directory()), () -> EtcdCluster.startApart(directory()));
+        contenders.forEach(this::settle);
+        if (share > 0) {
+            print(LINE + "%s", "", ShareRun.HEADER);
+            for (int round = 0; round < rounds; round++) {
+                contenders.forEach(next -> print(LINE + "%s", next.name(), ShareRun.of(next, share, time)));
             }
-            systems.forEach(this::settle);
-            if (share > 0) {
-                limit(systems);
-            } else {
-                print(systems, measure(systems, failures));
-            }
-            return true;
-        } finally {
-            systems.forEach(FailingCluster::close);
+            return;
         }
-    }
-
-    private void limit(List<FailingCluster> systems) {
-        out.printf(Locale.ROOT, LINE + "%s%n", "", ShareRun.Result.HEADER);
+        Map<Failure, Rounds<Long>> gaps = new EnumMap<>(Failure.class);
         for (int round = 1; round <= rounds; round++) {
-            for (FailingCluster system : systems) {
-                out.printf(Locale.ROOT, LINE + "%s%n", system.name(), ShareRun.of(system, share, time));
+            out.println("round " + round + " of " + rounds);
+            for (Failure failure : failures) {
+                gaps.computeIfAbsent(failure, any -> new Rounds<>())
+                        .add(driver.round(contenders, contender -> gapMillis(contender, failure)));
             }
         }
+        print("%nmilliseconds without an acknowledged write: median, least and most");
+        gaps.forEach((failure, millis) -> out.println(Table.line(failure.toString(), millis, gap -> gap, "%,.0f")));
     }
 
-    private void settle(FailingCluster system) {
-        try (SteadyWrites writes = new SteadyWrites(system.endpoints())) {
+    @Override
+    protected String verdict() {
+        return "no values were read, so none were checked";
+    }
+
+    private void settle(Contender<FailingCluster> contender) {
+        try (SteadyWrites writes = new SteadyWrites(contender, WRITE_INTERVAL)) {
             writes.awaitLeader();
             Poll.pause(settle);
         }
     }
 
-    /** For each failure and each system by its name, the silence in each round. */
-    private Map<Failure, Map<String, List<Double>>> measure(List<FailingCluster> systems, Set<Failure> failures) {
-        Map<Failure, Map<String, List<Double>>> millis = new EnumMap<>(Failure.class);
-        for (int round = 1; round <= rounds; round++) {
-            out.println("round " + round + " of " + rounds);
-            for (Failure failure : failures) {
-                for (FailingCluster system : systems) {
-                    double silence = silence(system, failure).toMillis();
-                    millis.computeIfAbsent(failure, any -> new LinkedHashMap<>())
-                            .computeIfAbsent(system.name(), any -> new ArrayList<>())
-                            .add(silence);
-                    out.printf(Locale.ROOT, "  " + LINE + "%-7s %,6.0f ms%n", failure, system.name(), silence);
-                }
-            }
-        }
-        return millis;
-    }
-
     /** How long no write was acknowledged because the leader failed. */
-    private static Duration silence(FailingCluster system, Failure failure) {
-        try (SteadyWrites writes = new SteadyWrites(system.endpoints())) {
+    private long gapMillis(Contender<FailingCluster> contender, Failure failure) {
+        FailingCluster system = contender.target();
+        try (SteadyWrites writes = new SteadyWrites(contender, WRITE_INTERVAL)) {
             int leader = writes.awaitLeader();
             Poll.pause(BEFORE);
             long struck = System.nanoTime();
             failure.strike(system, leader);
             Poll.pause(AFTER);
             writes.awaitServed();
-            Duration silence = writes.longestSilence(struck, System.nanoTime());
+            long gap = writes.longestSilence(struck, System.nanoTime()).toMillis();
             failure.repair(system, leader);
             writes.awaitLeader();
-            return silence;
+            print("  " + LINE + "%-7s %,6d ms", failure, contender.name(), gap);
+            return gap;
         }
-    }
-
-    private void print(List<FailingCluster> systems, Map<Failure, Map<String, List<Double>>> millis) {
-        out.printf(Locale.ROOT, "%nmilliseconds without an acknowledged write: median, least and most%n" + LINE, "");
-        systems.forEach(system -> out.printf(Locale.ROOT, COLUMN, system.name()));
-        out.println();
-        millis.forEach((failure, ofSystems) -> {
-            out.printf(Locale.ROOT, LINE, failure);
-            ofSystems.forEach((name, rounds) ->
-                    out.printf(Locale.ROOT, COLUMN, Spread.of(rounds).toString("%,.0f")));
-            out.println();
-        });
     }
 }

@@ -4,12 +4,13 @@ import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.grpc.ManagedChannel;
+import io.trivet.bench.cluster.FailingCluster;
+import io.trivet.bench.load.driver.Contender;
 import io.trivet.bench.load.etcd.GrpcCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -24,16 +25,17 @@ final class Sessions implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
     private final List<ManagedChannel> members;
-    private final List<Session> sessions;
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    private final Future<?> checking;
     private final AtomicInteger lost = new AtomicInteger();
 
-    /** Begins so many sessions. */
-    Sessions(List<ManagedChannel> members, int count) {
-        this.members = members;
-        this.sessions = IntStream.range(0, count).mapToObj(Session::new).toList();
-        clock.scheduleAtFixedRate(
-                () -> sessions.forEach(Session::check), 0, CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+    Sessions(Contender<FailingCluster> contender, int count) {
+        members = contender.target().channels().all(contender.loop());
+        List<Session> sessions =
+                IntStream.range(0, count).mapToObj(Session::new).toList();
+        checking = contender
+                .loop()
+                .scheduleAtFixedRate(
+                        () -> sessions.forEach(Session::check), 0, CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** How many were lost. Each is replaced by another. */
@@ -43,10 +45,10 @@ final class Sessions implements AutoCloseable {
 
     @Override
     public void close() {
-        clock.shutdownNow();
+        checking.cancel(false);
     }
 
-    /** Its methods are called by the clock's thread and by those that receive answers. */
+    /** Used only by the event loop thread. */
     private final class Session {
 
         private int member;
@@ -59,7 +61,7 @@ final class Sessions implements AutoCloseable {
             this.member = number;
         }
 
-        synchronized void check() {
+        void check() {
             long now = System.nanoTime();
             if (lease != 0 && now - renewedAt > TIME_TO_LIVE.toNanos()) {
                 end();
@@ -79,7 +81,7 @@ final class Sessions implements AutoCloseable {
             askedAt = now;
             ManagedChannel to = members.get(member++ % members.size());
             CompletableFuture<Void> asked = lease == 0 ? grant(to) : renew(to);
-            asked.whenComplete((done, failure) -> answered()); // after a failure the next member is asked soon
+            asked.whenComplete((done, failure) -> isAsking = false); // after a failure the next member is asked soon
         }
 
         private CompletableFuture<Void> grant(ManagedChannel to) {
@@ -97,17 +99,13 @@ final class Sessions implements AutoCloseable {
                     .thenAccept(renewal -> renewed(renewal.getID(), renewal.getTTL()));
         }
 
-        private synchronized void renewed(long id, long seconds) {
+        private void renewed(long id, long seconds) {
             if (seconds > 0) {
                 lease = id;
                 renewedAt = askedAt;
             } else if (lease == id) {
                 end();
             }
-        }
-
-        private synchronized void answered() {
-            isAsking = false;
         }
     }
 }

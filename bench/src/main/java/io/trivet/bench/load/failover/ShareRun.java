@@ -1,6 +1,7 @@
 package io.trivet.bench.load.failover;
 
 import io.trivet.bench.cluster.FailingCluster;
+import io.trivet.bench.load.driver.Contender;
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.CpuShare;
 import java.time.Duration;
@@ -22,31 +23,17 @@ final class ShareRun {
     /** How long clients begin their sessions, before members are limited. */
     private static final Duration BEFORE = Duration.ofSeconds(3);
 
-    /**
-     * What clients noticed.
-     *
-     * @param terms how many terms began, one with each election
-     * @param lost how many sessions were lost
-     * @param gap the longest time without an acknowledged write
-     * @param writes how many were acknowledged in a second
-     */
-    record Result(long terms, int lost, Duration gap, double writes) {
-
-        static final String HEADER = "elections  lost sessions  longest gap  writes/s";
-
-        @Override
-        public String toString() {
-            return String.format(Locale.ROOT, "%9d  %13d  %,8d ms  %8.1f", terms, lost, gap.toMillis(), writes);
-        }
-    }
+    /** The columns: terms that began, lost sessions, the longest time without an acknowledged write, and the rate of such writes. */
+    static final String HEADER = "elections  lost sessions  longest gap  writes/s";
 
     private ShareRun() {}
 
-    /** Limits each member to so many hundredths of a core, for so long. */
-    static Result of(FailingCluster system, int percent, Duration time) {
+    /** Throttles each member to a percentage of a core, and returns what clients noticed, as a line below {@link #HEADER}. */
+    static String of(Contender<FailingCluster> contender, int percent, Duration time) {
+        FailingCluster system = contender.target();
         List<CpuShare> shares = new ArrayList<>();
-        try (SteadyWrites writes = new SteadyWrites(system.endpoints(), WRITE_INTERVAL);
-                Sessions sessions = new Sessions(writes.members(), SESSIONS)) {
+        try (SteadyWrites writes = new SteadyWrites(contender, WRITE_INTERVAL);
+                Sessions sessions = new Sessions(contender, SESSIONS)) {
             writes.awaitLeader();
             Poll.pause(BEFORE);
             int lost = sessions.lost();
@@ -57,10 +44,12 @@ final class ShareRun {
             }
             Poll.pause(time);
             long to = System.nanoTime();
-            return new Result(
+            return String.format(
+                    Locale.ROOT,
+                    "%9d  %13d  %,8d ms  %8.1f",
                     writes.term() - term,
                     sessions.lost() - lost,
-                    writes.longestSilence(from, to),
+                    writes.longestSilence(from, to).toMillis(),
                     1e9 * writes.count(from, to) / (to - from));
         } finally {
             shares.forEach(CpuShare::close);

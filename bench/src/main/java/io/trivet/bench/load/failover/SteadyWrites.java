@@ -5,19 +5,17 @@ import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.PutResponse;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
+import io.trivet.bench.cluster.FailingCluster;
+import io.trivet.bench.load.driver.Contender;
 import io.trivet.bench.load.etcd.GrpcCalls;
 import io.trivet.testing.Poll;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
 
 /**
  * Writes through every member at a fixed rate, and notes when a write was acknowledged. No write waits for an earlier one, which may
@@ -25,35 +23,22 @@ import java.util.stream.IntStream;
  */
 final class SteadyWrites implements AutoCloseable {
 
-    /** Every member gets a write as often. It is also the finest difference that is measured. */
-    private static final Duration INTERVAL = Duration.ofMillis(5);
-
     static final Duration DEADLINE = Duration.ofSeconds(2);
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final List<ManagedChannel> members;
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    private final FailingCluster cluster;
+    private final Future<?> writing;
     private final ConcurrentSkipListSet<Long> acknowledged = new ConcurrentSkipListSet<>();
     private final AtomicLong term = new AtomicLong();
 
-    SteadyWrites(List<URI> endpoints) {
-        this(endpoints, INTERVAL);
-    }
-
-    /** @param interval every member gets a write as often */
-    SteadyWrites(List<URI> endpoints, Duration interval) {
-        members = endpoints.stream()
-                .map(member -> NettyChannelBuilder.forAddress(member.getHost(), member.getPort())
-                        .usePlaintext()
-                        .directExecutor()
-                        .build())
-                .toList();
-        clock.scheduleAtFixedRate(() -> members.forEach(this::write), 0, interval.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    /** Connections to the members. */
-    List<ManagedChannel> members() {
-        return members;
+    /** @param interval how often every member gets a write */
+    SteadyWrites(Contender<FailingCluster> contender, Duration interval) {
+        cluster = contender.target();
+        members = cluster.channels().all(contender.loop());
+        writing = contender
+                .loop()
+                .scheduleAtFixedRate(() -> members.forEach(this::write), 0, interval.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** The newest term in which a write was acknowledged. */
@@ -71,13 +56,7 @@ final class SteadyWrites implements AutoCloseable {
         for (ManagedChannel member : members) {
             Poll.until("a write is acknowledged", PATIENCE, () -> isServing(member));
         }
-        return Poll.untilPresent(
-                "a member that leads",
-                PATIENCE,
-                () -> IntStream.range(0, members.size())
-                        .filter(member -> GrpcCalls.leads(members.get(member), DEADLINE))
-                        .boxed()
-                        .findFirst());
+        return GrpcCalls.awaitLeader(members);
     }
 
     /** Waits until a write is acknowledged from now on. */
@@ -122,7 +101,7 @@ final class SteadyWrites implements AutoCloseable {
 
     @Override
     public void close() {
-        clock.shutdownNow();
-        members.forEach(ManagedChannel::shutdownNow);
+        writing.cancel(false);
+        cluster.disconnect();
     }
 }

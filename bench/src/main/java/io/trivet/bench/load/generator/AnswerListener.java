@@ -14,6 +14,9 @@ public interface AnswerListener {
     /** A range has these records. */
     void page(List<Entry> records);
 
+    /** The system has this number of records. */
+    void counted(long records);
+
     /** There is no such key. */
     void missing();
 

@@ -6,14 +6,13 @@ import io.trivet.bench.load.generator.Work.Task;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One client, with one call at a time over its own connection. Used only by the event loop thread. */
 final class Client implements AnswerListener {
-
-    /** Longer than a server takes to answer that it could not do it. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
      * After a failed call it is unknown how soon the next one can succeed. This pause keeps a client from repeating
@@ -28,6 +27,7 @@ final class Client implements AnswerListener {
     private final boolean linearizable;
 
     private @Nullable Run run;
+    private CompletableFuture<Void> done = new CompletableFuture<>();
     private long calls;
     private Task task = new Task(Kind.GET, 0);
     private List<Write> writes = List.of();
@@ -49,15 +49,17 @@ final class Client implements AnswerListener {
         this.linearizable = linearizable;
     }
 
-    /** Makes calls until the run's work or time is over, and then notifies the run. */
-    void start(Run started) {
+    /** Makes calls until the run's work or time is over. The future completes then. */
+    CompletableFuture<Void> start(Run started) {
+        done = new CompletableFuture<>();
         run = started;
         calls = 0;
         next(started);
+        return done;
     }
 
     private void next(Run current) {
-        if (run != current) {
+        if (!current.equals(run)) {
             return; // closed in the meantime
         }
         long now = current.now();
@@ -71,20 +73,21 @@ final class Client implements AnswerListener {
         }
         if (upcoming == null || due >= end) {
             run = null;
-            current.clientDone();
+            done.complete(null);
             return;
         }
         calls++;
         task = upcoming;
+        Runnable request = () -> current.work().admit(() -> send(current));
         if (due <= now) {
-            send(current);
+            request.run();
         } else {
-            loop.schedule(() -> send(current), due - now, TimeUnit.NANOSECONDS);
+            loop.schedule(request, due - now, TimeUnit.NANOSECONDS);
         }
     }
 
     private void send(Run current) {
-        if (run != current) {
+        if (!current.equals(run)) {
             return; // closed in the meantime
         }
         sentAt = current.now();
@@ -109,6 +112,7 @@ final class Client implements AnswerListener {
             }
             case CAS -> connection.compareAndSet(first, newRecords(keys).get(0).value(), revision, this);
             case TXN -> connection.setAll(newRecords(keys), revision, this);
+            case COUNT -> connection.count(this);
         }
     }
 
@@ -135,7 +139,7 @@ final class Client implements AnswerListener {
 
     /** Abandons the call in progress if it has taken too long. */
     void expire() {
-        if (busy && run != null && run.now() - sentAt > PATIENCE_NANOS) {
+        if (busy && run != null && run.now() - sentAt > run.callTimeout().toNanos()) {
             connection.abandon();
             failed("no_answer");
         }
@@ -171,6 +175,14 @@ final class Client implements AnswerListener {
     }
 
     @Override
+    public void counted(long records) {
+        if (records != ledger.begun()) {
+            ledger.violation("the count is " + records + ", not " + ledger.begun());
+        }
+        answered();
+    }
+
+    @Override
     public void missing() {
         missing(task.keys()[0]);
     }
@@ -189,6 +201,8 @@ final class Client implements AnswerListener {
     @Override
     public void written(long revision) {
         writes.forEach(write -> ledger.written(write, revision));
+        Run current = Objects.requireNonNull(run);
+        current.work().acknowledged(revision, current.start() + sentAt);
         answered();
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
  * One client's connection to a system. One call at a time, and only on the event loop thread. A call connects first if
  * necessary, and is never repeated. The arguments' arrays may change once the answer has arrived.
  */
-public interface Connection extends AutoCloseable {
+public interface Connection {
 
     /** Reads a key. */
     void get(byte[] key, AnswerListener listener);
@@ -19,7 +19,9 @@ public interface Connection extends AutoCloseable {
      *
      * @param revision from an earlier answer
      */
-    void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener);
+    default void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
+        setAll(List.of(new Entry(key, value)), revision, listener);
+    }
 
     /**
      * Reads the records of a range.
@@ -40,10 +42,16 @@ public interface Connection extends AutoCloseable {
         throw new UnsupportedOperationException("no transactions");
     }
 
+    /** Counts all records. */
+    default void count(AnswerListener listener) {
+        throw new UnsupportedOperationException("no counts");
+    }
+
     /** Abandons the call in progress; its listener is not called. Another call may follow. */
     void abandon();
 
-    /** Abandons the call in progress, and releases all resources. Nothing may be called after this. */
-    @Override
-    void close();
+    /** Abandons the call in flight, and releases all resources. Nothing may be called after this. */
+    default void close() {
+        abandon();
+    }
 }

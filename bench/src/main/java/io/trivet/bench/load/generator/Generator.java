@@ -1,39 +1,40 @@
 package io.trivet.bench.load.generator;
 
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.HdrHistogram.Histogram;
 
 /**
- * A number of clients on one event loop thread. One thread is enough for a hundred thousand calls per second, and
- * leaves the rest of a small machine to the system that is measured. Several runs can follow each other on the same
- * connections.
+ * Clients that share one event loop thread. One thread is enough for a hundred thousand calls per second, and leaves the rest of a small
+ * machine to the system under test. Several runs can follow each other on the same connections. Called by one other thread.
  */
 public final class Generator implements AutoCloseable {
 
-    private static final Duration UNLIMITED = Duration.ofDays(1);
+    /** The length of a run that lasts until its work is done. */
+    public static final Duration UNLIMITED = Duration.ofDays(1);
 
-    private final EventLoopGroup group =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("load", true), EpollIoHandler.newFactory());
-    private final EventLoop loop = group.next();
+    /** How long a run may wait for its last responses. */
+    private static final Duration OVERRUN = Duration.ofMinutes(3);
+
+    private final EventLoop loop;
     private final Ledger ledger;
     private final List<Client> clients = new ArrayList<>();
+    private Recorder turns = new Recorder(UNLIMITED, second -> {});
 
     /**
      * Creates clients that have not connected yet.
      *
      * @param linearizable whether reads must show the last acknowledged write
      */
-    public Generator(Connector connector, int clients, Ledger ledger, boolean linearizable) {
+    public Generator(EventLoop loop, Connector connector, int clients, Ledger ledger, boolean linearizable) {
+        this.loop = loop;
         this.ledger = ledger;
         for (int i = 0; i < clients; i++) {
             this.clients.add(new Client(i, loop, connector.connect(loop, i), ledger, linearizable));
@@ -43,48 +44,78 @@ public final class Generator implements AutoCloseable {
     /**
      * Writes every key, as fast as possible.
      *
-     * @param atOnce how many in one call; more than one takes transactions
+     * @param atOnce how many keys one call writes; more than one takes transactions
      * @throws IllegalStateException when a write is not acknowledged
      */
     public LoadResult fill(int atOnce, Consumer<Second> progress) {
-        return complete(Work.fill(ledger.keyspace().keys(), atOnce), progress);
+        Work all = Work.fill(ledger.keyspace().keys(), atOnce);
+        return run(clients, all, Schedule.closedLoop(), new Recorder(UNLIMITED, progress), true);
     }
 
     /**
-     * Reads some random keys of those that were written, as fast as possible.
+     * Reads back random keys, for the ledger to check.
      *
-     * @throws IllegalStateException when a read is not answered
+     * @throws IllegalStateException when a read fails
      */
-    public LoadResult sample(int count, long seed) {
-        return complete(Work.sample(count, ledger.begun(), seed), second -> {});
-    }
-
-    private LoadResult complete(Work work, Consumer<Second> progress) {
-        return run(work, Schedule.closedLoop(), UNLIMITED, progress, true);
+    public void sample(int count, long seed) {
+        runOrFail(Work.random(Mix.GET, ledger.begun(), seed).limit(count), Schedule.closedLoop(), UNLIMITED);
     }
 
     /**
-     * Lets all clients work until the time is over, and waits for their last answers.
+     * Runs all clients until the time is up, and waits for their last responses. Failed calls are counted.
      *
-     * @param length how long calls are sent
      * @param progress receives each second, on the event loop thread
-     * @throws IllegalStateException when a client fails
      */
     public LoadResult run(Work work, Schedule schedule, Duration length, Consumer<Second> progress) {
-        return run(work, schedule, length, progress, false);
+        return run(clients, work, schedule, new Recorder(length, progress), false);
     }
 
-    private LoadResult run(Work work, Schedule schedule, Duration length, Consumer<Second> progress, boolean strict) {
-        Recorder recorder = new Recorder(length.toNanos(), progress);
-        Run run = new Run(work, schedule, recorder, clients.size(), strict);
+    /**
+     * Runs all clients until the time is up, and waits for their last responses.
+     *
+     * @throws IllegalStateException when a call fails
+     */
+    public LoadResult runOrFail(Work work, Schedule schedule, Duration length) {
+        return run(clients, work, schedule, new Recorder(length, second -> {}), true);
+    }
+
+    /**
+     * Lets the next clients in rotation do a little work, and waits for their last response.
+     *
+     * @param atOnce how many clients
+     * @throws IllegalStateException when a call fails, other than by a conflict
+     */
+    public void turn(Work work, Schedule schedule, int atOnce) {
+        List<Client> next = List.copyOf(clients.subList(0, atOnce));
+        Collections.rotate(clients, -atOnce);
+        run(next, work, schedule, turns, true);
+    }
+
+    /** Returns the latencies of all turns since the last call of this method, in nanoseconds. */
+    public Histogram drainLatencies() {
+        Histogram latencies = turns.result(0).latency();
+        turns = new Recorder(UNLIMITED, second -> {});
+        return latencies;
+    }
+
+    private LoadResult run(List<Client> active, Work work, Schedule schedule, Recorder recorder, boolean strict) {
+        Run run = new Run(work, schedule, recorder, strict, System.nanoTime(), new CompletableFuture<>());
         Future<?> ticks = loop.scheduleAtFixedRate(() -> tick(run), 1, 1, TimeUnit.SECONDS);
+        loop.execute(() -> start(active, run));
         try {
-            loop.execute(() -> run.start(clients));
-            return run.result().join();
-        } catch (CompletionException e) {
-            throw new IllegalStateException("the load could not be made: " + e.getMessage(), e);
+            return Futures.await(run.result(), OVERRUN.plusNanos(recorder.end()), "the last response");
         } finally {
             ticks.cancel(false);
+        }
+    }
+
+    private static void start(List<Client> active, Run run) {
+        try {
+            CompletableFuture.allOf(
+                            active.stream().map(client -> client.start(run)).toArray(CompletableFuture<?>[]::new))
+                    .thenRun(() -> run.result().complete(run.recorder().result(run.now())));
+        } catch (RuntimeException e) {
+            run.result().completeExceptionally(e);
         }
     }
 
@@ -96,6 +127,5 @@ public final class Generator implements AutoCloseable {
     @Override
     public void close() {
         loop.submit(() -> clients.forEach(Client::close)).syncUninterruptibly();
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 }

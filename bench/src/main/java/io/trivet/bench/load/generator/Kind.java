@@ -6,5 +6,6 @@ public enum Kind {
     SET,
     CAS,
     LIST,
-    TXN
+    TXN,
+    COUNT
 }

@@ -38,6 +38,15 @@ public final class Ledger {
         return keyspace;
     }
 
+    /** Returns a copy, which checks reads at the present revision after later writes. */
+    public Ledger snapshot() {
+        Ledger copy = new Ledger(keyspace);
+        System.arraycopy(sent, 0, copy.sent, 0, sent.length);
+        System.arraycopy(settled, 0, copy.settled, 0, settled.length);
+        System.arraycopy(revisions, 0, copy.revisions, 0, revisions.length);
+        return copy;
+    }
+
     /** The revision of the last acknowledged write of a key; 0 when there was none. */
     public long revision(int key) {
         return revisions[key];
@@ -46,6 +55,11 @@ public final class Ledger {
     /** How many keys were written or may have been, if they are written in their order. */
     public int begun() {
         return begun;
+    }
+
+    /** Returns this key, or the next one that has no write in flight. There must be more keys than clients. */
+    public int nextIdle(int key) {
+        return open[key] == 0 ? key : nextIdle((key + 1) % open.length);
     }
 
     /** The version that a key certainly has; 0 when that is unknown. */

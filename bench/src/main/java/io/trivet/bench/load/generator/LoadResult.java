@@ -28,6 +28,15 @@ public record LoadResult(
         return answered / seconds;
     }
 
+    /** Returns how many calls failed. */
+    public long failed() {
+        return errors.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    public LoadResult withErrors(Map<String, Long> others) {
+        return new LoadResult(seconds, answered, latencies, others, unsent, timeline);
+    }
+
     /** The latencies of all kinds of calls together. */
     public Histogram latency() {
         Histogram all = Recorder.histogram();

@@ -1,5 +1,6 @@
 package io.trivet.bench.load.generator;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -30,13 +31,9 @@ final class Recorder {
     private long answered;
     private long unsent;
 
-    /**
-     * Creates an empty record.
-     *
-     * @param end after which no more calls are sent
-     */
-    Recorder(long end, Consumer<Second> progress) {
-        this.end = end;
+    /** @param length how long calls are sent */
+    Recorder(Duration length, Consumer<Second> progress) {
+        this.end = length.toNanos();
         this.progress = progress;
     }
 

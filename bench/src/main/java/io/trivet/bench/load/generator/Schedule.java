@@ -26,4 +26,9 @@ public interface Schedule {
         double interval = 1e9 / callsPerSecond;
         return (client, call, now) -> (long) ((call * clients + client) * interval);
     }
+
+    /** Returns a fixed rate, or the closed loop if the rate is 0. */
+    static Schedule of(int callsPerSecond, int clients) {
+        return callsPerSecond == 0 ? closedLoop() : fixedRate(callsPerSecond, clients);
+    }
 }

@@ -10,11 +10,18 @@ public interface Work {
     /** The next call, for whichever client asks; null when there are no more. */
     @Nullable Task next();
 
+    /** Sends a call that is due. An implementation may delay it, for backpressure. */
+    default void admit(Runnable send) {
+        send.run();
+    }
+
+    /** Is notified of each acknowledged write, and of the {@link System#nanoTime} at which it was sent. */
+    default void acknowledged(long revision, long sentAt) {}
+
     /** How many records a list has, if there are so many. */
     int PAGE = 100;
 
     /** One call to make, about one key or about several at once. */
-    @SuppressWarnings("ArrayRecordComponent") // tasks are never compared
     record Task(Kind kind, int... keys) {}
 
     /** Calls on random keys, without end. */
@@ -24,14 +31,15 @@ public interface Work {
             Kind kind = mix.kind(random.nextInt(100));
             int key = random.nextInt(keys);
             return switch (kind) {
-                case GET, SET, CAS -> new Task(kind, key);
+                case GET, SET, CAS, COUNT -> new Task(kind, key);
                 case TXN -> new Task(kind, key, (key + keys / 2) % keys);
                 case LIST -> new Task(kind, range(key % Math.max(1, keys - PAGE + 1), Math.min(PAGE, keys)));
             };
         };
     }
 
-    private static int[] range(int first, int length) {
+    /** Returns the numbers of consecutive keys. */
+    static int[] range(int first, int length) {
         return IntStream.range(first, first + length).toArray();
     }
 
@@ -41,15 +49,10 @@ public interface Work {
         return () -> all;
     }
 
-    /** Conditional writes of one key after the other, without end; after the last one the first follows. */
-    static Work inOrder(int first, int keys) {
+    /** Endless calls on one key after the other; the first key follows the last. */
+    static Work inOrder(Kind kind, int first, int keys) {
         int[] next = {first};
-        return () -> new Task(Kind.CAS, next[0]++ % keys);
-    }
-
-    /** This many gets of random keys. */
-    static Work sample(int count, int keys, long seed) {
-        return random(Mix.GET, keys, seed).limit(count);
+        return () -> new Task(kind, next[0]++ % keys);
     }
 
     /** The next calls of this work, and no more. */

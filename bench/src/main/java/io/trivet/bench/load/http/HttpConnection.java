@@ -1,12 +1,17 @@
 package io.trivet.bench.load.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -20,7 +25,10 @@ import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Connection;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
+import java.util.Objects;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ReferenceEquality") // checks for this very request and this very connection
 public abstract class HttpConnection implements Connection {
 
+    protected static final ObjectMapper JSON = new ObjectMapper();
+
+    private static final int HEAD_BYTES = 512;
     private static final int CONNECT_MILLIS = 2_000;
     private static final int LONGEST_BODY = 64 << 20;
 
@@ -47,21 +58,27 @@ public abstract class HttpConnection implements Connection {
 
     private record Exchange(AnswerListener listener, Reading reading) {}
 
-    /** Encodes the requests to its server. */
-    protected final Requests requests;
-
+    private final String versionAndHost;
     private final Bootstrap bootstrap;
     private @Nullable Channel channel;
     private @Nullable Exchange pending;
 
     /** Creates a connection that is not connected yet. */
     protected HttpConnection(EventLoop loop, URI server) {
-        this.requests = new Requests(server);
-        this.bootstrap = new Bootstrap()
+        this.versionAndHost = " HTTP/1.1\r\nHost: " + server.getAuthority() + "\r\n";
+        this.bootstrap = bootstrap(
+                        loop,
+                        server,
+                        pipeline -> pipeline.addLast(new HttpObjectAggregator(LONGEST_BODY), new Responses()))
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
+    }
+
+    /** Prepares connections to a server; {@code handlers} adds those that follow the response decoder. */
+    public static Bootstrap bootstrap(EventLoop loop, URI server, Consumer<ChannelPipeline> handlers) {
+        return new Bootstrap()
                 .group(loop)
                 .channel(EpollSocketChannel.class)
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .remoteAddress(server.getHost(), server.getPort())
                 .handler(new ChannelInitializer<>() {
                     @Override
@@ -69,10 +86,7 @@ public abstract class HttpConnection implements Connection {
                         if (server.getScheme().equals("https")) {
                             opened.pipeline().addLast(tls(server));
                         }
-                        opened.pipeline()
-                                .addLast(new HttpResponseDecoder())
-                                .addLast(new HttpObjectAggregator(LONGEST_BODY))
-                                .addLast(new Responses());
+                        handlers.accept(opened.pipeline().addLast(new HttpResponseDecoder()));
                     }
                 });
     }
@@ -84,8 +98,55 @@ public abstract class HttpConnection implements Connection {
         return new SslHandler(engine);
     }
 
-    /** Sends one complete request, which is then released. The listener itself is told if there is no response. */
-    protected final void send(ByteBuf request, AnswerListener listener, Reading reading) {
+    /** Sends a {@code GET} of a path and query. */
+    protected final void get(String path, AnswerListener listener, Reading reading) {
+        send(head("GET " + path, "", 0), listener, reading);
+    }
+
+    /**
+     * Sends a request with a body.
+     *
+     * @param fields further header fields, each with its end of line
+     */
+    protected final void send(
+            String methodAndPath, String fields, byte[] body, AnswerListener listener, Reading reading) {
+        ByteBuf head = head(methodAndPath, fields + "Content-Length: " + body.length + "\r\n", body.length);
+        send(head.writeBytes(body), listener, reading);
+    }
+
+    private ByteBuf head(String methodAndPath, String fields, int bodyBytes) {
+        ByteBuf request = PooledByteBufAllocator.DEFAULT.directBuffer(HEAD_BYTES + bodyBytes);
+        request.writeCharSequence(methodAndPath + versionAndHost + fields + "\r\n", StandardCharsets.US_ASCII);
+        return request;
+    }
+
+    /** Returns a reading for responses with the status 200. Any other is a failure. */
+    protected static Reading ifOk(Reading reading) {
+        return (response, listener) -> {
+            if (response.status().code() == 200) {
+                reading.of(response, listener);
+            } else {
+                listener.failed(errorCode(response));
+            }
+        };
+    }
+
+    protected static JsonNode json(FullHttpResponse response) throws IOException {
+        return JSON.readTree(ByteBufUtil.getBytes(response.content()));
+    }
+
+    /** Returns the {@code code} in the problem document of an unsuccessful response, or else its status. */
+    protected static String errorCode(FullHttpResponse response) {
+        String status = "status_" + response.status().code();
+        try {
+            return Objects.requireNonNullElse(json(response).path("code").textValue(), status);
+        } catch (IOException e) {
+            return status;
+        }
+    }
+
+    /** Sends one complete request, which is then released. A failure without a response goes straight to the listener. */
+    private void send(ByteBuf request, AnswerListener listener, Reading reading) {
         Exchange exchange = new Exchange(listener, reading);
         pending = exchange;
         if (channel != null && channel.isActive()) {
@@ -106,14 +167,9 @@ public abstract class HttpConnection implements Connection {
         });
     }
 
-    @Override
-    public final void abandon() {
-        close();
-    }
-
     /** Abandons the request in progress, and closes the connection. The next request opens another. */
     @Override
-    public final void close() {
+    public final void abandon() {
         pending = null;
         if (channel != null) {
             Channel closed = channel;
@@ -124,7 +180,7 @@ public abstract class HttpConnection implements Connection {
 
     private void fail(String code) {
         Exchange failed = pending;
-        close();
+        abandon();
         if (failed != null) {
             failed.listener().failed(code);
         }
@@ -145,7 +201,7 @@ public abstract class HttpConnection implements Connection {
             }
             pending = null;
             if (!HttpUtil.isKeepAlive(response)) {
-                close();
+                abandon();
             }
             try {
                 answered.reading().of(response, answered.listener());

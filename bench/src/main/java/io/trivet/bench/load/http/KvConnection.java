@@ -3,7 +3,6 @@ package io.trivet.bench.load.http;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -21,7 +20,6 @@ import java.util.List;
 /** Reads and writes records at {@code /v1/kv/}, over one connection to one node. */
 public final class KvConnection extends HttpConnection {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String RECORDS = "/v1/kv/";
 
     private final String query;
@@ -38,24 +36,24 @@ public final class KvConnection extends HttpConnection {
 
     @Override
     public void get(byte[] key, AnswerListener listener) {
-        send(requests.get(path(key) + query), listener, KvConnection::read);
+        get(path(key) + query, listener, KvConnection::read);
     }
 
     @Override
     public void set(byte[] key, byte[] value, AnswerListener listener) {
-        send(requests.put(path(key), "", value), listener, KvConnection::written);
+        send("PUT " + path(key), "", value, listener, KvConnection::written);
     }
 
     @Override
     public void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
         String condition = "If-Match: \"" + revision + "\"\r\n";
-        send(requests.put(path(key), condition, value), listener, KvConnection::written);
+        send("PUT " + path(key), condition, value, listener, KvConnection::written);
     }
 
     @Override
     public void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
         String range = "&start=" + text(start) + "&end=" + text(end) + "&limit=" + limit;
-        send(requests.get("/v1/kv" + query + range), listener, KvConnection::listed);
+        get("/v1/kv" + query + range, listener, ifOk(KvConnection::listed));
     }
 
     @Override
@@ -74,7 +72,7 @@ public final class KvConnection extends HttpConnection {
             next = ",";
         }
         byte[] bytes = body.append("]}").toString().getBytes(StandardCharsets.US_ASCII);
-        send(requests.post("/v1/txn", bytes), listener, KvConnection::transacted);
+        send("POST /v1/txn", "", bytes, listener, ifOk(KvConnection::transacted));
     }
 
     private static String text(byte[] key) {
@@ -109,11 +107,8 @@ public final class KvConnection extends HttpConnection {
     }
 
     private static void transacted(FullHttpResponse response, AnswerListener listener) throws IOException {
-        if (response.status().code() != 200) {
-            listener.failed(errorCode(response));
-            return;
-        }
-        JsonNode answer = JSON.readTree(ByteBufUtil.getBytes(response.content()));
+
+        JsonNode answer = json(response);
         if (answer.path("succeeded").asBoolean()) {
             listener.written(answer.path("revision").asLong());
         } else {
@@ -122,10 +117,7 @@ public final class KvConnection extends HttpConnection {
     }
 
     private static void listed(FullHttpResponse response, AnswerListener listener) throws IOException {
-        if (response.status().code() != 200) {
-            listener.failed(errorCode(response));
-            return;
-        }
+
         List<Entry> records = new ArrayList<>();
         try (JsonParser json = JSON.createParser(ByteBufUtil.getBytes(response.content()))) {
             byte[] key = {};
@@ -142,18 +134,5 @@ public final class KvConnection extends HttpConnection {
             }
         }
         listener.page(records);
-    }
-
-    /** The {@code code} in the problem document of an unsuccessful response; without one, its status. */
-    private static String errorCode(FullHttpResponse response) {
-        int status = response.status().code();
-        try {
-            String code = JSON.readTree(ByteBufUtil.getBytes(response.content()))
-                    .path("code")
-                    .asText();
-            return code.isEmpty() ? "status_" + status : code;
-        } catch (IOException e) {
-            return "status_" + status;
-        }
     }
 }

@@ -18,38 +18,42 @@ import java.util.List;
  * Writes and lists records with the calls of Kubernetes' API server: see {@code store.go} in
  * {@code k8s.io/apiserver/pkg/storage/etcd3}.
  */
-class ApiServerConnection extends EtcdGrpc {
+public class ApiServerConnection extends EtcdGrpc {
 
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private final int pageSize;
 
     /** @param pageSize how many records a list reads with one call */
-    ApiServerConnection(ManagedChannel channel, Runnable release, int pageSize) {
-        super(channel, true, release);
+    public ApiServerConnection(ManagedChannel channel, int pageSize) {
+        super(channel, true);
         this.pageSize = pageSize;
     }
 
     /** {@code GuaranteedUpdate}, or {@code Create} if the record does not exist. */
     @Override
     public void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
-        write(put(key, value), revision, listener);
+        write(List.of(put(key, value)), revision, listener);
     }
 
-    final void write(PutRequest put, long expected, AnswerListener listener) {
-        TxnRequest.Builder request = TxnRequest.newBuilder()
-                .addCompare(unchanged(put.getKey(), expected))
-                .addSuccess(RequestOp.newBuilder().setRequestPut(put));
+    /** Writes records in one transaction, if each has the expected revision. */
+    protected final void write(List<PutRequest> puts, long expected, AnswerListener listener) {
+        PutRequest first = puts.get(0);
+        TxnRequest.Builder request = TxnRequest.newBuilder();
+        for (PutRequest put : puts) {
+            request.addCompare(unchanged(put.getKey(), expected))
+                    .addSuccess(RequestOp.newBuilder().setRequestPut(put));
+        }
         if (expected != 0) {
             RangeRequest current =
-                    RangeRequest.newBuilder().setKey(put.getKey()).build();
+                    RangeRequest.newBuilder().setKey(first.getKey()).build();
             request.addFailure(RequestOp.newBuilder().setRequestRange(current));
         }
         call(KVGrpc.getTxnMethod(), request.build(), listener, (answer, to) -> {
             if (answer.getSucceeded()) {
-                written(put, expected, answer.getHeader().getRevision(), to);
+                written(first, expected, answer.getHeader().getRevision(), to);
             } else {
-                refused(answer, to);
+                refused(first, answer, to);
             }
         });
     }
@@ -59,7 +63,8 @@ class ApiServerConnection extends EtcdGrpc {
         listener.written(revision);
     }
 
-    private static void refused(TxnResponse answer, AnswerListener listener) {
+    /** Reports a transaction whose comparison has failed. */
+    protected void refused(PutRequest put, TxnResponse answer, AnswerListener listener) {
         if (answer.getResponsesCount() == 0) {
             listener.conflict();
         } else {
@@ -70,12 +75,7 @@ class ApiServerConnection extends EtcdGrpc {
     /** {@code GetList}: page by page, all at the revision of the first. */
     @Override
     public void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
-        RangeRequest first = RangeRequest.newBuilder()
-                .setKey(ByteString.copyFrom(start))
-                .setRangeEnd(ByteString.copyFrom(end))
-                .setLimit(pageSize)
-                .build();
-        list(first, new ArrayList<>(), listener);
+        list(range(start, end, pageSize).build(), new ArrayList<>(), listener);
     }
 
     private void list(RangeRequest page, List<Entry> records, AnswerListener listener) {

@@ -5,9 +5,10 @@ import io.etcd.jetcd.api.LeaseGrpc;
 import io.grpc.ManagedChannel;
 import io.trivet.bench.load.generator.AnswerListener;
 import java.time.Duration;
+import java.util.List;
 
 /** Writes records with a lease, which a thousand of them share, as in the API server's {@code lease_manager.go}. */
-final class EventConnection extends ApiServerConnection {
+public final class EventConnection extends ApiServerConnection {
 
     private static final int RECORDS_OF_A_LEASE = 1_000;
 
@@ -17,15 +18,15 @@ final class EventConnection extends ApiServerConnection {
     private long lease;
     private int left;
 
-    EventConnection(ManagedChannel channel, Runnable release) {
-        super(channel, release, 1);
+    public EventConnection(ManagedChannel channel) {
+        super(channel, 1);
     }
 
     @Override
     public void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
         if (left > 0) {
             left--;
-            write(put(key, value).toBuilder().setLease(lease).build(), revision, listener);
+            write(List.of(put(key, value).toBuilder().setLease(lease).build()), revision, listener);
             return;
         }
         LeaseGrantRequest request =

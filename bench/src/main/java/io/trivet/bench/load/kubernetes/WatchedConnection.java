@@ -2,17 +2,29 @@ package io.trivet.bench.load.kubernetes;
 
 import io.etcd.jetcd.api.PutRequest;
 import io.grpc.ManagedChannel;
+import io.netty.channel.EventLoop;
+import io.trivet.bench.load.etcd.GrpcChannels;
 import io.trivet.bench.load.generator.AnswerListener;
+import io.trivet.bench.load.generator.Connector;
+import io.trivet.bench.load.generator.Ledger;
 
 /** Writes records, and has the answer when all watchers have the event too. */
-final class WatchedConnection extends ApiServerConnection {
+public final class WatchedConnection extends ApiServerConnection {
 
     private final Watchers watchers;
+
     private long written;
 
-    WatchedConnection(ManagedChannel channel, Runnable release, Watchers watchers) {
-        super(channel, release, 1);
+    private WatchedConnection(ManagedChannel channel, Watchers watchers) {
+        super(channel, 1);
+
         this.watchers = watchers;
+    }
+
+    /** Opens the watchers, and returns a connector for one set of clients. The watchers close with them. */
+    public static Connector connector(GrpcChannels channels, EventLoop loop, Ledger ledger) {
+        Watchers watchers = Watchers.open(channels, loop, ledger);
+        return (same, client) -> new WatchedConnection(channels.channel(loop, client), watchers);
     }
 
     @Override
@@ -25,5 +37,11 @@ final class WatchedConnection extends ApiServerConnection {
     public void abandon() {
         watchers.abandon(written);
         super.abandon();
+    }
+
+    @Override
+    public void close() {
+        abandon();
+        watchers.close();
     }
 }

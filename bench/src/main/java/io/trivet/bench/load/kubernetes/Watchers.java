@@ -7,14 +7,15 @@ import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.netty.channel.EventLoop;
 import io.trivet.bench.load.etcd.GrpcChannels;
+import io.trivet.bench.load.generator.Futures;
 import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.generator.Ledger;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +25,14 @@ import org.jspecify.annotations.Nullable;
 final class Watchers {
 
     static final int COUNT = 5;
-    private static final long PATIENCE_SECONDS = 60;
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     private final Ledger ledger;
-    private final CountDownLatch begun = new CountDownLatch(COUNT);
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private final List<Runnable> ends = new ArrayList<>();
     private final long[] newest = new long[COUNT];
     private final Map<Long, Update> updates = new HashMap<>();
+    private int created;
     private boolean closed;
 
     /** What is known of the update with some revision: its events may come before its answer. */
@@ -68,20 +70,14 @@ final class Watchers {
             watchers.ends.add(
                     channels.watch(loop, i, request, answer -> watchers.told(watcher, answer), watchers::ended));
         }
-        try {
-            if (!watchers.begun.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("a watch did not begin");
-            }
-        } catch (InterruptedException e) {
-            throw new IllegalStateException("it was interrupted", e);
-        }
+        Futures.await(watchers.begun, START_TIMEOUT, "the start of the watches");
         return watchers;
     }
 
     /** A watch has an answer. */
     void told(int watcher, WatchResponse answer) {
-        if (answer.getCreated()) {
-            begun.countDown();
+        if (answer.getCreated() && ++created == COUNT) {
+            begun.complete(null);
         }
         for (Event event : answer.getEventsList()) {
             long revision = event.getKv().getModRevision();
@@ -136,5 +132,6 @@ final class Watchers {
     void close() {
         closed = true;
         ends.forEach(Runnable::run);
+        ends.clear();
     }
 }

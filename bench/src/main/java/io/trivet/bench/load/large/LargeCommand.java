@@ -1,51 +1,51 @@
 package io.trivet.bench.load.large;
 
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.trivet.bench.cluster.EtcdCluster;
-import io.trivet.bench.load.large.LargeStore.Figures;
+import io.trivet.bench.cluster.GrpcTarget;
+import io.trivet.bench.cluster.TrivetCluster;
+import io.trivet.bench.cluster.TrivetEndpoints;
+import io.trivet.bench.load.driver.Benchmark;
+import io.trivet.bench.load.driver.Contender;
+import io.trivet.bench.load.driver.Driver;
+import io.trivet.bench.load.driver.Rounds;
+import io.trivet.bench.load.driver.WithEtcd;
 import io.trivet.bench.load.large.LargeStore.Plan;
-import io.trivet.bench.load.measure.Measurement;
-import io.trivet.bench.load.measure.Meter;
-import io.trivet.bench.load.measure.Settling;
-import io.trivet.bench.load.system.EtcdTarget;
-import io.trivet.bench.load.system.GrpcTarget;
-import io.trivet.bench.load.system.Target;
-import io.trivet.bench.load.system.TrivetCluster;
-import io.trivet.bench.load.system.TrivetEndpoints;
-import io.trivet.torture.cluster.Signal;
+import io.trivet.bench.load.large.LargeStore.Turn;
+import io.trivet.bench.load.measure.WarmUp;
+import io.trivet.bench.load.report.Figures;
+import io.trivet.bench.load.report.Report;
+import io.trivet.bench.load.report.Table;
 import io.trivet.torture.options.UsageException;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bin/bench large}: goes through the {@link Phase}s. In each, the systems take turns, and the processes of the others are frozen, as
- * in {@code bin/bench compare}. A phase is printed when it has ended.
+ * {@code bin/bench large}: goes through the {@link Phase}s, and then saves and restores each store. In each phase the systems take turns. A
+ * phase is printed when it has finished.
  */
 @Command(
         name = "large",
         description = "Fills a store with large objects, then reads, lists, counts and updates them as Kubernetes does;"
-                + " also reports write amplification.")
-public final class LargeCommand extends Measurement {
+                + " also reports write amplification, and times a save and a restore.")
+public final class LargeCommand extends Benchmark {
     private static final int FEWEST_OBJECTS = 1_000;
     private static final int SETTLING_BYTES = 30 << 20;
 
-    @Option(names = "--with", paramLabel = "etcd", description = "measures three members of etcd too")
-    private @Nullable String peer;
+    @Mixin
+    private WithEtcd systems = new WithEtcd();
 
     @Option(
             names = "--objects",
@@ -71,7 +71,13 @@ public final class LargeCommand extends Measurement {
             description = "how many updates, with compactions between, end the run; as many as objects by default")
     private int churn = -1;
 
-    @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP + "; it uses few objects")
+    @Option(
+            names = "--backups",
+            paramLabel = "0..100",
+            description = "how often each system is saved, and restored on one node, at the end")
+    private int backups = 1;
+
+    @Option(names = "--settle", paramLabel = "0..3600", description = WarmUp.HELP + "; it uses few objects")
     private Duration settle = Duration.ofMinutes(3);
 
     @Option(names = "--rounds", paramLabel = "1..100", description = "in how many turns each system does each phase")
@@ -88,8 +94,7 @@ public final class LargeCommand extends Measurement {
             description = "as for run, without TLS. It writes under /registry/pods/, which must be empty, and compacts")
     private List<URI> endpoints = List.of();
 
-    private final List<Target> targets = new ArrayList<>();
-    private final Map<Target, LargeStore> stores = new LinkedHashMap<>();
+    private final StringBuilder printed = new StringBuilder();
 
     @Override
     public void complete() {
@@ -100,93 +105,72 @@ public final class LargeCommand extends Measurement {
     }
 
     @Override
-    protected boolean measure() throws IOException {
-        if (peer != null) {
-            EtcdCluster.requireInstalled();
-        }
-        Files.createDirectories(report());
+    protected void measure(Driver driver) throws IOException {
         out.println(describe());
-        EventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("load", true), EpollIoHandler.newFactory());
-        try {
-            EventLoop loop = group.next();
-            enter(endpoints.isEmpty() ? TrivetCluster.start(report(), false) : new TrivetEndpoints(endpoints), loop);
-            if (peer != null) {
-                enter(EtcdTarget.start(report()), loop);
-            }
-            out.print(LargeTable.head());
-            Stream.of(Phase.values())
-                    .filter(phase -> phase != Phase.CHURN || churn > 0)
-                    .forEach(this::measure);
-            out.println("every answer was right");
-            return true;
-        } catch (PodClient.WrongResponseException e) {
-            out.println("WRONG: " + e.getMessage());
-            return false;
-        } finally {
-            stores.values().forEach(LargeStore::close);
-            targets.forEach(Target::close);
-            group.shutdownGracefully();
-        }
-    }
-
-    private void enter(GrpcTarget target, EventLoop loop) {
-        targets.add(target);
-        target.awaitReady();
-        new Settling(target.name(), settle, out).inTurns(target.processes().size(), () -> allPhases(target, loop));
+        List<Contender<GrpcTarget>> contenders = systems.start(
+                driver,
+                () -> endpoints.isEmpty() ? TrivetCluster.start(directory(), false) : new TrivetEndpoints(endpoints),
+                () -> EtcdCluster.start(directory()));
         Plan plan = new Plan(objects, valueBytes, batch, updateEvery, churn, rounds, length);
-        stores.put(target, new LargeStore(target, plan, loop));
-        send(Signal.STOP, target);
-    }
-
-    private Settling.Step allPhases(GrpcTarget target, EventLoop loop) {
-        try (Meter meter = new Meter(target);
-                LargeStore few = new LargeStore(target, settling(), loop)) {
-            long requests = 0;
-            for (Phase phase : Phase.values()) {
-                requests += turn(target, few, phase, 0).calls().micros().getTotalCount();
-            }
-            few.clear();
-            return new Settling.Step(meter.read(), requests);
+        Map<Contender<GrpcTarget>, LargeStore> stores = new LinkedHashMap<>();
+        for (Contender<GrpcTarget> contender : contenders) {
+            driver.switchTo(contender);
+            contender.warmUp(new WarmUp(settle, out), contender.name(), time -> allPhases(contender));
+            stores.put(contender, new LargeStore(contender, plan));
         }
-    }
-
-    private void measure(Phase phase) {
-        Map<String, List<Figures>> turns = new LinkedHashMap<>();
-        for (int round = 0; round < rounds; round++) {
-            for (Map.Entry<Target, LargeStore> system : stores.entrySet()) {
-                Target target = system.getKey();
-                send(Signal.CONT, target);
-                target.awaitReady();
-                turns.computeIfAbsent(target.name(), name -> new ArrayList<>())
-                        .add(turn(target, system.getValue(), phase, round));
-                send(Signal.STOP, target);
+        Function<Contender<GrpcTarget>, LargeStore> store = contender -> Objects.requireNonNull(stores.get(contender));
+        Map<Phase, Rounds<Figures>> phases = new EnumMap<>(Phase.class);
+        for (Phase phase : Phase.values()) {
+            if (phase != Phase.CHURN || churn > 0) {
+                Rounds<Turn> turns = driver.rounds(
+                        rounds, contenders, next -> store.apply(next).turn(phase));
+                Rounds<Figures> figures = turns.map(turn -> Figures.of(turn.measured()));
+                phases.put(phase, figures);
+                show(Table.of(phase, figures));
+                turns.systems().forEach(system -> printAmplification(system, turns.of(system)));
             }
         }
-        out.print(LargeTable.of(phase, turns));
+        show(Table.ratios(phases));
+        Path scratch = directory().resolve("backup");
+        Rounds<BackupTimes> times = driver.rounds(
+                backups, contenders, next -> BackupTimes.measure(driver, next, store.apply(next), scratch));
+        if (backups > 0) {
+            show(BackupTimes.table(times));
+        }
+        Report.ofComparison(phases, Map.of("backups", times), printed.toString())
+                .write(directory(), describe(), driver.violations(), out);
     }
 
-    /** A lone system is never frozen. */
-    private void send(Signal signal, Target target) {
-        if (peer != null) {
-            target.send(signal);
+    /** Runs every phase once with few objects, and returns the number of requests. */
+    private long allPhases(Contender<GrpcTarget> contender) {
+        LargeStore few = new LargeStore(contender, settling());
+        long requests = Stream.of(Phase.values())
+                .mapToLong(phase -> few.turn(phase).measured().load().answered())
+                .sum();
+        few.pods().deleteAll();
+        return requests;
+    }
+
+    private void printAmplification(String system, List<Turn> turns) {
+        long sent = turns.stream().mapToLong(Turn::sentBytes).sum();
+        long written = turns.stream().mapToLong(Turn::diskBytes).sum();
+        if (sent > 0 && written > 0) {
+            show(String.format(Locale.ROOT, "  write amplification of %s: %.2f%n", system, (double) written / sent));
         }
     }
 
-    private static Figures turn(Target target, LargeStore store, Phase phase, int round) {
-        try {
-            return store.turn(phase, round);
-        } catch (PodClient.WrongResponseException e) {
-            throw new PodClient.WrongResponseException(target.name() + ", " + phase.label() + ": " + e.getMessage());
-        }
+    /** Prints a part of the result, and keeps it for the report. */
+    private void show(String text) {
+        out.print(text);
+        printed.append(text);
     }
 
     /** Describes the run in one line. */
     String describe() {
         return String.format(
                 Locale.ROOT,
-                "trivet%s: %,d objects of %,d bytes (%.1f GB), %d turns in each phase, after up to %d s",
-                peer != null ? ", etcd" : "",
+                "%s: %,d objects of %,d bytes (%.1f GB), %d turns in each phase, after up to %d s",
+                systems,
                 objects,
                 valueBytes,
                 (double) objects * valueBytes / 1e9,

@@ -29,7 +29,8 @@ enum Phase {
         this.clients = clients;
     }
 
-    String label() {
+    @Override
+    public String toString() {
         return label;
     }
 

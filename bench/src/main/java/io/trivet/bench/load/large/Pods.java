@@ -1,86 +1,62 @@
 package io.trivet.bench.load.large;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-import io.etcd.jetcd.api.KeyValue;
-import java.util.Locale;
-import java.util.SplittableRandom;
+import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.RangeRequest;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.trivet.bench.load.etcd.GrpcCalls;
+import io.trivet.testing.Poll;
+import java.time.Duration;
+import java.util.Optional;
 
-/** The objects of one system: their keys, and what each must have. Values are random bytes, which nothing compresses. One thread. */
-final class Pods {
+/** The range of keys that holds the objects, and calls on all of it. Each call is retried until it succeeds. */
+record Pods(ManagedChannel member) {
+
+    /** A key has 44 bytes with its number. */
+    static final String PREFIX = "/registry/pods/namespace-0001/pod-";
+
     static final ByteString START = ByteString.copyFromUtf8("/registry/pods/");
     static final ByteString END = ByteString.copyFromUtf8("/registry/pods0");
+    static final RangeRequest COUNT = RangeRequest.newBuilder()
+            .setKey(START)
+            .setRangeEnd(END)
+            .setCountOnly(true)
+            .build();
 
-    private static final int NOISE_BYTES = 16 << 20;
-    private static final int PODS_A_NAMESPACE = 100;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final byte[] noise = new byte[NOISE_BYTES];
-    private final int valueBytes;
-
-    /** How often each was written, and at which revision last. */
-    private final int[] versions;
-
-    private final long[] revisions;
-    private long newest;
-    private long writes;
-
-    Pods(int count, int valueBytes) {
-        this.valueBytes = valueBytes;
-        this.versions = new int[count];
-        this.revisions = new long[count];
-        new SplittableRandom(1).nextBytes(noise);
+    boolean isEmpty() {
+        return call(KVGrpc.getRangeMethod(), COUNT).getCount() == 0;
     }
 
-    int count() {
-        return versions.length;
+    void deleteAll() {
+        DeleteRangeRequest.Builder all =
+                DeleteRangeRequest.newBuilder().setKey(START).setRangeEnd(END);
+        call(KVGrpc.getDeleteRangeMethod(), all.build());
     }
 
-    /** Keys have the order of their numbers. */
-    static ByteString key(int pod) {
-        return START.concat(ByteString.copyFromUtf8(
-                String.format(Locale.ROOT, "namespace-%06d/pod-%08d", pod / PODS_A_NAMESPACE, pod)));
+    /** Succeeds also if the revision is compacted already. */
+    void compact(long revision) {
+        CompactionRequest request =
+                CompactionRequest.newBuilder().setRevision(revision).build();
+        Poll.until(
+                "a compaction",
+                () -> GrpcCalls.call(member, KVGrpc.getCompactMethod(), request, TIMEOUT)
+                        .handle((response, failure) ->
+                                failure == null || Status.fromThrowable(failure).getCode() == Status.Code.OUT_OF_RANGE)
+                        .join());
     }
 
-    ByteString value(int pod, int version) {
-        int start = new SplittableRandom((long) version << Integer.SIZE | pod).nextInt(noise.length - valueBytes);
-        return UnsafeByteOperations.unsafeWrap(noise, start, valueBytes);
-    }
-
-    /** How many bytes a write sends. */
-    int bytes() {
-        return key(0).size() + valueBytes;
-    }
-
-    /** 0 before it is created. */
-    int version(int pod) {
-        return versions[pod];
-    }
-
-    long revision(int pod) {
-        return revisions[pod];
-    }
-
-    /** The revision of the last write. */
-    long newest() {
-        return newest;
-    }
-
-    /** How many objects were written so far. */
-    long writes() {
-        return writes;
-    }
-
-    void written(int pod, long revision) {
-        writes++;
-        versions[pod]++;
-        revisions[pod] = revision;
-        newest = Math.max(newest, revision);
-    }
-
-    /** Whether a record is this version of an object. */
-    boolean is(KeyValue record, int pod, int version) {
-        return record.getVersion() == version
-                && record.getKey().equals(key(pod))
-                && record.getValue().equals(value(pod, version));
+    private <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
+        return Poll.untilPresent(
+                method.getFullMethodName(),
+                TIMEOUT.multipliedBy(2),
+                () -> GrpcCalls.call(member, method, request, TIMEOUT)
+                        .handle((response, failure) -> Optional.ofNullable(response))
+                        .join());
     }
 }

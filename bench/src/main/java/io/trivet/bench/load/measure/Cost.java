@@ -6,12 +6,14 @@ package io.trivet.bench.load.measure;
  * @param cpuSeconds CPU time, that of the JIT compilers included
  * @param c1Seconds CPU time of the JVM's first compiler
  * @param c2Seconds CPU time of its second compiler
+ * @param periodicSeconds CPU time of Trivet's integrity checks and monitor
  * @param residentMib resident memory at the end; of the largest process
  * @param peakMib the most resident memory since the process started; of the largest process
  */
-public record Cost(double cpuSeconds, double c1Seconds, double c2Seconds, long residentMib, long peakMib) {
+public record Cost(
+        double cpuSeconds, double c1Seconds, double c2Seconds, double periodicSeconds, long residentMib, long peakMib) {
 
-    static final Cost NONE = new Cost(0, 0, 0, 0, 0);
+    public static final Cost NONE = new Cost(0, 0, 0, 0, 0, 0);
 
     /** CPU time of both compilers. */
     public double compilerSeconds() {
@@ -19,11 +21,12 @@ public record Cost(double cpuSeconds, double c1Seconds, double c2Seconds, long r
     }
 
     /** Together with another process, or with a later measurement. */
-    Cost plus(Cost other) {
+    public Cost plus(Cost other) {
         return new Cost(
                 cpuSeconds + other.cpuSeconds,
                 c1Seconds + other.c1Seconds,
                 c2Seconds + other.c2Seconds,
+                periodicSeconds + other.periodicSeconds,
                 Math.max(residentMib, other.residentMib),
                 Math.max(peakMib, other.peakMib));
     }

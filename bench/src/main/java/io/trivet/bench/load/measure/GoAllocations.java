@@ -1,27 +1,22 @@
 package io.trivet.bench.load.measure;
 
 import io.trivet.torture.client.KvClient;
-import io.trivet.torture.cluster.Unchecked;
+import io.trivet.torture.client.Reply;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
 /** Reads the metrics of a server that is written in Go, such as etcd. */
-public record GoAllocations(URI server) implements Allocations {
+record GoAllocations(URI server) implements Allocations {
     private static final String METRIC = "go_memstats_alloc_bytes_total ";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient HTTP = KvClient.httpClient(Runnable::run);
 
     @Override
     public long bytes() {
-        HttpRequest request = HttpRequest.newBuilder(server.resolve("/metrics"))
-                .timeout(TIMEOUT)
-                .build();
-        return Unchecked.get(() -> HTTP.send(request, BodyHandlers.ofString()))
-                .body()
-                .lines()
+        Reply reply = new KvClient(HTTP, server, TIMEOUT).call("GET", "/metrics");
+        String metrics = reply instanceof Reply.Response response ? response.text() : "";
+        return metrics.lines()
                 .filter(line -> line.startsWith(METRIC))
                 .map(line -> (long) Double.parseDouble(line.substring(METRIC.length())))
                 .findFirst()

@@ -1,9 +1,7 @@
 package io.trivet.bench.load.measure;
 
-import io.trivet.bench.load.system.Target;
-import io.trivet.torture.cluster.ProcessFigures;
-import java.nio.file.Path;
-import java.time.Duration;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.trivet.bench.cluster.Target;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -13,45 +11,30 @@ import java.util.concurrent.TimeUnit;
 
 /** Measures the {@link Usage} of the generator and the servers, from its creation on. Thread-safe. */
 public final class Meter implements AutoCloseable {
-    private static final ScheduledExecutorService SAMPLER = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread thread = new Thread(work, "meter");
-        thread.setDaemon(true);
-        return thread;
-    });
+
+    private static final ScheduledExecutorService SAMPLER =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("meter", true));
 
     private final long start = System.nanoTime();
-    private final Map<String, Metered> processes = new LinkedHashMap<>();
+    private final Map<String, CpuClock> clocks = new LinkedHashMap<>();
     private final Future<?> sampling;
 
-    private record Metered(long pid, Duration cpuBefore, CompilerThreads compilers) {
-        Cost cost() {
-            ProcessFigures now = ProcessFigures.of(pid);
-            return new Cost(
-                    now.cpu().minus(cpuBefore).toMillis() / 1e3,
-                    compilers.cpuSeconds(CompilerThreads.C1),
-                    compilers.cpuSeconds(CompilerThreads.C2),
-                    now.residentKib() / 1024,
-                    now.peakKib() / 1024);
-        }
-    }
-
-    /** For a load that this process makes. */
+    /** Starts measuring a load that this process generates. */
     public Meter(Target target) {
         this(target, ProcessHandle.current().pid());
     }
 
-    /** For a load that the process with the id {@code generator} makes. */
+    /** Starts measuring a load that the process with the id {@code generator} generates. */
     public Meter(Target target, long generator) {
-        add(Usage.GENERATOR, generator);
-        target.processes().forEach(this::add);
+        clocks.put(Usage.GENERATOR, new CpuClock(generator));
+        target.processes().forEach((name, pid) -> clocks.put(name, new CpuClock(pid)));
         sampling = SAMPLER.scheduleWithFixedDelay(this::sample, 1, 1, TimeUnit.SECONDS);
     }
 
-    /** The usage so far. */
+    /** Returns the usage so far. */
     public synchronized Usage read() {
-        sample();
         Map<String, Cost> costs = new LinkedHashMap<>();
-        processes.forEach((name, process) -> costs.put(name, process.cost()));
+        clocks.forEach((name, clock) -> costs.put(name, clock.read()));
         return new Usage((System.nanoTime() - start) / 1e9, costs);
     }
 
@@ -60,12 +43,7 @@ public final class Meter implements AutoCloseable {
         sampling.cancel(false);
     }
 
-    private void add(String name, long pid) {
-        Duration cpu = ProcessFigures.of(pid).cpu();
-        processes.put(name, new Metered(pid, cpu, new CompilerThreads(Path.of("/proc", Long.toString(pid), "task"))));
-    }
-
     private synchronized void sample() {
-        processes.values().forEach(process -> process.compilers().sample());
+        clocks.values().forEach(CpuClock::sample);
     }
 }

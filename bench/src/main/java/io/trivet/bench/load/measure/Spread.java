@@ -2,14 +2,14 @@ package io.trivet.bench.load.measure;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ToDoubleFunction;
 
 /** The distribution of a figure over several rounds. */
 public record Spread(double median, double least, double most) {
 
-    /** The distribution of at least one figure. */
-    public static Spread of(List<Double> figures) {
-        double[] sorted =
-                figures.stream().mapToDouble(Double::doubleValue).sorted().toArray();
+    /** Returns the distribution of a figure over at least one result. */
+    public static <R> Spread of(List<R> results, ToDoubleFunction<R> figure) {
+        double[] sorted = results.stream().mapToDouble(figure).sorted().toArray();
         int middle = sorted.length / 2;
         double median = sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
         return new Spread(median, sorted[0], sorted[sorted.length - 1]);

@@ -17,7 +17,7 @@ public record Usage(double seconds, Map<String, Cost> costs) {
     public static final String GENERATOR = "generator";
 
     /** From this share of all CPU time on, the compilers are still at work. */
-    private static final double COMPILING = 0.05;
+    static final double COMPILING = 0.05;
 
     /** Several measurements of the same processes together. */
     public static Usage sum(List<Usage> parts) {
@@ -40,7 +40,7 @@ public record Usage(double seconds, Map<String, Cost> costs) {
 
     /** The compilers' share of the CPU time of the generator and the servers, from 0 to 1. */
     public double compilerShare() {
-        Cost all = all();
+        Cost all = servers().plus(generator());
         return all.cpuSeconds() == 0 ? 0 : all.compilerSeconds() / all.cpuSeconds();
     }
 
@@ -51,25 +51,22 @@ public record Usage(double seconds, Map<String, Cost> costs) {
 
     /** Says in one sentence whether the figures are warm, and why. */
     public String verdict() {
+        return verdict(COMPILING);
+    }
+
+    String verdict(double maxCompilerShare) {
         String warm = seesServers() ? "warm: " : "the generator is warm, the servers are unknown: ";
-        return (isWarm() ? warm : "NOT WARM: ") + compilers();
-    }
-
-    /** False for servers that were not started here. */
-    public boolean seesServers() {
-        return costs.keySet().stream().anyMatch(name -> !name.equals(GENERATOR));
-    }
-
-    private String compilers() {
         return String.format(
                 Locale.ROOT,
-                "compilers took %.1f %% of the CPU time (servers %.2f s, generator %.2f s)",
+                "%scompilers took %.1f %% of the CPU time (servers %.2f s, generator %.2f s)",
+                compilerShare() < maxCompilerShare ? warm : "NOT WARM: ",
                 100 * compilerShare(),
                 servers().compilerSeconds(),
                 generator().compilerSeconds());
     }
 
-    private Cost all() {
-        return servers().plus(generator());
+    /** False for servers that were not started here. */
+    public boolean seesServers() {
+        return costs.keySet().stream().anyMatch(name -> !name.equals(GENERATOR));
     }
 }

@@ -1,12 +1,8 @@
 package io.trivet.bench.load.pair;
 
 import io.trivet.bench.cluster.EtcdCluster;
-import io.trivet.bench.load.measure.Allocations;
-import io.trivet.bench.load.measure.GoAllocations;
-import io.trivet.bench.load.measure.JvmAllocations;
-import io.trivet.bench.load.system.EtcdTarget;
-import io.trivet.bench.load.system.GrpcTarget;
-import io.trivet.bench.load.system.TrivetCluster;
+import io.trivet.bench.cluster.GrpcTarget;
+import io.trivet.bench.cluster.TrivetCluster;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.options.UsageException;
@@ -15,81 +11,50 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** A program to compare. */
-sealed interface Build {
-    /** How the command line names it. */
-    String name();
+/**
+ * A program to compare.
+ *
+ * @param name as on the command line
+ * @param root of a checkout or package of Trivet; null for etcd
+ */
+record Build(String name, @Nullable ProjectRoot root) {
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(20);
 
-    /**
-     * Makes it ready to start, and returns its version.
-     *
-     * @throws IllegalStateException when it cannot run
-     */
-    String prepare();
-
-    /** Starts some members below a directory, with these words before their command lines. */
-    GrpcTarget start(Path directory, int members, List<String> wrapper);
-
-    /** A counter for each member of a cluster that it has started. */
-    List<Allocations> allocations(GrpcTarget cluster);
-
-    /** @throws UsageException unless it is {@code etcd}, a checkout or an unpacked package */
+    /** @throws UsageException unless the name is {@code etcd}, a checkout or an unpacked package */
     static Build named(String name) {
         if (name.equals("etcd")) {
-            return new Etcd(name);
+            return new Build(name, null);
         }
         ProjectRoot root = new ProjectRoot(Path.of(name).toAbsolutePath());
         if (!Files.isExecutable(root.launcher())) {
             throw new UsageException(name + " has no bin/trivet: name a checkout, an unpacked package, or etcd");
         }
-        return new Trivet(name, root);
+        return new Build(name, root);
     }
 
-    record Trivet(String name, ProjectRoot root) implements Build {
-        private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(20);
-
-        /** A checkout builds and trains itself if it has to. */
-        @Override
-        public String prepare() {
-            Map<String, String> environment =
-                    Map.of("TRIVET_BUILD", System.getenv().getOrDefault("TRIVET_BUILD", ""));
-            return Tool.run(BUILD_TIMEOUT, environment, List.of(root.launcher().toString(), "--version"))
-                    .checked()
-                    .output()
-                    .strip();
-        }
-
-        @Override
-        public GrpcTarget start(Path directory, int members, List<String> wrapper) {
-            return TrivetCluster.start(directory, members, root, wrapper);
-        }
-
-        @Override
-        public List<Allocations> allocations(GrpcTarget cluster) {
-            return cluster.processes().values().stream()
-                    .<Allocations>map(JvmAllocations::new)
-                    .toList();
-        }
-    }
-
-    record Etcd(String name) implements Build {
-        @Override
-        public String prepare() {
+    /**
+     * Returns the program's version. A checkout first builds and trains itself if it has to.
+     *
+     * @throws IllegalStateException when it cannot run
+     */
+    String prepare() {
+        if (root == null) {
             EtcdCluster.requireInstalled();
             return Tool.system("etcd", "--version").lines().findFirst().orElse(name);
         }
+        Map<String, String> environment = Map.of("TRIVET_BUILD", System.getenv().getOrDefault("TRIVET_BUILD", ""));
+        return Tool.run(BUILD_TIMEOUT, environment, List.of(root.launcher().toString(), "--version"))
+                .checked()
+                .output()
+                .strip();
+    }
 
-        @Override
-        public GrpcTarget start(Path directory, int members, List<String> wrapper) {
-            return EtcdTarget.wrapped(directory, members, wrapper);
-        }
-
-        @Override
-        public List<Allocations> allocations(GrpcTarget cluster) {
-            return cluster.endpoints().stream()
-                    .<Allocations>map(GoAllocations::new)
-                    .toList();
-        }
+    /** Starts members below a directory, with the wrapper's words before their command lines. */
+    GrpcTarget start(Path directory, int members, List<String> wrapper) {
+        return root == null
+                ? EtcdCluster.start(directory, members, null, wrapper)
+                : TrivetCluster.start(directory, members, root, wrapper);
     }
 }

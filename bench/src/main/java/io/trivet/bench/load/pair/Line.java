@@ -34,9 +34,7 @@ record Line(Workload workload, Api api, int clients, int percent) {
     }
 
     Schedule schedule() {
-        return workload.isWatched() && clients > 1
-                ? Schedule.fixedRate(WATCHED_SETS_PER_SECOND, clients)
-                : Schedule.closedLoop();
+        return Schedule.of(workload.isWatched() && clients > 1 ? WATCHED_SETS_PER_SECOND : 0, clients);
     }
 
     int operationsPerTurn() {

@@ -1,6 +1,9 @@
 package io.trivet.bench.load.pair;
 
-import io.trivet.bench.load.measure.Measurement;
+import io.trivet.bench.load.driver.Benchmark;
+import io.trivet.bench.load.driver.Driver;
+import io.trivet.bench.load.measure.WarmUp;
+import io.trivet.bench.load.report.Report;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.SlowSync;
@@ -31,7 +34,7 @@ import picocli.CommandLine.Option;
             "  create-6k       a transaction that creates ten values of 6,000 bytes",
             "  event-leader    a set, timed until a watcher on the leader has its event; event-follower likewise"
         })
-public final class PairCommand extends Measurement {
+public final class PairCommand extends Benchmark {
     private static final int MANY_CLIENTS = 32;
 
     @Option(
@@ -88,48 +91,37 @@ public final class PairCommand extends Measurement {
     }
 
     @Override
-    protected boolean measure() throws IOException {
+    protected void measure(Driver driver) throws IOException {
         List<Build> builds = new ArrayList<>(others.stream().map(Build::named).toList());
-        builds.add(0, judged == null ? new Build.Trivet("this checkout", ProjectRoot.find()) : Build.named(judged));
+        builds.add(0, judged == null ? new Build("this checkout", ProjectRoot.find()) : Build.named(judged));
         List<String> wrapper = SlowSync.wrapper(Duration.ofMillis(syncDelayMillis));
-        Path json = Files.createDirectories(report()).resolve("result.json");
-        Files.deleteIfExists(json);
-        Path clusters = report().resolve("pair-clusters");
+        Files.deleteIfExists(directory().resolve(Report.RESULT));
+        Path clusters = directory().resolve("pair-clusters");
         Results results = new Results(builds.stream().map(this::prepare).toList());
+        List<Line> sets = apis.stream()
+                .map(api -> new Line(Workload.SET, api, MANY_CLIENTS, percent))
+                .toList();
         out.println(describe());
         for (int number = 1; number <= rounds; number++) {
-            out.printf(Locale.ROOT, "round %d of %d%n", number, rounds);
-            try (Round round = new Round()) {
-                round.start(builds, clusters, nodes, wrapper);
-                if (!measure(round, results)) {
-                    round.violations().forEach(violation -> out.println("WRONG: " + violation));
-                    return false;
+            print("round %d of %d", number, rounds);
+            try (Round round = new Round(driver, builds, clusters, nodes, wrapper)) {
+                round.warmUp(new WarmUp(settle, out), sets);
+                for (Line line : lines()) {
+                    results.add(
+                            line,
+                            round.measure(line).stream()
+                                    .map(Trial.Result::figures)
+                                    .toList());
                 }
             }
-            results.writeJson(json, describe());
+            if (!driver.violations().isEmpty()) {
+                return;
+            }
+            Report.writeJson(directory(), results.json(describe()));
         }
         out.println(results.text());
-        out.println("every response was right; each round's figures are in " + json);
+        out.println("each round's figures are in " + directory().resolve(Report.RESULT));
         LocalCluster.deleteTree(clusters);
-        return true;
-    }
-
-    /** Returns whether every response was right. */
-    private boolean measure(Round round, Results results) {
-        try {
-            List<Line> sets = apis.stream()
-                    .map(api -> new Line(Workload.SET, api, MANY_CLIENTS, percent))
-                    .toList();
-            if (!settle.isZero() && !round.settle(sets, settle)) {
-                out.println("  the JIT compilers are still busy, which blurs latencies; raise --settle");
-            }
-            lines().forEach(line -> results.add(line, round.measure(line)));
-        } catch (IllegalStateException e) {
-            if (round.violations().isEmpty()) { // a lost key also fails its call
-                throw e;
-            }
-        }
-        return round.violations().isEmpty();
     }
 
     private String prepare(Build build) {

@@ -1,9 +1,6 @@
 package io.trivet.bench.load.pair;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.bench.load.measure.Spread;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -47,11 +44,9 @@ final class Results {
         lines.computeIfAbsent(line, first -> new ArrayList<>()).add(figures);
     }
 
-    void writeJson(Path file, String settings) throws IOException {
-        new ObjectMapper()
-                .writerWithDefaultPrettyPrinter()
-                .writeValue(
-                        file.toFile(), new TreeMap<>(Map.of("builds", builds, "settings", settings, "lines", lines)));
+    /** Returns the fields of {@code result.json}. */
+    Map<String, Object> json(String settings) {
+        return new TreeMap<>(Map.of("builds", builds, "settings", settings, "lines", lines));
     }
 
     /** A table and the findings for each other build. Needs two rounds. */
@@ -99,10 +94,8 @@ final class Results {
     }
 
     private String medianError(List<Line> rows, Figure figure, int other) {
-        List<Double> errors = rows.stream()
-                .map(line -> difference(line, figure, other).error())
-                .toList();
-        return error(Spread.of(errors).median());
+        return error(
+                Spread.of(rows, line -> difference(line, figure, other).error()).median());
     }
 
     private static String error(double error) {

@@ -1,26 +1,31 @@
 package io.trivet.bench.load.pair;
 
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.trivet.bench.cluster.GrpcTarget;
+import io.trivet.bench.load.driver.Contender;
+import io.trivet.bench.load.driver.Driver;
+import io.trivet.bench.load.generator.Connector;
+import io.trivet.bench.load.generator.Futures;
+import io.trivet.bench.load.generator.Generator;
+import io.trivet.bench.load.generator.Ledger;
+import io.trivet.bench.load.measure.Allocations;
+import io.trivet.bench.load.measure.Usage;
+import io.trivet.bench.load.measure.WarmUp;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** A new cluster of each build. One thread runs the clients of all, so that none has a better place on the machine. */
+/** A new cluster of each build. They run side by side, and their turns are too short for freezing. */
 final class Round implements AutoCloseable {
     /** Followers work on after a write is acknowledged, and would delay the next cluster's turn. */
     private static final long PAUSE_AFTER_WRITES_NANOS = 1_000_000;
@@ -28,53 +33,62 @@ final class Round implements AutoCloseable {
     /** From this share of a cluster's CPU time on, its JIT compilers delay the requests of all clusters. */
     private static final double BUSY_COMPILERS = 0.2;
 
-    private final EventLoopGroup group =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("pair", true), EpollIoHandler.newFactory());
-    private final Map<Integer, Cluster> clusters = new ConcurrentSkipListMap<>();
+    private static final Duration START_TIMEOUT = Duration.ofHours(1);
+
+    private final Driver driver;
+    private final List<Cluster> clusters;
     private final Random random = new Random();
 
+    /** The running members of a build, with a counter of each member's allocations. */
+    record Cluster(Contender<GrpcTarget> contender, List<Allocations> allocations) {}
+
     /** Starts the clusters at the same time, so that they are equally old. Each has a numbered directory. */
-    void start(List<Build> builds, Path directory, int members, List<String> wrapper) {
-        atOnce(
-                IntStream.range(0, builds.size()).boxed().toList(),
-                i -> clusters.put(
-                        i, new Cluster(builds.get(i), directory.resolve("cluster" + (i + 1)), members, wrapper)));
+    Round(Driver driver, List<Build> builds, Path directory, int members, List<String> wrapper) {
+        this.driver = driver;
+        driver.neverFreeze();
+        clusters = atOnce(builds.size(), i -> {
+            Build build = builds.get(i);
+            Path own = directory.resolve("cluster" + (i + 1));
+            Contender<GrpcTarget> contender = driver.start(build.name(), () -> build.start(own, members, wrapper));
+            return new Cluster(contender, Allocations.of(contender.target()));
+        });
     }
 
-    /** Repeats some lines until no cluster's JIT compilers are busy. Returns false if the time is up before that. */
-    boolean settle(List<Line> lines, Duration limit) {
-        long start = System.nanoTime();
-        for (int done = 0; System.nanoTime() - start < limit.toNanos(); done++) {
-            Line line = lines.get(done % lines.size());
-            if (measure(line).stream().noneMatch(figures -> isCompiling(line, figures)) && done + 1 >= lines.size()) {
-                return true;
-            }
-        }
-        return false;
+    /** Repeats some lines, each at least once, until no cluster's JIT compilers are busy. */
+    void warmUp(WarmUp warmUp, List<Line> lines) {
+        Queue<Line> rotation = new ArrayDeque<>(lines);
+        long requests = lines.stream().mapToLong(Line::operations).sum();
+        warmUp.run("  the coldest cluster", new WarmUp.Goal(BUSY_COMPILERS, requests), length -> {
+            long start = System.nanoTime();
+            Line line = rotation.remove();
+            rotation.add(line);
+            List<Trial.Result> results = measure(line);
+            double seconds = (System.nanoTime() - start) / 1e9;
+            Usage coldest = results.stream()
+                    .map(result -> new Usage(seconds, Map.of("nodes", result.cost())))
+                    .max(Comparator.comparingDouble(Usage::compilerShare))
+                    .orElseThrow();
+            return new WarmUp.Step(coldest, line.operations());
+        });
     }
 
-    private static boolean isCompiling(Line line, Map<Figure, Double> figures) {
-        double compilers = figures.getOrDefault(Figure.COMPILER_SECONDS, 0.0);
-        double requests = figures.getOrDefault(Figure.CPU_MICROS, 0.0) / 1e6 * line.operations();
-        return compilers >= BUSY_COMPILERS * (compilers + requests);
-    }
-
-    /** Returns the figures of each build. */
-    List<Map<Figure, Double>> measure(Line line) {
-        atOnce(clusters.values(), cluster -> cluster.ledger(line));
+    /** Returns the result of each build. */
+    List<Trial.Result> measure(Line line) {
+        List<Ledger> ledgers = atOnce(clusters.size(), i -> fill(clusters.get(i).contender(), line));
         long seed = random.nextLong();
         List<Trial> trials = new ArrayList<>();
         try {
-            clusters.values().forEach(cluster -> trials.add(new Trial(group.next(), cluster, line, seed)));
+            for (int i = 0; i < clusters.size(); i++) {
+                trials.add(new Trial(clusters.get(i), ledgers.get(i), line, seed));
+            }
             rotate(trials, line, line.warmUpTurns());
             trials.forEach(Trial::endWarmUp);
             trials.forEach(Trial::startClocks);
             rotate(trials, line, line.turns());
             trials.forEach(Trial::stopClocks);
-            List<Map<Figure, Double>> figures =
-                    trials.stream().map(Trial::figures).toList();
+            List<Trial.Result> results = trials.stream().map(Trial::result).toList();
             trials.forEach(trial -> trial.check(seed));
-            return figures;
+            return results;
         } finally {
             trials.forEach(Trial::close);
         }
@@ -93,28 +107,31 @@ final class Round implements AutoCloseable {
         }
     }
 
-    List<String> violations() {
-        return clusters.values().stream()
-                .flatMap(cluster -> cluster.violations().stream())
-                .toList();
+    /** Writes the keys of a line, if it needs them and no earlier line has. */
+    private static Ledger fill(Contender<GrpcTarget> contender, Line line) {
+        Ledger ledger = contender.ledger(line.workload().keyspace(line));
+        if (line.workload().needsRecords() && ledger.begun() == 0) {
+            Connector grpc = contender.target().channels().connector(true);
+            try (Generator generator = new Generator(contender.loop(), grpc, 1, ledger, true)) {
+                generator.fill(ledger.keyspace().atOnce(), second -> {});
+            }
+        }
+        return ledger;
     }
 
-    /** Gives each item a thread, and waits for all, also if one fails. */
-    private static <T> void atOnce(Collection<T> items, Consumer<T> action) {
-        try {
-            CompletableFuture.allOf(items.stream()
-                            .map(item -> CompletableFuture.runAsync(
-                                    () -> action.accept(item), task -> new Thread(task).start()))
-                            .toArray(CompletableFuture<?>[]::new))
-                    .join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
+    /** Runs a task for each number on its own thread, and waits for all, also if one fails. */
+    private static <R> List<R> atOnce(int count, IntFunction<R> task) {
+        List<CompletableFuture<R>> results = IntStream.range(0, count)
+                .mapToObj(i -> CompletableFuture.supplyAsync(() -> task.apply(i), work -> new Thread(work).start()))
+                .toList();
+        Futures.await(
+                CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new)), START_TIMEOUT, "ready clusters");
+        return results.stream().map(CompletableFuture::join).toList();
     }
 
     @Override
     public void close() {
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
-        atOnce(clusters.values(), Cluster::close);
+        clusters.forEach(cluster -> cluster.allocations().forEach(Allocations::close));
+        driver.stopAll();
     }
 }

@@ -1,14 +1,17 @@
 package io.trivet.bench.load.pair;
 
 import io.netty.channel.EventLoop;
+import io.trivet.bench.cluster.EtcdCluster;
+import io.trivet.bench.cluster.GrpcTarget;
+import io.trivet.bench.load.driver.Contender;
+import io.trivet.bench.load.etcd.GrpcCalls;
 import io.trivet.bench.load.generator.Connector;
+import io.trivet.bench.load.generator.Generator;
 import io.trivet.bench.load.generator.Ledger;
-import io.trivet.bench.load.generator.Schedule;
-import io.trivet.bench.load.generator.Turns;
 import io.trivet.bench.load.generator.Work;
+import io.trivet.bench.load.measure.Allocations;
+import io.trivet.bench.load.measure.Cost;
 import io.trivet.bench.load.measure.CpuClock;
-import io.trivet.bench.load.measure.ThreadKind;
-import io.trivet.bench.load.system.GrpcTarget;
 import io.trivet.bench.load.watch.EventDelays;
 import java.util.EnumMap;
 import java.util.List;
@@ -23,42 +26,47 @@ final class Trial implements AutoCloseable {
     /** A ratio of shorter lags would only compare the order in which the client reads its sockets. */
     private static final double LEAST_LAG_MILLIS = 0.1;
 
-    private final EventLoop loop;
-    private final Cluster cluster;
+    private final Contender<GrpcTarget> contender;
+    private final List<Allocations> allocations;
     private final Line line;
-    private final Ledger ledger;
     private final int leader;
     private final Work work;
-    private final Turns turns;
+    private final Generator generator;
     private final @Nullable EventDelays events;
-    private final Map<ThreadKind, Long> cpuNanos = new EnumMap<>(ThreadKind.class);
+
     private List<CpuClock> clocks = List.of();
+    private Cost cost = Cost.NONE;
     private long allocatedBefore;
 
+    /** What an operation has cost since the warm-up, and what the nodes have used in all. */
+    record Result(Map<Figure, Double> figures, Cost cost) {}
+
     /** @param seed the same for all clusters, which then get the same requests */
-    Trial(EventLoop loop, Cluster cluster, Line line, long seed) {
-        this.loop = loop;
-        this.cluster = cluster;
+    Trial(Round.Cluster cluster, Ledger ledger, Line line, long seed) {
+        this.contender = cluster.contender();
+        this.allocations = cluster.allocations();
         this.line = line;
-        ledger = cluster.ledger(line);
-        leader = cluster.leader(loop);
+        GrpcTarget target = contender.target();
+        EventLoop loop = contender.loop();
+        leader = leader();
         work = line.workload().work(ledger.keyspace().keys(), seed);
 
-        GrpcTarget target = cluster.target();
-        boolean overGrpc = line.api() == Line.Api.GRPC || cluster.build() instanceof Build.Etcd;
+        boolean overGrpc = line.api() == Line.Api.GRPC || target instanceof EtcdCluster;
         Connector api = overGrpc ? target.channels().connector(true) : target.connector(true);
         Connector byRole =
                 (same, client) -> api.connect(same, leader + client); // a request goes to the same role in each cluster
         int watched = line.workload() == Workload.EVENT_LEADER ? leader : leader + 1;
-        events = line.workload().isWatched() ? EventDelays.watch(loop, target, overGrpc, watched, ledger) : null;
+        events = line.workload().isWatched() ? EventDelays.watch(loop, target, overGrpc, watched, 1, ledger) : null;
         int connections = Math.max(line.clients(), target.endpoints().size());
-        turns = new Turns(loop, events == null ? byRole : events.timing(byRole), connections, ledger);
+        generator = new Generator(loop, byRole, connections, ledger, true);
     }
 
     /** Sends the requests of one turn, and waits for their responses and events. */
     void takeTurn() {
         try {
-            turns.take(work.limit(line.operationsPerTurn()), line.schedule(), line.clients());
+            Work calls = work.limit(line.operationsPerTurn());
+            generator.turn(
+                    events == null ? calls : events.timing(calls, Integer.MAX_VALUE), line.schedule(), line.clients());
             if (events != null) {
                 events.awaitEvents();
             }
@@ -70,30 +78,38 @@ final class Trial implements AutoCloseable {
     /** Forgets the turns so far. */
     void endWarmUp() {
         drainLatencies();
-        long first = cluster.allocatedBytes();
-        long second = cluster.allocatedBytes();
+        long first = allocatedBytes();
+        long second = allocatedBytes();
         allocatedBefore = second + (second - first); // the next reading allocates as much again
     }
 
     void startClocks() {
-        clocks = cluster.target().processes().values().stream()
+        clocks = contender.target().processes().values().stream()
                 .map(CpuClock::new)
                 .toList();
     }
 
     void stopClocks() {
-        clocks.forEach(clock -> clock.nanos().forEach((kind, nanos) -> cpuNanos.merge(kind, nanos, Long::sum)));
+        cost = clocks.stream().map(CpuClock::read).reduce(Cost.NONE, Cost::plus);
     }
 
-    /** What an operation has cost since the warm-up. */
-    Map<Figure, Double> figures() {
+    Result result() {
         int operations = line.operations();
+        double requestSeconds = cost.cpuSeconds() - cost.compilerSeconds() - cost.periodicSeconds();
         Map<Figure, Double> figures = drainLatencies();
-        figures.put(Figure.CPU_MICROS, cpuNanos.getOrDefault(ThreadKind.REQUESTS, 0L) / 1e3 / operations);
-        figures.put(Figure.ALLOCATED_KB, Math.max(1, cluster.allocatedBytes() - allocatedBefore) / 1e3 / operations);
-        figures.put(Figure.COMPILER_SECONDS, cpuNanos.getOrDefault(ThreadKind.COMPILER, 0L) / 1e9);
-        figures.put(Figure.PERIODIC_SECONDS, cpuNanos.getOrDefault(ThreadKind.PERIODIC, 0L) / 1e9);
-        return figures;
+        figures.put(Figure.CPU_MICROS, requestSeconds * 1e6 / operations);
+        figures.put(Figure.ALLOCATED_KB, Math.max(1, allocatedBytes() - allocatedBefore) / 1e3 / operations);
+        figures.put(Figure.COMPILER_SECONDS, cost.compilerSeconds());
+        figures.put(Figure.PERIODIC_SECONDS, cost.periodicSeconds());
+        return new Result(figures, cost);
+    }
+
+    private int leader() {
+        return GrpcCalls.awaitLeader(contender.target().channels().all(contender.loop()));
+    }
+
+    private long allocatedBytes() {
+        return allocations.stream().mapToLong(Allocations::bytes).sum();
     }
 
     /**
@@ -102,15 +118,15 @@ final class Trial implements AutoCloseable {
      * @throws IllegalStateException when the members' roles have changed, so that the figures do not compare
      */
     void check(long seed) {
-        turns.take(Work.sample(READ_BACK, ledger.begun(), seed), Schedule.closedLoop(), line.clients());
-        if (cluster.leader(loop) != leader) {
+        generator.sample(READ_BACK, seed);
+        if (leader() != leader) {
             throw new IllegalStateException(this + ": the leader has changed; is the machine overloaded?");
         }
     }
 
     private Map<Figure, Double> drainLatencies() {
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-        Histogram latencies = turns.drainLatencies();
+        Histogram latencies = generator.drainLatencies();
         if (events != null) {
             EventDelays.Delays delays = events.drainDelays();
             latencies = delays.afterRequest();
@@ -125,14 +141,15 @@ final class Trial implements AutoCloseable {
 
     @Override
     public void close() {
-        turns.close();
+        generator.close();
         if (events != null) {
             events.close();
         }
+        contender.target().disconnect();
     }
 
     @Override
     public String toString() {
-        return cluster.build().name() + ", " + line;
+        return contender.name() + ", " + line;
     }
 }

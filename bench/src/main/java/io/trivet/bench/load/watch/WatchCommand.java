@@ -1,41 +1,50 @@
 package io.trivet.bench.load.watch;
 
 import io.trivet.bench.cluster.EtcdCluster;
+import io.trivet.bench.cluster.GrpcTarget;
+import io.trivet.bench.cluster.TrivetCluster;
+import io.trivet.bench.load.driver.Benchmark;
+import io.trivet.bench.load.driver.Contender;
+import io.trivet.bench.load.driver.Driver;
+import io.trivet.bench.load.driver.Rounds;
+import io.trivet.bench.load.driver.WithEtcd;
+import io.trivet.bench.load.generator.Generator;
 import io.trivet.bench.load.generator.Keyspace;
-import io.trivet.bench.load.measure.Measurement;
+import io.trivet.bench.load.generator.Kind;
+import io.trivet.bench.load.generator.Ledger;
+import io.trivet.bench.load.generator.Schedule;
+import io.trivet.bench.load.generator.Work;
 import io.trivet.bench.load.measure.Meter;
-import io.trivet.bench.load.measure.Settling;
 import io.trivet.bench.load.measure.Spread;
 import io.trivet.bench.load.measure.Usage;
-import io.trivet.bench.load.system.EtcdTarget;
-import io.trivet.bench.load.system.TrivetCluster;
-import io.trivet.bench.load.watch.WatchRun.Result;
-import io.trivet.bench.load.watch.WatchRun.WrongEventException;
-import io.trivet.torture.cluster.Signal;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.trivet.bench.load.measure.WarmUp;
+import io.trivet.bench.load.report.Table;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.ToDoubleFunction;
+import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code bin/bench watch}. The systems take turns; one that has no turn is frozen, so that it costs nothing. */
+/** {@code bin/bench watch}. A turn measures the rate of events at full speed, and then their delay at a fixed rate of sets. */
 @Command(
         name = "watch",
         description =
                 "Measures how many events per second watchers of all keys receive, and how soon after a set's response.")
-public final class WatchCommand extends Measurement {
+public final class WatchCommand extends Benchmark {
 
     private static final int KEYS = 10_000;
-    private static final int SETTLING_WATCHERS = 10;
+    private static final int WRITERS = 64;
+    private static final int WARM_UP_WATCHERS = 10;
 
-    @Option(names = "--with", paramLabel = "etcd", description = "measures three members of etcd too")
-    private @Nullable String peer;
+    /** How many sets the watchers may be behind at full speed, on average. */
+    private static final int MAX_LAG = 64;
+
+    @Mixin
+    private WithEtcd systems = new WithEtcd();
 
     @Option(names = "--watchers", paramLabel = "1..9000", split = ",", description = "how many watchers")
     private List<Integer> watchers = List.of(1, 100, 1_000);
@@ -46,7 +55,7 @@ public final class WatchCommand extends Measurement {
     @Option(names = "--value-size", paramLabel = Keyspace.SHORTEST_VALUE + "..65536", description = "bytes of a value")
     private int valueBytes = 256;
 
-    @Option(names = "--settle", paramLabel = "0..3600", description = Settling.HELP)
+    @Option(names = "--settle", paramLabel = "0..3600", description = WarmUp.HELP)
     private Duration settle = Duration.ofMinutes(3);
 
     @Option(names = "--rounds", paramLabel = "1..1000", description = "how many turns each system gets")
@@ -58,123 +67,95 @@ public final class WatchCommand extends Measurement {
     @Option(names = "--warm-up", paramLabel = "0..3600", description = "seconds of warm-up with the same load")
     private Duration warmUp = Duration.ofSeconds(3);
 
-    /** What was measured of a system with some watchers, one result a round. */
-    private record Figures(List<Result> fullSpeed, List<Result> fixedRate, List<Usage> usage) {
-        Figures() {
-            this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    /**
+     * @param perSecond the events of all watchers at full speed
+     * @param delays from a set's response to its events at the fixed rate; empty if the system is too slow for that rate
+     */
+    private record Turn(double perSecond, Optional<Histogram> delays, Usage usage) {}
+
+    /** The events of all watchers per second, and the nanoseconds from a set's response to each event. */
+    private record Events(double perSecond, Histogram delays) {}
+
+    @Override
+    protected void measure(Driver driver) {
+        out.println(describe());
+        List<Contender<GrpcTarget>> contenders = systems.start(
+                driver, () -> TrivetCluster.start(directory(), false), () -> EtcdCluster.start(directory()));
+        for (Contender<GrpcTarget> contender : contenders) {
+            driver.switchTo(contender);
+            contender.warmUp(
+                    new WarmUp(settle, out),
+                    contender.name(),
+                    time -> watch(contender, WARM_UP_WATCHERS, time, 0).delays().getTotalCount() / WARM_UP_WATCHERS);
+        }
+        for (int count : watchers) {
+            report(count, driver.rounds(rounds, contenders, contender -> turn(contender, count)));
         }
     }
 
     @Override
-    protected boolean measure() throws IOException {
-        if (peer != null) {
-            EtcdCluster.requireInstalled();
-        }
-        Files.createDirectories(report());
-        out.println(describe());
-        List<Watchable> systems = new ArrayList<>();
-        try {
-            systems.add(new TrivetWatches(TrivetCluster.start(report(), false)));
-            settle(systems.get(0));
-            if (peer != null) {
-                systems.add(new EtcdWatches(EtcdTarget.start(report())));
-                settle(systems.get(1));
-            }
-            watchers.forEach(watchers -> compare(systems, watchers));
-            out.println("every watcher heard of every change, once and in order");
-            return true;
-        } catch (WrongEventException e) {
-            out.println("WRONG: " + e.getMessage());
-            return false;
-        } finally {
-            systems.forEach(system -> system.target().close());
-        }
+    protected String verdict() {
+        return "every watcher received every change, once and in order";
     }
 
-    private void settle(Watchable system) {
-        system.target().awaitReady();
-        new Settling(system.target().name(), settle, out).under(system.target(), time -> {
-            double events = measure(system, SETTLING_WATCHERS, time, 0).eventsPerSecond() * time.toSeconds();
-            return Math.round(events / SETTLING_WATCHERS);
-        });
-        system.target().send(Signal.STOP);
-    }
-
-    private void compare(List<Watchable> systems, int watchers) {
-        List<Figures> figures = systems.stream().map(system -> new Figures()).toList();
-        for (int round = 0; round < rounds; round++) {
-            for (int i = 0; i < systems.size(); i++) {
-                measure(systems.get(i), watchers, figures.get(i));
-            }
-        }
-        for (int i = 0; i < systems.size(); i++) {
-            print(systems.get(i), watchers, figures.get(i));
-        }
-        if (systems.size() > 1) {
-            List<Double> ratios = new ArrayList<>();
-            for (int round = 0; round < rounds; round++) {
-                ratios.add(figures.get(0).fullSpeed().get(round).eventsPerSecond()
-                        / figures.get(1).fullSpeed().get(round).eventsPerSecond());
-            }
-            out.println("        Trivet's events against etcd's: "
-                    + Spread.of(ratios).toString("%.2f"));
-        }
-    }
-
-    private void measure(Watchable system, int watchers, Figures figures) {
-        system.target().send(Signal.CONT);
-        system.target().awaitReady();
+    private Turn turn(Contender<GrpcTarget> contender, int count) {
         if (!warmUp.isZero()) {
-            measure(system, watchers, warmUp, 0);
+            watch(contender, count, warmUp, 0);
         }
-        try (Meter meter = new Meter(system.target())) {
-            Result fullSpeed = measure(system, watchers, length, 0);
-            figures.fullSpeed().add(fullSpeed);
-            if (fullSpeed.eventsPerSecond() > (double) rate * watchers) {
-                figures.fixedRate().add(measure(system, watchers, length, rate));
-            }
-            figures.usage().add(meter.read());
-        }
-        system.target().send(Signal.STOP);
-    }
-
-    private Result measure(Watchable system, int watchers, Duration length, int rate) {
-        try (WatchRun run = new WatchRun(system, watchers, new Keyspace(KEYS, valueBytes))) {
-            return run.measure(length, rate);
+        try (Meter meter = new Meter(contender.target())) {
+            Events fullSpeed = watch(contender, count, length, 0);
+            boolean keepsUp = fullSpeed.perSecond() > (double) rate * count;
+            Optional<Histogram> delays =
+                    keepsUp ? Optional.of(watch(contender, count, length, rate).delays()) : Optional.empty();
+            return new Turn(fullSpeed.perSecond(), delays, meter.read());
         }
     }
 
-    private void print(Watchable system, int watchers, Figures figures) {
-        String delay = figures.fixedRate().size() < rounds
-                ? "too slow"
-                : spread("%.2f", figures.fixedRate(), Result::p50) + " ms, p99 "
-                        + spread("%.2f", figures.fixedRate(), Result::p99) + " ms";
-        out.printf(
-                Locale.ROOT,
-                "%-7s %,d watchers: %s events a second; from answer to event at %,d sets a second: %s%n",
-                system.target().name(),
-                watchers,
-                spread("%,.0f", figures.fullSpeed(), Result::eventsPerSecond),
-                rate,
-                delay);
-        Usage usage = Usage.sum(figures.usage());
-        out.printf(
-                Locale.ROOT,
-                "        peak memory of a node %d MiB; %s%n",
-                usage.servers().peakMib(),
-                usage.verdict());
+    /**
+     * Writes for a while, and waits until every watcher has every event. Each system is used through its usual interface.
+     *
+     * @param rate sets per second; 0 for as many as the watchers keep up with
+     */
+    private Events watch(Contender<GrpcTarget> contender, int count, Duration time, int rate) {
+        GrpcTarget target = contender.target();
+        Ledger ledger = contender.ledger(new Keyspace(KEYS, valueBytes));
+        boolean overGrpc = target instanceof EtcdCluster;
+        try (EventDelays events = EventDelays.watch(contender.loop(), target, overGrpc, 0, count, ledger);
+                Generator writers = new Generator(contender.loop(), target.connector(true), WRITERS, ledger, true)) {
+            long start = System.nanoTime();
+            Work sets = events.timing(Work.inOrder(Kind.SET, 0, KEYS), rate == 0 ? MAX_LAG : Integer.MAX_VALUE);
+            writers.runOrFail(sets, Schedule.of(rate, WRITERS), time);
+            events.awaitEvents();
+            Histogram delays = events.drainDelays().afterResponse();
+            return new Events(delays.getTotalCount() * 1e9 / (System.nanoTime() - start), delays);
+        }
     }
 
-    private static String spread(String number, List<Result> results, ToDoubleFunction<Result> figure) {
-        return Spread.of(results.stream().map(figure::applyAsDouble).toList()).toString(number);
+    private void report(int count, Rounds<Turn> turns) {
+        out.println(Table.line(count + " watchers: events a second", turns, Turn::perSecond, "%,.0f")
+                + Table.ratio(turns, "trivet", "etcd", Turn::perSecond));
+        for (String name : turns.systems()) {
+            List<Histogram> delays = turns.of(name).stream()
+                    .flatMap(turn -> turn.delays().stream())
+                    .toList();
+            String delay = delays.size() < rounds ? "too slow" : millis(delays, 50) + ", p99 " + millis(delays, 99);
+            print("  %-7s from response to event at %,d sets a second: %s", name, rate, delay);
+            Usage usage = turns.usage(name, Turn::usage);
+            print("          peak memory of a node %d MiB; %s", usage.servers().peakMib(), usage.verdict());
+        }
+    }
+
+    private static String millis(List<Histogram> delays, double percentile) {
+        return Spread.of(delays, nanos -> nanos.getValueAtPercentile(percentile) / 1e6)
+                        .toString("%.2f") + " ms";
     }
 
     /** Describes the measurement in one line. */
     String describe() {
         return String.format(
                 Locale.ROOT,
-                "trivet%s: %s watchers, values of %,d bytes, rounds: %d of %d s and %d s before, and up to %d s before the first",
-                peer != null ? ", etcd" : "",
+                "%s: %s watchers, values of %,d bytes, rounds: %d of %d s and %d s before, and up to %d s before the first",
+                systems,
                 watchers.stream().map(String::valueOf).collect(Collectors.joining(", ")),
                 valueBytes,
                 rounds,

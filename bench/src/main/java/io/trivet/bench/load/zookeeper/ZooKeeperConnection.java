@@ -5,12 +5,15 @@ import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Connection;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import org.apache.zookeeper.AsyncCallback.Create2Callback;
+import org.apache.zookeeper.AsyncCallback.DataCallback;
+import org.apache.zookeeper.AsyncCallback.StatCallback;
+import org.apache.zookeeper.AsyncCallback.VoidCallback;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One client's use of a shared session. A linearizable read is {@code sync} followed by {@code getData}. A revision is
@@ -23,131 +26,91 @@ final class ZooKeeperConnection implements Connection {
     private final EventLoop loop;
     private final ZooKeeper session;
     private final boolean linearizable;
-    private final Runnable release;
-    private @Nullable Call pending;
 
-    ZooKeeperConnection(EventLoop loop, ZooKeeper session, boolean linearizable, Runnable release) {
+    /** The number of the call whose response is awaited. */
+    private long current;
+
+    ZooKeeperConnection(EventLoop loop, ZooKeeper session, boolean linearizable) {
         this.loop = loop;
         this.session = session;
         this.linearizable = linearizable;
-        this.release = release;
     }
 
     @Override
     public void get(byte[] key, AnswerListener listener) {
-        String path = path(key);
-        Call call = begin(listener);
+        long call = ++current;
         if (linearizable) {
-            session.sync(path, (code, synced, context) -> call.synced(code), null);
+            VoidCallback synced = (code, path, context) -> {
+                if (code != Code.OK.intValue()) {
+                    respond(call, () -> fail(code, listener));
+                }
+            };
+            session.sync(path(key), synced, null);
         }
-        session.getData(path, false, (code, read, context, data, stat) -> call.read(code, data, stat), null);
+        DataCallback read = (code, path, context, data, stat) -> respond(call, () -> {
+            switch (Code.get(code)) {
+                case OK -> listener.value(data, stat.getVersion() + 1L);
+                case NONODE -> listener.missing();
+                default -> fail(code, listener);
+            }
+        });
+        session.getData(path(key), false, read, null);
     }
 
     @Override
     public void set(byte[] key, byte[] value, AnswerListener listener) {
-        String path = path(key);
-        Call call = begin(listener);
-        session.setData(
-                path,
-                value,
-                ANY_VERSION,
-                (code, written, context, stat) -> {
-                    if (code == Code.NONODE.intValue()) {
-                        create(path, value, call);
-                    } else {
-                        call.written(code, stat);
-                    }
-                },
-                null);
-    }
-
-    private void create(String path, byte[] value, Call call) {
-        session.create(
-                path,
-                value,
-                Ids.OPEN_ACL_UNSAFE,
-                CreateMode.PERSISTENT,
-                (code, asked, context, name, stat) -> call.written(code, stat),
-                null);
+        write(key, value, ANY_VERSION, listener);
     }
 
     @Override
     public void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
-        Call call = begin(listener);
-        int version = (int) revision - 1;
-        session.setData(path(key), value, version, (code, path, context, stat) -> call.written(code, stat), null);
+        write(key, value, (int) revision - 1, listener);
+    }
+
+    /** An unconditional write creates a missing node. */
+    private void write(byte[] key, byte[] value, int version, AnswerListener listener) {
+        long call = ++current;
+        Create2Callback created = (code, path, context, name, stat) -> written(call, code, stat, listener);
+        StatCallback updated = (code, path, context, stat) -> {
+            if (code == Code.NONODE.intValue() && version == ANY_VERSION) {
+                session.create(path, value, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, created, null);
+            } else {
+                written(call, code, stat, listener);
+            }
+        };
+        session.setData(path(key), value, version, updated, null);
+    }
+
+    private void written(long call, int code, Stat stat, AnswerListener listener) {
+        respond(call, () -> {
+            switch (Code.get(code)) {
+                case OK -> listener.written(stat.getVersion() + 1L);
+                case BADVERSION -> listener.conflict();
+                default -> fail(code, listener);
+            }
+        });
+    }
+
+    /** Hands a result from the session's thread to the event loop. Only the first result of a call counts. */
+    private void respond(long call, Runnable report) {
+        loop.execute(() -> {
+            if (call == current) {
+                current++;
+                report.run();
+            }
+        });
+    }
+
+    private static void fail(int code, AnswerListener listener) {
+        listener.failed(Code.get(code).name().toLowerCase(Locale.ROOT));
     }
 
     private static String path(byte[] key) {
         return "/" + new String(key, StandardCharsets.US_ASCII);
     }
 
-    private Call begin(AnswerListener listener) {
-        Call call = new Call(listener);
-        pending = call;
-        return call;
-    }
-
     @Override
     public void abandon() {
-        pending = null;
-    }
-
-    @Override
-    public void close() {
-        abandon();
-        release.run();
-    }
-
-    /**
-     * One call until it ends. The session's own thread reports the result; the listener is called on the event loop
-     * thread.
-     */
-    private final class Call {
-
-        private final AnswerListener listener;
-
-        Call(AnswerListener listener) {
-            this.listener = listener;
-        }
-
-        void synced(int code) {
-            if (code != Code.OK.intValue()) {
-                end(() -> fail(code));
-            }
-        }
-
-        void read(int code, byte[] data, Stat stat) {
-            end(() -> {
-                switch (Code.get(code)) {
-                    case OK -> listener.value(data, stat.getVersion() + 1L);
-                    case NONODE -> listener.missing();
-                    default -> fail(code);
-                }
-            });
-        }
-
-        void written(int code, Stat stat) {
-            end(() -> {
-                switch (Code.get(code)) {
-                    case OK -> listener.written(stat.getVersion() + 1L);
-                    case BADVERSION -> listener.conflict();
-                    default -> fail(code);
-                }
-            });
-        }
-
-        private void fail(int code) {
-            listener.failed(Code.get(code).name().toLowerCase(Locale.ROOT));
-        }
-
-        private void end(Runnable report) {
-            loop.execute(() -> {
-                if (pending == this) {
-                    pending = null;
-                    report.run();
-                }
-            });
-        }
+        current++;
     }
 }

@@ -1,21 +1,21 @@
 package io.trivet.bench.load.zookeeper;
 
 import io.trivet.bench.cluster.ProcessGroup;
+import io.trivet.bench.cluster.Target;
 import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.generator.Mix;
-import io.trivet.bench.load.generator.Shared;
-import io.trivet.bench.load.system.Target;
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.JavaProgram;
 import io.trivet.torture.cluster.NodeAddress;
+import io.trivet.torture.cluster.Unchecked;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.zookeeper.ZooKeeper;
@@ -38,21 +38,12 @@ public final class ZooKeeperTarget implements Target {
 
     private final ProcessGroup processes = new ProcessGroup("zookeeper");
     private final List<NodeAddress> clientSides = new ArrayList<>();
-    private final Shared<String, ZooKeeper> sessions =
-            new Shared<>(ZooKeeperTarget::open, ZooKeeperTarget::closeSession);
+    private final Map<String, ZooKeeper> sessions = new HashMap<>();
 
-    private ZooKeeperTarget() {}
-
-    /** Starts the servers in an empty folder below {@code parent}; does not wait until they serve. */
-    public static ZooKeeperTarget start(Path parent) {
-        ZooKeeperTarget target = new ZooKeeperTarget();
-        try {
-            target.start(ProcessGroup.emptyDirectory(parent, "zookeeper"), NodeAddress.onLoopback(2 * SERVERS));
-            return target;
-        } catch (IOException e) {
-            target.close();
-            throw new UncheckedIOException(e);
-        }
+    /** Starts the servers in an empty directory below {@code parent}; does not wait until they serve. */
+    public ZooKeeperTarget(Path parent) {
+        Unchecked.run(
+                () -> start(ProcessGroup.emptyDirectory(parent, "zookeeper"), NodeAddress.onLoopback(2 * SERVERS)));
     }
 
     /** A server needs three ports: both of one address, and the first of another. */
@@ -80,33 +71,20 @@ public final class ZooKeeperTarget implements Target {
     }
 
     @Override
-    public String name() {
-        return "zookeeper";
+    public Map<String, Connector> interfaces(boolean linearizable) {
+        return Map.of("native", (loop, client) -> new ZooKeeperConnection(loop, session(client), linearizable));
+    }
+
+    private ZooKeeper session(int client) {
+        String server = clientSides.get(client % SERVERS).http().getAuthority();
+        return sessions.computeIfAbsent(
+                server, any -> Unchecked.get(() -> new ZooKeeper(server, SESSION_MILLIS, event -> {})));
     }
 
     @Override
-    public Map<String, Connector> interfaces(boolean linearizable) {
-        return Map.of("native", (loop, client) -> {
-            String server = clientSides.get(client % SERVERS).http().getAuthority();
-            return new ZooKeeperConnection(
-                    loop, sessions.acquire(server), linearizable, () -> sessions.release(server));
-        });
-    }
-
-    private static ZooKeeper open(String server) {
-        try {
-            return new ZooKeeper(server, SESSION_MILLIS, event -> {});
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void closeSession(ZooKeeper session) {
-        try {
-            session.close(CLOSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    public void disconnect() {
+        sessions.values().forEach(session -> Unchecked.get(() -> session.close(CLOSE_MILLIS)));
+        sessions.clear();
     }
 
     /** ZooKeeper has no lists in pages, and its transactions compare other numbers than those of a record. */

@@ -26,7 +26,7 @@ class ArchiveBenchIT {
         Tool bench = Tool.run(Duration.ofMinutes(5), Map.of(), command);
         assertEquals(0, bench.exitCode(), bench.output() + bench.messages());
         for (String figure :
-                List.of("sets keep [1-9]", "worst delay [0-9.]*[1-9]", "peak memory [1-9]", "replay of [1-9]")) {
+                List.of("sets keep [0-9.]*[1-9]", "worst delay [0-9.]*[1-9]", "peak memory [1-9]", "replay of [1-9]")) {
             assertTrue(Pattern.compile(figure).matcher(bench.output()).find(), bench::output);
         }
     }

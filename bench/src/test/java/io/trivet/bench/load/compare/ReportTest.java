@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.bench.load.compare.Comparison.Compilers;
-import io.trivet.bench.load.compare.Comparison.Figures;
+import io.trivet.bench.load.driver.Rounds;
+import io.trivet.bench.load.report.Figures;
+import io.trivet.bench.load.report.Report;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,21 +27,28 @@ class ReportTest {
     @TempDir
     private Path folder;
 
-    private static Report report(List<String> violations) {
-        Comparison comparison = new Comparison();
+    private static Report report() {
+        Rounds<Figures> comparison = new Rounds<>();
         comparison.add(Map.of("trivet, HTTP", figures(3_000, 10), "etcd, gRPC", figures(1_000, 20)));
         comparison.add(Map.of("trivet, HTTP", figures(6_000, 30), "etcd, gRPC", figures(1_500, 40)));
-        return new Report(
-                "trivet <against> etcd", Map.of(new Contest("get", 64), comparison), List.of(900.0), violations);
+        return CompareCommand.report(Map.of(new Contest(Workload.GET, 64), comparison), List.of(900.0));
+    }
+
+    private void write(List<String> violations) throws IOException {
+        report().write(
+                        folder,
+                        "trivet <against> etcd",
+                        violations,
+                        new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8));
     }
 
     private static Figures figures(double throughput, double p99) {
-        return new Figures(throughput, 1, p99, 0, 20, 300, 250, 260, new Compilers(1, 3, 0.01, true));
+        return new Figures(throughput, 1, p99, 0, 20, 300, 250, 260, new Figures.Compilers(1, 3, 0.01, true));
     }
 
     @Test
     void when_tableIsMade_then_itHasFiguresAndRatios() {
-        String table = report(List.of()).table();
+        String table = report().text();
         assertTrue(table.matches("(?s).*\netcd, gRPC +1,250 \\(1,000 to 1,500\\) .*"), table);
         assertTrue(
                 table.matches("(?s).*\nget, 64 clients +3.50 \\(3.00 to 4.00\\) +0.63 \\(0.50 to 0.75\\) +-\n.*"),
@@ -46,9 +57,9 @@ class ReportTest {
 
     @Test
     void when_comparisonIsWritten_then_htmlStandsAloneAndHasABarForEachSystem() throws IOException {
-        report(List.of("etcd: key 3 is missing")).write(folder);
+        write(List.of("etcd: key 3 is missing"));
         String html = Files.readString(folder.resolve("report.html"));
-        assertTrue(html.contains("WRONG ANSWERS") && html.contains("etcd: key 3 is missing"), html);
+        assertTrue(html.contains("WRONG RESPONSES") && html.contains("etcd: key 3 is missing"), html);
         assertTrue(html.contains("trivet &lt;against&gt; etcd"), html);
         assertEquals(4, html.split("class='median'", -1).length - 1, html);
         assertTrue(html.contains(">4,500 (3,000 to 6,000)<") && html.contains(">20.00 (10.00 to 30.00)<"), html);
@@ -57,7 +68,7 @@ class ReportTest {
 
     @Test
     void when_comparisonIsWritten_then_jsonHasEveryRound() throws IOException {
-        report(List.of()).write(folder);
+        write(List.of());
         JsonNode json =
                 new ObjectMapper().readTree(folder.resolve("result.json").toFile());
         JsonNode second = json.path("get, 64 clients").path(1);

@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +28,9 @@ class GeneratorTest {
 
     private static final int CALLS = 500;
 
+    @AutoClose("shutdownGracefully")
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
+
     private final Keyspace keyspace = new Keyspace(50, 64);
     private final Ledger ledger = new Ledger(keyspace);
 
@@ -32,7 +39,7 @@ class GeneratorTest {
     }
 
     private LoadResult run(FakeSystem system, int clients, Work work, Schedule schedule, Duration length) {
-        try (Generator generator = new Generator(system, clients, ledger, true)) {
+        try (Generator generator = new Generator(loops.next(), system, clients, ledger, true)) {
             generator.fill(keyspace.atOnce(), second -> {});
             return generator.run(work, schedule, length, second -> {});
         }
@@ -118,13 +125,25 @@ class GeneratorTest {
     @Test
     void when_callsFail_then_theyAreCountedByCode() {
         FakeSystem system = new FakeSystem(UnaryOperator.identity());
-        try (Generator generator = new Generator(system, 2, ledger, true)) {
+        try (Generator generator = new Generator(loops.next(), system, 2, ledger, true)) {
             generator.fill(keyspace.atOnce(), second -> {});
             system.failing("overloaded");
             LoadResult result = generator.run(calls(Mix.GET), Schedule.closedLoop(), MINUTE, second -> {});
             assertEquals(Set.of("overloaded"), result.errors().keySet());
             assertEquals(0, result.answered());
             assertThrows(IllegalStateException.class, () -> generator.sample(5, 1));
+        }
+    }
+
+    @Test
+    void when_clientsTakeTurns_then_latenciesAddUpUntilTheyAreDrained() {
+        try (Generator generator =
+                new Generator(loops.next(), new FakeSystem(UnaryOperator.identity()), 3, ledger, true)) {
+            Work sets = Work.random(Mix.SET, keyspace.keys(), 1);
+            generator.turn(sets.limit(4), Schedule.closedLoop(), 2);
+            generator.turn(sets.limit(1), Schedule.closedLoop(), 1);
+            assertEquals(5, generator.drainLatencies().getTotalCount());
+            assertEquals(0, generator.drainLatencies().getTotalCount());
         }
     }
 }

@@ -75,6 +75,11 @@ class KvConnectionTest {
         }
 
         @Override
+        public void counted(long records) {
+            told.add("counted " + records);
+        }
+
+        @Override
         public void missing() {
             told.add("missing");
         }

@@ -15,9 +15,13 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.trivet.bench.load.etcd.GrpcChannels;
 import io.trivet.bench.load.generator.Generator;
 import io.trivet.bench.load.generator.Keyspace;
+import io.trivet.bench.load.generator.Kind;
 import io.trivet.bench.load.generator.Ledger;
 import io.trivet.bench.load.generator.LoadResult;
 import io.trivet.bench.load.generator.Schedule;
@@ -40,6 +44,9 @@ import org.junit.jupiter.api.Test;
 class ApiServerConnectionTest {
 
     private static final int PAGE = 2;
+
+    @AutoClose("shutdownGracefully")
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
 
     private final Keyspace keyspace = new Keyspace("/registry/", 3, 64);
     private final Ledger ledger = new Ledger(keyspace);
@@ -109,12 +116,15 @@ class ApiServerConnectionTest {
     private LoadResult run(Work work) {
         GrpcChannels channels = new GrpcChannels(List.of(URI.create("http://127.0.0.1:" + server.getPort())));
         try (Generator generator = new Generator(
-                channels.connector((channel, release) -> new ApiServerConnection(channel, release, PAGE)),
+                loops.next(),
+                (loop, client) -> new ApiServerConnection(channels.channel(loop, client), PAGE),
                 1,
                 ledger,
                 true)) {
             generator.fill(keyspace.keys(), second -> {});
             return generator.run(work, Schedule.closedLoop(), Duration.ofSeconds(10), second -> {});
+        } finally {
+            channels.disconnect();
         }
     }
 
@@ -135,7 +145,7 @@ class ApiServerConnectionTest {
 
     @Test
     void when_anUpdateIsRefusedWithoutReason_then_itIsFound() {
-        LoadResult result = run(once(Work.inOrder(0, keyspace.keys())));
+        LoadResult result = run(once(Work.inOrder(Kind.CAS, 0, keyspace.keys())));
         assertEquals(Set.of("conflict"), result.errors().keySet());
         assertTrue(ledger.violations().get(0).contains("refused a compare-and-set"), ledger.violations()::toString);
     }

@@ -10,13 +10,13 @@ import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("gate")
 class CpuClockTest {
+    private static final String C2 = "C2 CompilerThre";
     private static final long BURNT_NANOS = 500_000_000;
 
     /** For each line of its input, a thread of that name uses CPU time. Only a compiler's thread then stays. */
@@ -37,7 +37,7 @@ class CpuClockTest {
             while (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() < BURNT_NANOS) {
                 Thread.onSpinWait();
             }
-            while (Thread.currentThread().getName().equals(CompilerThreads.C2)) {
+            while (Thread.currentThread().getName().equals(C2)) {
                 System.out.println("stays");
                 LockSupport.park();
             }
@@ -54,11 +54,12 @@ class CpuClockTest {
             CpuClock clock = new CpuClock(burner.pid());
             names.println("worker");
             assertEquals("exited", done.readLine());
-            names.println(CompilerThreads.C2);
+            names.println(C2);
             assertEquals("stays", done.readLine());
-            Map<ThreadKind, Long> burns = clock.nanos();
-            burns.replaceAll((kind, nanos) -> Math.round((double) nanos / BURNT_NANOS));
-            assertEquals(Map.of(ThreadKind.REQUESTS, 1L, ThreadKind.COMPILER, 1L), burns);
+            Cost cost = clock.read();
+            assertEquals(2, Math.round(cost.cpuSeconds() * 1e9 / BURNT_NANOS));
+            assertEquals(1, Math.round(cost.compilerSeconds() * 1e9 / BURNT_NANOS));
+            assertEquals(0, cost.periodicSeconds());
         } finally {
             burner.destroyForcibly();
         }

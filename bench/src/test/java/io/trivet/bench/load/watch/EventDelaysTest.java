@@ -6,14 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
-import io.trivet.bench.load.etcd.EtcdGrpc;
-import io.trivet.bench.load.generator.AnswerListener;
-import io.trivet.bench.load.generator.Connection;
 import io.trivet.bench.load.generator.Keyspace;
 import io.trivet.bench.load.generator.Ledger;
-import java.util.ArrayDeque;
+import io.trivet.bench.load.generator.Work;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
@@ -29,20 +26,23 @@ class EventDelaysTest {
 
     private final EventLoop loop = new DefaultEventLoop();
     private final Ledger ledger = new Ledger(new Keyspace(1, 8));
-    private final Queue<AnswerListener> sets = new ArrayDeque<>();
+    private final List<WatchListener> watches = new ArrayList<>();
     private WatchListener watch;
     private EventDelays delays;
 
     @BeforeEach
     void beginWatch() {
-        delays = new EventDelays(
-                loop,
-                listener -> {
-                    watch = listener;
-                    listener.begun(BEGUN_AT);
-                    return () -> {};
-                },
-                ledger);
+        begin(1);
+    }
+
+    private void begin(int watchers) {
+        watches.clear();
+        delays = new EventDelays(loop, watchers, ledger, (number, listener) -> {
+            watch = listener;
+            watches.add(listener);
+            listener.begun(BEGUN_AT);
+            return () -> {};
+        });
     }
 
     @AfterEach
@@ -54,16 +54,16 @@ class EventDelaysTest {
     @ValueSource(booleans = {true, false})
     void when_anEventComesBeforeOrAfterItsResponse_then_itIsTimedFromBoth(boolean before) {
         long start = System.nanoTime();
-        send();
+        Work sets = delays.timing(() -> null, 1);
         long sent = System.nanoTime();
         if (!before) {
-            sets.remove().written(BEGUN_AT + 1);
+            sets.acknowledged(BEGUN_AT + 1, sent);
         }
         long least = System.nanoTime() - sent;
         watch.changed(BEGUN_AT + 1);
         long most = System.nanoTime() - start;
         if (before) {
-            sets.remove().written(BEGUN_AT + 1);
+            sets.acknowledged(BEGUN_AT + 1, sent);
         }
         delays.awaitEvents();
 
@@ -93,21 +93,19 @@ class EventDelaysTest {
                 assertThrows(IllegalStateException.class, delays::awaitEvents).getMessage());
     }
 
-    private void send() {
-        Connection recording = new EtcdGrpc(null, true, () -> {}) {
-            @Override
-            public void set(byte[] key, byte[] value, AnswerListener listener) {
-                sets.add(listener);
-            }
-        };
-        delays.timing((same, client) -> recording).connect(loop, 0).set(new byte[1], new byte[1], new SetListener() {
-            @Override
-            public void written(long revision) {}
-
-            @Override
-            public void failed(String code) {
-                throw new AssertionError(code);
-            }
-        });
+    @Test
+    void when_watchersAreBehind_then_setsWaitForThem_andEachEventIsTimed() {
+        begin(2);
+        Work sets = delays.timing(() -> null, 1);
+        List<Integer> sent = new ArrayList<>();
+        sets.admit(() -> sent.add(1));
+        sets.admit(() -> sent.add(2));
+        sets.acknowledged(BEGUN_AT + 1, 0);
+        watches.get(0).changed(BEGUN_AT + 1);
+        assertEquals(List.of(1), sent);
+        watches.get(1).changed(BEGUN_AT + 1);
+        assertEquals(List.of(1, 2), sent);
+        delays.awaitEvents();
+        assertEquals(2, delays.drainDelays().afterResponse().getTotalCount());
     }
 }

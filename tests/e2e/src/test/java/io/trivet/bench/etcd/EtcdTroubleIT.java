@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.grpc.Channel;
 import io.trivet.bench.cluster.EtcdCluster;
 import io.trivet.bench.cluster.FailingCluster;
+import io.trivet.bench.cluster.TrivetCluster;
 import io.trivet.bench.load.failover.Failure;
-import io.trivet.bench.load.failover.TrivetMembers;
 import io.trivet.etcd.StatusResponse;
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.Own;
@@ -32,13 +32,13 @@ class EtcdTroubleIT {
     private static FailingCluster etcd;
 
     @AutoClose
-    private static TrivetMembers trivet;
+    private static TrivetCluster trivet;
 
     @BeforeAll
     static void start() {
         assumeTrue(EtcdCluster.installed(), "etcd and etcdctl are not on the path");
         etcd = EtcdCluster.startApart(FOLDER);
-        trivet = new TrivetMembers(FOLDER);
+        trivet = TrivetCluster.startApart(FOLDER);
     }
 
     @Test

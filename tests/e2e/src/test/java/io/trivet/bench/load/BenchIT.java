@@ -87,20 +87,26 @@ class BenchIT {
     }
 
     @Test
-    void when_largeObjectsAreMeasured_then_everyAnswerIsRight_andWrittenBytesAreCounted() {
+    void when_largeObjectsAreMeasured_then_everyAnswerIsRight_andWrittenBytesAreCounted() throws IOException {
         String line = "large --objects 1000 --settle 0 --rounds 1 --seconds 1";
         Tool large = bench(line, "large");
         for (String phase : List.of("creations", "updates", "churn")) {
-            String withBytes = "(?s).*\\n" + phase + " +trivet [^\\n]* 0 +\\d+\\.\\d\\d +\\d+ +\\d+ [^\\n]*\\n.*";
+            String withBytes = "(?s).*\\n" + phase + " [^\\n]*\\ntrivet [^\\n]*\\n(  [^\\n]*\\n)*"
+                    + "  write amplification of trivet: \\d+\\.\\d\\d\\n.*";
             assertTrue(large.output().matches(withBytes), large::output);
+            JsonNode figures = result("large").path(phase).path(0).path("trivet");
+            assertEquals(0, figures.path("failed").asInt(-1), figures::toString);
+            assertTrue(figures.path("peakMib").asInt() > 0, figures::toString);
         }
+        JsonNode backup = result("large").at("/backups/0/trivet");
+        assertTrue(backup.path("restoreSeconds").asDouble() > 0, backup::toString);
     }
 
     @Test
     void when_watchesAreMeasured_then_everyWatcherHearsOfEveryChange() throws IOException {
         String line = "watch --watchers 2,30 --rate 100 --settle 0 --warm-up 0 --rounds 1 --seconds 1";
         Tool watch = bench(line, "watch");
-        assertTrue(watch.output().contains("trivet  30 watchers: "), watch::output);
+        assertTrue(watch.output().contains("30 watchers: events a second"), watch::output);
     }
 
     @Test
