@@ -27,7 +27,7 @@ public final class ApiServer implements AutoCloseable {
     private final String token = UUID.randomUUID().toString();
     private final Path directory;
 
-    /** Starts it in a new directory below {@code parent}; does not wait until it serves. */
+    /** Starts the API server in a new directory below {@code parent}; does not wait until it serves. */
     public ApiServer(Path parent, List<URI> store, @Nullable KubeadmCertificates tls) throws IOException {
         directory = Files.createTempDirectory(parent, COMMAND).toAbsolutePath();
         String key = directory.resolve("accounts.key").toString();
@@ -72,7 +72,6 @@ public final class ApiServer implements AutoCloseable {
         return Tool.run(LIMIT, Map.of(), command);
     }
 
-    /** Its process id. */
     public long pid() {
         return process.get(COMMAND).pid();
     }

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd processes with default settings, for comparison. Needs {@code etcd} and {@code etcdctl} on the path.
- * Closing it kills them; so does the end of this JVM. Used by one thread.
+ * etcd processes with default settings, for comparison. Needs {@code etcd} and {@code etcdctl} on the path. Closing it
+ * kills them; so does this JVM's exit. Used by one thread.
  */
 public final class EtcdCluster extends GrpcTarget implements FailingCluster {
 
@@ -31,7 +31,7 @@ public final class EtcdCluster extends GrpcTarget implements FailingCluster {
     private static final String TOKEN = "trivet-comparison";
     private static final String QUOTA_BYTES = Long.toString(8L << 30);
 
-    private final Path folder;
+    private final Path directory;
     private final HttpClient http = KvClient.httpClient(Runnable::run);
     private final List<NodeAddress> members;
     private final @Nullable Namespaces namespaces;
@@ -48,7 +48,7 @@ public final class EtcdCluster extends GrpcTarget implements FailingCluster {
         super(members.stream()
                 .map(member -> URI.create(scheme(tls) + member.http().getAuthority()))
                 .toList());
-        this.folder = ProcessGroup.emptyDirectory(parent, name);
+        this.directory = ProcessGroup.emptyDirectory(parent, name);
         this.members = members;
         this.namespaces = namespaces;
         this.tls = tls;
@@ -99,7 +99,7 @@ public final class EtcdCluster extends GrpcTarget implements FailingCluster {
         return cluster;
     }
 
-    /** Sets the words before the members' command lines. That program must keep the process id. */
+    /** Sets a command that wraps each member's command line. The wrapper must keep the process id. */
     public void wrap(List<String> words) {
         wrapper = words;
     }
@@ -125,7 +125,7 @@ public final class EtcdCluster extends GrpcTarget implements FailingCluster {
         if (tls != null) {
             command.addAll(tls.etcdOptions());
         }
-        processes.start(member.id(), command, folder.resolve(member.id() + ".log"));
+        processes.start(member.id(), command, directory.resolve(member.id() + ".log"));
     }
 
     @Override
@@ -213,7 +213,7 @@ public final class EtcdCluster extends GrpcTarget implements FailingCluster {
     }
 
     private Path data(NodeAddress member) {
-        return folder.resolve(member.id() + ".etcd");
+        return directory.resolve(member.id() + ".etcd");
     }
 
     private String client(NodeAddress member) {

@@ -12,15 +12,14 @@ public interface FailingCluster extends Target {
 
     GrpcChannels channels();
 
-    /** The member's process. */
     ProcessHandle process(int member);
 
-    /** Starts a member again, once its process has ended; does not wait until it serves. */
+    /** Starts a member again, once its process has exited; does not wait until it serves. */
     void start(int member);
 
     /** Drops all packets between a member and the others. Clients reach all of them. */
     void isolate(int member);
 
-    /** Ends {@link #isolate}. */
+    /** Undoes {@link #isolate}. */
     void reconnect();
 }

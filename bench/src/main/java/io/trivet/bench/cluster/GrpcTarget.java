@@ -9,7 +9,7 @@ import java.util.List;
 /** A system that has etcd's API over gRPC among its interfaces. */
 public abstract class GrpcTarget implements Target {
 
-    /** The name of that interface. */
+    /** The name of the gRPC interface in reports. */
     public static final String GRPC = "gRPC";
 
     /** The timeout of a save or a restore. */
@@ -33,7 +33,6 @@ public abstract class GrpcTarget implements Target {
         return endpoints.get(client % endpoints.size());
     }
 
-    /** The connections to its members. */
     public final GrpcChannels channels() {
         return channels;
     }

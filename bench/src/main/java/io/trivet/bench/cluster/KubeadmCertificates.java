@@ -26,7 +26,9 @@ public final class KubeadmCertificates {
         this.directory = directory;
     }
 
-    /** Creates them with openssl below {@code parent}. Clients that this JVM creates from now on use them. */
+    /**
+     * Creates the certificates with openssl below {@code parent}. Clients that this JVM creates from now on use them.
+     */
     public static KubeadmCertificates create(Path parent) throws IOException {
         KubeadmCertificates made = new KubeadmCertificates(ProcessGroup.emptyDirectory(parent, "pki"));
         made.issue("ca", List.of("-addext", "basicConstraints=critical,CA:TRUE", "-addext", "keyUsage=keyCertSign"));

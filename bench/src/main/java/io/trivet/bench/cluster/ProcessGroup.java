@@ -10,19 +10,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** A group of named processes. Closing it kills them all; so does the end of this JVM. Used by one thread. */
+/** A group of named processes. Closing it kills them all; so does this JVM's exit. Used by one thread. */
 public final class ProcessGroup implements AutoCloseable {
 
-    /** Concurrent, as the end of the JVM may come while the group is closed. */
+    /** The map is concurrent, as the JVM may exit while the group is being closed. */
     private final Map<String, Process> processes = new ConcurrentSkipListMap<>();
 
     private final Thread shutdownHook;
 
-    /**
-     * Creates an empty group.
-     *
-     * @param name used for the thread that kills the group when this JVM ends
-     */
+    /** @param name used for the thread that kills the group when this JVM exits */
     public ProcessGroup(String name) {
         this.shutdownHook = new Thread(this::killAll, "kill-" + name);
         Runtime.getRuntime().addShutdownHook(shutdownHook);
@@ -35,7 +31,7 @@ public final class ProcessGroup implements AutoCloseable {
         return Unchecked.get(() -> Files.createDirectories(directory));
     }
 
-    /** Starts a process, once an earlier one of this name has ended; its output is appended to {@code log}. */
+    /** Starts a process, once an earlier one of this name has exited; its output is appended to {@code log}. */
     public void start(String name, List<String> command, Path log) {
         Process earlier = processes.get(name);
         if (earlier != null) {
@@ -51,7 +47,7 @@ public final class ProcessGroup implements AutoCloseable {
         return Objects.requireNonNull(processes.get(name)).toHandle();
     }
 
-    /** The process ids of all that were started and not killed. */
+    /** Returns the ids of the processes that were started and not killed, by name. */
     public Map<String, Long> pids() {
         Map<String, Long> pids = new LinkedHashMap<>();
         processes.forEach((name, process) -> pids.put(name, process.pid()));

@@ -14,13 +14,13 @@ public interface Target extends AutoCloseable {
      */
     Map<String, Connector> interfaces(boolean linearizable);
 
-    /** Its usual interface. */
+    /** Returns the system's usual interface. */
     default Connector connector(boolean linearizable) {
         return interfaces(linearizable).values().iterator().next();
     }
 
-    /** Whether it can do the calls of a load. */
-    default boolean takes(Mix mix) {
+    /** Whether the system has the calls that a mix needs. */
+    default boolean supports(Mix mix) {
         return true;
     }
 

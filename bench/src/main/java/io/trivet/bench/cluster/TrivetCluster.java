@@ -29,8 +29,8 @@ public final class TrivetCluster extends TrivetEndpoints implements FailingClust
     private static final Duration STOP = Duration.ofMinutes(1);
     private static final Duration START = Duration.ofSeconds(60);
 
-    /** The status of a read, whether or not the key exists. */
-    private static final Set<Integer> ANSWERED = Set.of(200, 404);
+    /** The statuses of a successful read, whether or not the key exists. */
+    private static final Set<Integer> READ_STATUSES = Set.of(200, 404);
 
     private final LocalCluster cluster;
     private final HttpClient http = KvClient.httpClient(Runnable::run);
@@ -45,14 +45,17 @@ public final class TrivetCluster extends TrivetEndpoints implements FailingClust
     /**
      * Starts three nodes and waits until all are ready. {@code TRIVET_JAVA_OPTS} applies to them.
      *
-     * @param parent the folder for the nodes' folders
-     * @param tls whether they speak TLS, with each other and with clients
+     * @param parent the directory for the nodes' directories
+     * @param tls whether they use TLS, with each other and with clients
      */
     public static TrivetCluster start(Path parent, boolean tls) {
         return start(LocalCluster.layOut(parent, tls ? spec(NODES).withTls() : spec(NODES)), tls);
     }
 
-    /** The same for any number of nodes. With certificates, {@link #interfaces} cannot reach them. */
+    /**
+     * Starts any number of nodes, and waits until all are ready. With certificates, {@link #interfaces} cannot reach
+     * them.
+     */
     public static TrivetCluster start(Path parent, int nodes, @Nullable KubeadmCertificates tls) {
         ClusterSpec spec = spec(nodes);
         if (tls != null) {
@@ -63,9 +66,9 @@ public final class TrivetCluster extends TrivetEndpoints implements FailingClust
         return start(LocalCluster.layOut(parent, spec), tls != null);
     }
 
-    /** Starts some nodes of any build, with these words before their command lines. */
+    /** Starts nodes of any build, with a command that wraps each one's command line, and waits until all are ready. */
     public static TrivetCluster start(Path parent, int nodes, ProjectRoot build, List<String> wrapper) {
-        // The CPU time of a compiler thread that has exited could not be told from that of requests.
+        // The CPU time of a compiler thread that has exited would count as that of requests.
         ClusterSpec spec = spec(nodes).withJavaOptions("-XX:-UseDynamicNumberOfCompilerThreads");
         LocalCluster cluster = LocalCluster.layOut(parent, spec);
         for (NodeProcess node : cluster.nodes()) {
@@ -90,7 +93,7 @@ public final class TrivetCluster extends TrivetEndpoints implements FailingClust
             cluster.startAll();
             TrivetCluster started = new TrivetCluster(cluster, tls ? "https://" : "http://");
             started.awaitEach("is ready", KvClient::ready);
-            // Before its first write a store may take a revision for itself, of which no watcher hears.
+            // Before its first write, a store may use a revision for itself, for which watchers get no event.
             Poll.until(
                     "a first write is acknowledged",
                     START,
@@ -110,15 +113,16 @@ public final class TrivetCluster extends TrivetEndpoints implements FailingClust
     }
 
     /**
-     * Also waits until each node answers a linearizable read. Nodes that were frozen together still report that they
-     * are ready when they continue, and elect a new leader a moment later. A read that a majority has confirmed comes
-     * after that.
+     * Also waits until each node serves a linearizable read. Nodes that were frozen together still report that they are
+     * ready when they resume, and elect a new leader a moment later. A read that a quorum has confirmed comes after
+     * that.
      */
     @Override
     public void awaitReady() {
         awaitEach("is ready", KvClient::ready);
         awaitEach(
-                "answers a read", client -> ANSWERED.contains(client.get("any").status()));
+                "answers a read",
+                client -> READ_STATUSES.contains(client.get("any").status()));
     }
 
     private void awaitEach(String what, Predicate<KvClient> done) {

@@ -12,7 +12,7 @@ import java.io.PrintStream;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code bin/bench}. */
+/** The entry point of {@code bin/bench}. */
 @Command(
         name = "bin/bench",
         synopsisSubcommandLabel = "COMMAND",
@@ -34,7 +34,7 @@ public final class Bench implements ToolCommand {
 
     Bench() {}
 
-    /** Runs a command line and ends the process with its exit code. */
+    /** Runs a command line, and exits with its exit code. */
     public static void main(String[] arguments) {
         System.exit(CommandLines.run(new Bench(), List.of(arguments), System.out, System.err));
     }

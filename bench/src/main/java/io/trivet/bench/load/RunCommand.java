@@ -26,7 +26,7 @@ import java.util.function.LongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bin/bench run}. */
+/** {@code bin/bench run}: measures one workload on one cluster. */
 @Command(
         name = "run",
         description = {
@@ -50,7 +50,7 @@ final class RunCommand extends Benchmark {
 
     @Option(
             names = "--value-size",
-            paramLabel = Keyspace.SHORTEST_VALUE + "..1048576",
+            paramLabel = Keyspace.MIN_VALUE_BYTES + "..1048576",
             description = "bytes of a value")
     private int valueBytes = 256;
 

@@ -32,7 +32,7 @@ final class RunReport {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("run", what);
         json.put("seconds", load.seconds());
-        json.put("answered", load.answered());
+        json.put("answered", load.responses());
         json.put("throughput", load.throughput());
         json.put("unsent", load.unsent());
         json.put("errors", load.errors());
@@ -63,7 +63,7 @@ final class RunReport {
         LoadResult load = measured.load();
         text.format(
                 "throughput %,.0f a second, %,d calls answered in %.1f s%n",
-                load.throughput(), load.answered(), load.seconds());
+                load.throughput(), load.responses(), load.seconds());
         text.format(
                 "%-10s %10s %9s %9s %9s %9s %9s%n", "latency, ms", "calls", "p50", "p90", "p99", "p99.9", "longest");
         latencies(load)

@@ -54,9 +54,7 @@ final class Kubernetes extends Benchmark {
     @Option(names = "--rounds", paramLabel = "0..100", description = "how many warm turns; 0 also skips the warm-up")
     private int rounds = 3;
 
-    Kubernetes() {}
-
-    /** Runs a command line and ends the process with its exit code. */
+    /** Runs a command line, and exits with its exit code. */
     public static void main(String[] arguments) {
         System.exit(CommandLines.run(new Kubernetes(), List.of(arguments), System.out, System.err));
     }

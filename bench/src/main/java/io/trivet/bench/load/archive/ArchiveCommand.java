@@ -18,8 +18,8 @@ import io.trivet.bench.load.measure.WarmUp;
 import io.trivet.bench.load.report.Figures;
 import io.trivet.bench.load.report.Table;
 import io.trivet.testing.Poll;
-import io.trivet.torture.archive.Archive.Timeline;
 import io.trivet.torture.archive.Archive;
+import io.trivet.torture.archive.Archive.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ public final class ArchiveCommand extends Benchmark {
 
     @Option(
             names = "--value-size",
-            paramLabel = Keyspace.SHORTEST_VALUE + "..1048576",
+            paramLabel = Keyspace.MIN_VALUE_BYTES + "..1048576",
             description = "bytes of a value")
     private int valueBytes = 256;
 
@@ -115,7 +115,10 @@ public final class ArchiveCommand extends Benchmark {
         return nodes.measure(sets(nodes), Duration.ZERO, time, second -> {});
     }
 
-    /** Both clusters get the same times of load and of rest, in which their stores compact. */
+    /**
+     * Runs the archiver, and the turns. Both clusters get equal times under load and idle, in which their stores
+     * compact.
+     */
     private void archive(Driver driver, Contender<TrivetCluster> nodes, Archive archive) {
         Instant start = Instant.now();
         try (ArchivedCluster archived = new ArchivedCluster(nodes, archive, interval)) {
@@ -136,7 +139,7 @@ public final class ArchiveCommand extends Benchmark {
         }
     }
 
-    /** Returns how long the load has lasted. */
+    /** Writes until the archive has a base, and returns how long the load has lasted. */
     private Duration firstBase(Contender<TrivetCluster> nodes, ArchivedCluster archived, Instant start) {
         List<LoadResult> steps = new ArrayList<>();
         Duration step = length.compareTo(STEP) < 0 ? length : STEP;
@@ -184,7 +187,7 @@ public final class ArchiveCommand extends Benchmark {
         print(
                 "archiver: %s us of CPU time a set, worst delay %.1f s, peak memory %d MiB",
                 micros.toString("%.1f"),
-                turns.spread(ARCHIVED, turn -> seconds(turn.worstDelay())).most(),
+                turns.spread(ARCHIVED, turn -> seconds(turn.worstDelay())).max(),
                 archived.figures().peakKib() / 1024);
     }
 

@@ -13,18 +13,17 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** The archiver of a cluster. Closing it leaves the nodes running. One thread. */
+/** The archiver of a cluster. Closing it leaves the nodes running. Used by one thread. */
 final class ArchivedCluster implements AutoCloseable {
     private static final Duration CATCH_UP = Duration.ofMinutes(30);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
     /**
-     * A time of load, and the rest after it until the archive had all its writes.
+     * A period of load, and the idle time after it until the archive had all its writes.
      *
-     * @param archiverCpu in both
+     * @param archiverCpu the archiver's CPU time during both
      */
     record Turn(Measured sets, Duration rest, Duration archiverCpu, Duration worstDelay) {}
 
@@ -45,19 +44,15 @@ final class ArchivedCluster implements AutoCloseable {
     }
 
     boolean hasBase() {
-        return has(Stored::isBase);
-    }
-
-    private boolean has(Predicate<Stored> wanted) {
-        archiver.requireAlive();
-        return objects().stream().anyMatch(wanted);
+        return objects().stream().anyMatch(Stored::isBase);
     }
 
     List<Stored> objects() {
+        archiver.requireAlive();
         return archive.stored().stream().map(Stored::of).toList();
     }
 
-    /** The archive must have all earlier writes. */
+    /** Runs a load, and waits until it is archived. The archive must have all earlier writes. */
     Turn turn(Supplier<Measured> load) {
         Duration cpu = figures().cpu();
         Instant start = Instant.now();
@@ -72,7 +67,7 @@ final class ArchivedCluster implements AutoCloseable {
         long revision = cluster.revision();
         await(
                 "the archive has revision " + revision,
-                () -> has(object -> object.isExact() && object.revision() >= revision));
+                () -> objects().stream().anyMatch(object -> object.isExact() && object.revision() >= revision));
         return Duration.ofNanos(System.nanoTime() - start);
     }
 

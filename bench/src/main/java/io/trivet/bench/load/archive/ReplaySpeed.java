@@ -1,7 +1,7 @@
 package io.trivet.bench.load.archive;
 
-import io.trivet.torture.archive.Archive.Timeline;
 import io.trivet.torture.archive.Archive;
+import io.trivet.torture.archive.Archive.Timeline;
 import io.trivet.torture.archive.Backup;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.cluster.Unchecked;
@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Times {@code archive extract} over the longest stretch of log without a base. An extract of the stretch's start tells what the command
- * needs apart from the replay. Each set has made one revision. One thread.
+ * Times {@code archive extract} over the longest stretch of log without a base. An extract of the stretch's start shows
+ * what the command needs apart from the replay. Each set has made one revision. Used by one thread.
  */
 final class ReplaySpeed {
     /** A line of progress. The last one of a pass has its duration. */
@@ -30,7 +30,7 @@ final class ReplaySpeed {
     private final PrintStream out;
     private final Consumer<String> violations;
 
-    /** @param keys how many each extract must have */
+    /** @param keys the number of keys that each extract must have */
     ReplaySpeed(Archive archive, long keys, long bytesOfSet, PrintStream out, Consumer<String> violations) {
         this.archive = archive;
         this.keys = keys;

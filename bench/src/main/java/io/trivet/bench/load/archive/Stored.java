@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An object of an archive, by its name. The nodes and the file system have the same clock.
+ * An object of an archive, as its file name describes it. The nodes and the file system have the same clock.
  *
  * @param revision after its last entry; an upper bound unless it is exact
  * @param proposed when the leader proposed that entry

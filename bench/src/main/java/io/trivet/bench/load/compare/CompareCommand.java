@@ -61,7 +61,7 @@ public final class CompareCommand extends Benchmark {
 
     @Option(
             names = "--value-size",
-            paramLabel = Keyspace.SHORTEST_VALUE + "..1048576",
+            paramLabel = Keyspace.MIN_VALUE_BYTES + "..1048576",
             description = "bytes of a value")
     private int valueBytes = 256;
 

@@ -16,9 +16,9 @@ final class SyncRate {
 
     private SyncRate() {}
 
-    /** How many appends of 4 KiB per second are possible, each followed by fdatasync, to a new file in a folder. */
-    static double measure(Path folder) throws IOException {
-        Path file = Files.createTempFile(folder, "sync", ".dat");
+    /** Returns the rate per second of 4 KiB appends to a new file in a directory, each followed by fdatasync. */
+    static double measure(Path directory) throws IOException {
+        Path file = Files.createTempFile(directory, "sync", ".dat");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             ByteBuffer block = ByteBuffer.allocateDirect(BLOCK);
             long start = System.nanoTime();

@@ -58,7 +58,7 @@ enum Workload {
 
     /** Whether a system takes part. */
     boolean includes(Target target) {
-        return isKubernetes() ? target instanceof GrpcTarget : target.takes(mix);
+        return isKubernetes() ? target instanceof GrpcTarget : target.supports(mix);
     }
 
     /** Limits the number of clients: only API servers read lists of 40 MB. */
@@ -109,7 +109,7 @@ enum Workload {
         int keys = ledger.keyspace().keys();
         return switch (this) {
             case K8S_LIST, K8S_PAGE -> Work.lists(keys);
-            case K8S_EVENT -> Work.inOrder(Kind.CAS, ledger.begun(), keys);
+            case K8S_EVENT -> Work.inOrder(Kind.CAS, ledger.writtenKeys(), keys);
             default -> Work.random(mix, keys, seed);
         };
     }

@@ -9,12 +9,12 @@ import io.undertow.util.StatusCodes;
 import java.nio.ByteBuffer;
 
 /**
- * Answers every get with version 1 of key 0, and acknowledges every write without storing it. It has as many I/O
+ * Responds to every get with version 1 of key 0, and acknowledges every write without storing it. It has as many I/O
  * threads as a node has by default.
  */
 public final class ConstantServer {
 
-    private static final int MOST_THREADS = 8;
+    private static final int MAX_THREADS = 8;
     private static final String FIRST = "\"1\"";
 
     private final ByteBuffer value;
@@ -30,14 +30,14 @@ public final class ConstantServer {
         int threads = Runtime.getRuntime().availableProcessors() / 2;
         Undertow.builder()
                 .addHttpListener(Integer.parseInt(arguments[1]), arguments[0])
-                .setIoThreads(Math.max(1, Math.min(MOST_THREADS, threads)))
+                .setIoThreads(Math.max(1, Math.min(MAX_THREADS, threads)))
                 .setWorkerThreads(1)
-                .setHandler(server::answer)
+                .setHandler(server::respond)
                 .build()
                 .start();
     }
 
-    private void answer(HttpServerExchange exchange) {
+    private void respond(HttpServerExchange exchange) {
         exchange.getResponseHeaders().put(Headers.ETAG, FIRST);
         if (exchange.getRequestMethod().equals(Methods.GET)) {
             exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, "application/octet-stream");

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** A {@link ConstantServer} in its own process. If the keyspace has only one key, all of its answers are right. */
+/** A {@link ConstantServer} in its own process. If the keyspace has only one key, all of its responses are right. */
 public final class ConstantTarget implements Target {
 
     private static final Duration START = Duration.ofSeconds(60);
@@ -24,10 +24,10 @@ public final class ConstantTarget implements Target {
     private final URI endpoint = URI.create("http://127.0.0.1:" + FreePorts.one());
 
     /**
-     * Starts it; does not wait until it serves.
+     * Starts the server; does not wait until it serves.
      *
-     * @param parent the folder for its log
-     * @param node the process id of a node, whose JVM options it gets too
+     * @param parent the directory for its log
+     * @param node the process id of a Trivet node, whose JVM options the server copies
      */
     public ConstantTarget(Path parent, long node, int valueBytes) {
         List<String> arguments =
@@ -44,7 +44,7 @@ public final class ConstantTarget implements Target {
     }
 
     @Override
-    public boolean takes(Mix mix) {
+    public boolean supports(Mix mix) {
         return mix == Mix.GET;
     }
 

@@ -69,20 +69,19 @@ public final class Contender<T extends Target> {
 
     /** Writes every key, through the system's usual interface. */
     public LoadResult fill(Keyspace keyspace, Consumer<Second> progress) {
-        boolean inBatches = target.takes(Mix.TXN);
+        boolean inBatches = target.supports(Mix.TXN);
         int clients = inBatches ? BATCH_FILLERS : FILLERS;
         try (Generator generator = new Generator(loop, target.connector(true), clients, ledger(keyspace), true)) {
             return generator.fill(inBatches ? keyspace.atOnce() : 1, progress);
         }
     }
 
-    /** Warms up under a load. */
     public void warmUp(WarmUp warmUp, String label, Load load) {
         try (Generator generator = load.generator(loop)) {
             warmUp(
                     warmUp,
                     label,
-                    length -> load.run(generator, length, second -> {}).answered());
+                    length -> load.run(generator, length, second -> {}).responses());
         }
     }
 

@@ -8,6 +8,6 @@ public record Measured(LoadResult load, Usage usage) {
 
     /** Converts CPU seconds to microseconds per response. */
     public double microsPerResponse(double cpuSeconds) {
-        return cpuSeconds * 1e6 / Math.max(1, load.answered());
+        return cpuSeconds * 1e6 / Math.max(1, load.responses());
     }
 }

@@ -2,8 +2,8 @@ package io.trivet.bench.load.etcd;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.channel.EventLoop;
-import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Entry;
+import io.trivet.bench.load.generator.ResponseListener;
 import io.trivet.bench.load.http.HttpConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -24,17 +24,17 @@ public final class EtcdGateway extends HttpConnection {
     }
 
     @Override
-    public void get(byte[] key, AnswerListener listener) {
+    public void get(byte[] key, ResponseListener listener) {
         call("range", "{\"key\":\"" + base64(key) + range, listener, EtcdGateway::found);
     }
 
     @Override
-    public void set(byte[] key, byte[] value, AnswerListener listener) {
-        call("put", put(key, value), listener, (answer, to) -> to.written(revision(answer)));
+    public void set(byte[] key, byte[] value, ResponseListener listener) {
+        call("put", put(key, value), listener, (response, to) -> to.written(revision(response)));
     }
 
     @Override
-    public void setAll(List<Entry> records, long revision, AnswerListener listener) {
+    public void setAll(List<Entry> records, long revision, ResponseListener listener) {
         String compare = revision == 0 ? "" : unchanged(records.get(0).key(), revision);
         String puts = records.stream()
                 .map(record -> "{\"requestPut\":" + put(record.key(), record.value()) + "}")
@@ -48,18 +48,19 @@ public final class EtcdGateway extends HttpConnection {
     }
 
     @Override
-    public void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
+    public void list(byte[] start, byte[] end, int limit, ResponseListener listener) {
         String to = "\",\"range_end\":\"" + base64(end) + "\",\"limit\":\"" + limit;
         call("range", "{\"key\":\"" + base64(start) + to + range, listener, EtcdGateway::listed);
     }
 
-    private void call(String name, String json, AnswerListener listener, BiConsumer<JsonNode, AnswerListener> success) {
+    private void call(
+            String name, String json, ResponseListener listener, BiConsumer<JsonNode, ResponseListener> success) {
         Reading reading = ifOk((response, to) -> success.accept(json(response), to));
         send("POST /v3/kv/" + name, "", json.getBytes(StandardCharsets.US_ASCII), listener, reading);
     }
 
-    private static void found(JsonNode answer, AnswerListener listener) {
-        JsonNode record = answer.path("kvs").path(0);
+    private static void found(JsonNode response, ResponseListener listener) {
+        JsonNode record = response.path("kvs").path(0);
         if (record.isMissingNode()) {
             listener.missing();
         } else {
@@ -67,9 +68,9 @@ public final class EtcdGateway extends HttpConnection {
         }
     }
 
-    private static void listed(JsonNode answer, AnswerListener listener) {
+    private static void listed(JsonNode response, ResponseListener listener) {
         List<Entry> records = new ArrayList<>();
-        for (JsonNode record : answer.path("kvs")) {
+        for (JsonNode record : response.path("kvs")) {
             records.add(new Entry(decoded(record, "key"), decoded(record, "value")));
         }
         listener.page(records);
@@ -79,16 +80,16 @@ public final class EtcdGateway extends HttpConnection {
         return Base64.getDecoder().decode(record.path(field).asText());
     }
 
-    private static void compared(JsonNode answer, AnswerListener listener) {
-        if (answer.path("succeeded").asBoolean()) {
-            listener.written(revision(answer));
+    private static void compared(JsonNode response, ResponseListener listener) {
+        if (response.path("succeeded").asBoolean()) {
+            listener.written(revision(response));
         } else {
             listener.conflict();
         }
     }
 
-    private static long revision(JsonNode answer) {
-        return answer.path("header").path("revision").asLong();
+    private static long revision(JsonNode response) {
+        return response.path("header").path("revision").asLong();
     }
 
     private static String put(byte[] key, byte[] value) {

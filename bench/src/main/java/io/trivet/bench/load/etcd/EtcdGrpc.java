@@ -15,9 +15,9 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Connection;
 import io.trivet.bench.load.generator.Entry;
+import io.trivet.bench.load.generator.ResponseListener;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
@@ -41,7 +41,7 @@ public class EtcdGrpc implements Connection {
     }
 
     @Override
-    public void get(byte[] key, AnswerListener listener) {
+    public void get(byte[] key, ResponseListener listener) {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFrom(key))
                 .setSerializable(!linearizable)
@@ -50,12 +50,12 @@ public class EtcdGrpc implements Connection {
     }
 
     @Override
-    public void set(byte[] key, byte[] value, AnswerListener listener) {
+    public void set(byte[] key, byte[] value, ResponseListener listener) {
         call(KVGrpc.getPutMethod(), put(key, value), listener, EtcdGrpc::written);
     }
 
     @Override
-    public void setAll(List<Entry> records, long revision, AnswerListener listener) {
+    public void setAll(List<Entry> records, long revision, ResponseListener listener) {
         TxnRequest.Builder request = TxnRequest.newBuilder();
         if (revision != 0) {
             request.addCompare(unchanged(ByteString.copyFrom(records.get(0).key()), revision));
@@ -66,7 +66,7 @@ public class EtcdGrpc implements Connection {
         call(KVGrpc.getTxnMethod(), request.build(), listener, EtcdGrpc::compared);
     }
 
-    /** The comparison that holds if a record has this revision, which is 0 for one that does not exist. */
+    /** Returns a comparison that holds if a record has this mod revision. A missing record has 0. */
     protected static Compare unchanged(ByteString key, long revision) {
         return Compare.newBuilder()
                 .setTarget(Compare.CompareTarget.MOD)
@@ -76,7 +76,7 @@ public class EtcdGrpc implements Connection {
     }
 
     @Override
-    public void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
+    public void list(byte[] start, byte[] end, int limit, ResponseListener listener) {
         RangeRequest request =
                 range(start, end, limit).setSerializable(!linearizable).build();
         call(KVGrpc.getRangeMethod(), request, listener, EtcdGrpc::listed);
@@ -89,7 +89,6 @@ public class EtcdGrpc implements Connection {
                 .setLimit(limit);
     }
 
-    /** The put of a record. */
     protected static PutRequest put(byte[] key, byte[] value) {
         return PutRequest.newBuilder()
                 .setKey(ByteString.copyFrom(key))
@@ -97,8 +96,8 @@ public class EtcdGrpc implements Connection {
                 .build();
     }
 
-    /** Tells of the one record that a range has. */
-    protected static void found(RangeResponse response, AnswerListener listener) {
+    /** Reports the result of reading a single key. */
+    protected static void found(RangeResponse response, ResponseListener listener) {
         if (response.getKvsCount() == 0) {
             listener.missing();
         } else {
@@ -107,11 +106,10 @@ public class EtcdGrpc implements Connection {
         }
     }
 
-    private static void listed(RangeResponse response, AnswerListener listener) {
+    private static void listed(RangeResponse response, ResponseListener listener) {
         listener.page(entries(response));
     }
 
-    /** The records of a range. */
     protected static List<Entry> entries(RangeResponse response) {
         return response.getKvsList().stream()
                 .map(record -> new Entry(
@@ -119,11 +117,11 @@ public class EtcdGrpc implements Connection {
                 .toList();
     }
 
-    private static void written(PutResponse response, AnswerListener listener) {
+    private static void written(PutResponse response, ResponseListener listener) {
         listener.written(response.getHeader().getRevision());
     }
 
-    private static void compared(TxnResponse response, AnswerListener listener) {
+    private static void compared(TxnResponse response, ResponseListener listener) {
         if (response.getSucceeded()) {
             listener.written(response.getHeader().getRevision());
         } else {
@@ -133,7 +131,10 @@ public class EtcdGrpc implements Connection {
 
     /** Makes a call. {@code success} reads its response, and a failure goes to {@link #failed}. */
     protected final <Q, A> void call(
-            MethodDescriptor<Q, A> method, Q request, AnswerListener listener, BiConsumer<A, AnswerListener> success) {
+            MethodDescriptor<Q, A> method,
+            Q request,
+            ResponseListener listener,
+            BiConsumer<A, ResponseListener> success) {
         long number = ++current;
         Runnable retry = () -> unlessAbandoned(number, () -> call(method, request, listener, success));
         GrpcCalls.send(
@@ -149,7 +150,7 @@ public class EtcdGrpc implements Connection {
     }
 
     /** Reports a failed call. A subclass may retry it instead. */
-    protected void failed(Status status, AnswerListener listener, Runnable retry) {
+    protected void failed(Status status, ResponseListener listener, Runnable retry) {
         listener.failed(status.getCode().name().toLowerCase(Locale.ROOT));
     }
 

@@ -20,7 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** The gRPC connections to the members of a cluster. All clients of a member share one, which costs both sides the least. */
+/**
+ * The gRPC connections to the members of a cluster. All clients of a member share one, which is cheapest for both
+ * sides.
+ */
 public final class GrpcChannels {
     private final List<URI> members;
     private final Map<URI, ManagedChannel> channels = new ConcurrentHashMap<>();
@@ -30,7 +33,7 @@ public final class GrpcChannels {
         this.members = members;
     }
 
-    /** Clients of etcd's API. */
+    /** Returns a connector for plain clients of etcd's API. */
     public Connector connector(boolean linearizable) {
         return (loop, client) -> new EtcdGrpc(channel(loop, client), linearizable);
     }
@@ -62,33 +65,33 @@ public final class GrpcChannels {
     }
 
     /**
-     * Begins a watch on a stream of its own, over the connection to a client's member.
+     * Opens a watch on its own stream, over the connection to a client's member.
      *
-     * @param answers receives each answer, on the event loop thread
-     * @param ended receives one sentence that says why the watch has ended, also when its client has ended it
+     * @param responses receives each response, on the event loop thread
+     * @param closed receives one sentence that says why the watch has closed, also when its client has cancelled it
      * @return cancels the watch
      */
     public Runnable watch(
             EventLoop loop,
             int client,
             WatchCreateRequest request,
-            Consumer<WatchResponse> answers,
-            Consumer<String> ended) {
+            Consumer<WatchResponse> responses,
+            Consumer<String> closed) {
         ClientCall<WatchRequest, WatchResponse> call =
                 channel(loop, client).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
         ClientCall.Listener<WatchResponse> listener = new ClientCall.Listener<>() {
             @Override
             public void onMessage(WatchResponse response) {
                 if (response.getCanceled()) {
-                    ended.accept("the watch was ended: " + response.getCancelReason());
+                    closed.accept("the watch was ended: " + response.getCancelReason());
                 }
-                answers.accept(response);
+                responses.accept(response);
                 call.request(1);
             }
 
             @Override
             public void onClose(Status status, Metadata trailers) {
-                ended.accept("the watch was ended: " + status);
+                closed.accept("the watch was ended: " + status);
             }
         };
         call.start(listener, new Metadata());

@@ -23,8 +23,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bin/bench failover}. Each failure strikes the leader of each system in turn; or each system's members get a part of a core, in
- * turn.
+ * {@code bin/bench failover}: injects each failure into the leader of each system in turn. With {@code --share}, it
+ * throttles each system's members instead.
  */
 @Command(
         name = "failover",
@@ -33,10 +33,10 @@ import picocli.CommandLine.Option;
                         + " partitions need root.")
 public final class FailoverCommand extends Benchmark {
 
-    /** Clients write for so long before a failure. */
+    /** How long clients write before a failure. */
     private static final Duration BEFORE = Duration.ofSeconds(1);
 
-    /** Longer than an election usually takes, so that a second one counts too. */
+    /** How long a failure lasts: longer than a usual election, so that a second election counts too. */
     private static final Duration AFTER = Duration.ofSeconds(5);
 
     /** How often every member gets a write. It is also the resolution of the gaps. */
@@ -117,17 +117,17 @@ public final class FailoverCommand extends Benchmark {
         }
     }
 
-    /** How long no write was acknowledged because the leader failed. */
+    /** Fails the leader, and returns the longest time without an acknowledged write. */
     private long gapMillis(Contender<FailingCluster> contender, Failure failure) {
         FailingCluster system = contender.target();
         try (SteadyWrites writes = new SteadyWrites(contender, WRITE_INTERVAL)) {
             int leader = writes.awaitLeader();
             Poll.pause(BEFORE);
-            long struck = System.nanoTime();
+            long failedAt = System.nanoTime();
             failure.strike(system, leader);
             Poll.pause(AFTER);
             writes.awaitServed();
-            long gap = writes.longestSilence(struck, System.nanoTime()).toMillis();
+            long gap = writes.longestGap(failedAt, System.nanoTime()).toMillis();
             failure.repair(system, leader);
             writes.awaitLeader();
             print("  " + LINE + "%-7s %,6d ms", failure, contender.name(), gap);

@@ -3,7 +3,7 @@ package io.trivet.bench.load.failover;
 import io.trivet.bench.cluster.FailingCluster;
 import io.trivet.torture.cluster.Signal;
 
-/** What happens to a leader. */
+/** A failure that is injected into a member. */
 public enum Failure {
     CRASH("kill -9"),
     STOP("graceful stop"),
@@ -25,7 +25,7 @@ public enum Failure {
         }
     }
 
-    /** Lets the old leader take part again; starts it, unless its process has not ended. */
+    /** Undoes the failure. A member that has exited is restarted. */
     public void repair(FailingCluster cluster, int leader) {
         switch (this) {
             case CRASH, STOP -> cluster.start(leader);

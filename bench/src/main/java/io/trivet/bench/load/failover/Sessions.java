@@ -16,8 +16,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Sessions of clients, as locks and elections of etcd have them: leases that are renewed after a third of their time, each time
- * through the next member. A session is lost when it was not renewed in its time, or the cluster says that it has ended.
+ * Client sessions, like those of etcd's locks and elections: leases that are renewed after a third of their TTL, each
+ * time through the next member. A session is lost when it was not renewed within its TTL, or the cluster reports that
+ * it has expired.
  */
 final class Sessions implements AutoCloseable {
 
@@ -38,7 +39,7 @@ final class Sessions implements AutoCloseable {
                         () -> sessions.forEach(Session::check), 0, CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** How many were lost. Each is replaced by another. */
+    /** Returns how many sessions were lost. Each is replaced by a new one. */
     int lost() {
         return lost.get();
     }
@@ -54,8 +55,8 @@ final class Sessions implements AutoCloseable {
         private int member;
         private long lease;
         private long renewedAt;
-        private long askedAt;
-        private boolean isAsking;
+        private long sentAt;
+        private boolean isInFlight;
 
         Session(int number) {
             this.member = number;
@@ -64,24 +65,24 @@ final class Sessions implements AutoCloseable {
         void check() {
             long now = System.nanoTime();
             if (lease != 0 && now - renewedAt > TIME_TO_LIVE.toNanos()) {
-                end();
+                expire();
             }
-            if (!isAsking && (lease == 0 || now - renewedAt > TIME_TO_LIVE.toNanos() / 3)) {
-                ask(now);
+            if (!isInFlight && (lease == 0 || now - renewedAt > TIME_TO_LIVE.toNanos() / 3)) {
+                send(now);
             }
         }
 
-        private void end() {
+        private void expire() {
             lease = 0;
             lost.incrementAndGet();
         }
 
-        private void ask(long now) {
-            isAsking = true;
-            askedAt = now;
+        private void send(long now) {
+            isInFlight = true;
+            sentAt = now;
             ManagedChannel to = members.get(member++ % members.size());
-            CompletableFuture<Void> asked = lease == 0 ? grant(to) : renew(to);
-            asked.whenComplete((done, failure) -> isAsking = false); // after a failure the next member is asked soon
+            CompletableFuture<Void> call = lease == 0 ? grant(to) : renew(to);
+            call.whenComplete((done, failure) -> isInFlight = false); // after a failure the next member is asked soon
         }
 
         private CompletableFuture<Void> grant(ManagedChannel to) {
@@ -102,9 +103,9 @@ final class Sessions implements AutoCloseable {
         private void renewed(long id, long seconds) {
             if (seconds > 0) {
                 lease = id;
-                renewedAt = askedAt;
+                renewedAt = sentAt;
             } else if (lease == id) {
-                end();
+                expire();
             }
         }
     }

@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Gives each member a part of a core while clients write and hold sessions. No member fails, so each gap and each lost session comes of
- * members that are late.
+ * Throttles each member's CPU while clients write and hold sessions. No member fails, so slow members cause every gap
+ * and every lost session.
  */
 final class ShareRun {
 
-    /** Few enough for a twentieth of a core. */
+    /** Writes are rare enough for a twentieth of a core. */
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(200);
 
     private static final int SESSIONS = 60;
 
-    /** How long clients begin their sessions, before members are limited. */
+    /** How long clients have to open their sessions, before the members are throttled. */
     private static final Duration BEFORE = Duration.ofSeconds(3);
 
     /** The columns: terms that began, lost sessions, the longest time without an acknowledged write, and the rate of such writes. */
@@ -49,7 +49,7 @@ final class ShareRun {
                     "%9d  %13d  %,8d ms  %8.1f",
                     writes.term() - term,
                     sessions.lost() - lost,
-                    writes.longestSilence(from, to).toMillis(),
+                    writes.longestGap(from, to).toMillis(),
                     1e9 * writes.count(from, to) / (to - from));
         } finally {
             shares.forEach(CpuShare::close);

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class SteadyWrites implements AutoCloseable {
 
     static final Duration DEADLINE = Duration.ofSeconds(2);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final List<ManagedChannel> members;
     private final FailingCluster cluster;
@@ -54,7 +54,7 @@ final class SteadyWrites implements AutoCloseable {
     /** Waits until a write through each member is acknowledged, and returns the number of the leader. */
     int awaitLeader() {
         for (ManagedChannel member : members) {
-            Poll.until("a write is acknowledged", PATIENCE, () -> isServing(member));
+            Poll.until("a write is acknowledged", TIMEOUT, () -> isServing(member));
         }
         return GrpcCalls.awaitLeader(members);
     }
@@ -64,12 +64,12 @@ final class SteadyWrites implements AutoCloseable {
         long from = System.nanoTime();
         Poll.until(
                 "a write is acknowledged",
-                PATIENCE,
+                TIMEOUT,
                 () -> !acknowledged.tailSet(from).isEmpty());
     }
 
     /** The longest time without an acknowledged write between two moments of {@link System#nanoTime}. */
-    Duration longestSilence(long from, long to) {
+    Duration longestGap(long from, long to) {
         long longest = 0;
         long last = from;
         for (long served : acknowledged.subSet(from, to)) {
@@ -81,14 +81,14 @@ final class SteadyWrites implements AutoCloseable {
 
     /** A failure is ignored: the next write comes anyway. */
     private void write(ManagedChannel member) {
-        put(member).thenAccept(answer -> {
+        put(member).thenAccept(response -> {
             acknowledged.add(System.nanoTime());
-            term.accumulateAndGet(answer.getHeader().getRaftTerm(), Math::max);
+            term.accumulateAndGet(response.getHeader().getRaftTerm(), Math::max);
         });
     }
 
     private static boolean isServing(ManagedChannel member) {
-        return put(member).handle((answer, failure) -> failure == null).join();
+        return put(member).handle((response, failure) -> failure == null).join();
     }
 
     private static CompletableFuture<PutResponse> put(ManagedChannel member) {

@@ -1,4 +1,4 @@
-/** {@code bin/bench failover}: how long requests get no answer when a leader fails. */
+/** {@code bin/bench failover}: how long writes are unavailable when a leader fails. */
 @NullMarked
 package io.trivet.bench.load.failover;
 

@@ -12,12 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One client, with one call at a time over its own connection. Used only by the event loop thread. */
-final class Client implements AnswerListener {
+final class Client implements ResponseListener {
 
-    /**
-     * After a failed call it is unknown how soon the next one can succeed. This pause keeps a client from repeating
-     * calls in a tight loop.
-     */
+    /** The backoff after a failed call, which keeps a client from failing in a tight loop. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final int number;
@@ -36,11 +33,7 @@ final class Client implements AnswerListener {
     private long sentAt;
     private boolean busy;
 
-    /**
-     * Creates an idle client.
-     *
-     * @param linearizable whether its reads must show the last acknowledged write
-     */
+    /** @param linearizable whether its reads must show the last acknowledged write */
     Client(int number, EventLoop loop, Connection connection, Ledger ledger, boolean linearizable) {
         this.number = number;
         this.loop = loop;
@@ -116,7 +109,7 @@ final class Client implements AnswerListener {
         }
     }
 
-    /** The versions that the keys certainly have. */
+    /** Returns the versions that a read of these keys must show; 0 where any is valid. */
     private int[] settled(int[] keys) {
         int[] versions = new int[keys.length];
         if (linearizable) {
@@ -137,7 +130,7 @@ final class Client implements AnswerListener {
         return records;
     }
 
-    /** Abandons the call in progress if it has taken too long. */
+    /** Fails the call in flight if it has timed out. */
     void expire() {
         if (busy && run != null && run.now() - sentAt > run.callTimeout().toNanos()) {
             connection.abandon();
@@ -154,7 +147,7 @@ final class Client implements AnswerListener {
     public void value(byte[] value, long revision) {
         ledger.read(task.keys()[0], value, settledBefore[0]);
         if (writes.isEmpty()) {
-            answered();
+            succeeded();
         } else {
             conflict();
         }
@@ -171,15 +164,15 @@ final class Client implements AnswerListener {
             }
             ledger.read(keys[i], records.get(i).value(), settledBefore[i]);
         }
-        answered();
+        succeeded();
     }
 
     @Override
     public void counted(long records) {
-        if (records != ledger.begun()) {
-            ledger.violation("the count is " + records + ", not " + ledger.begun());
+        if (records != ledger.writtenKeys()) {
+            ledger.violation("the count is " + records + ", not " + ledger.writtenKeys());
         }
-        answered();
+        succeeded();
     }
 
     @Override
@@ -189,7 +182,7 @@ final class Client implements AnswerListener {
 
     private void missing(int key) {
         if (ledger.revision(key) == 0) {
-            answered(); // no write of it was acknowledged
+            succeeded(); // no write of it was acknowledged
             return;
         }
         if (linearizable) {
@@ -203,32 +196,32 @@ final class Client implements AnswerListener {
         writes.forEach(write -> ledger.written(write, revision));
         Run current = Objects.requireNonNull(run);
         current.work().acknowledged(revision, current.start() + sentAt);
-        answered();
+        succeeded();
     }
 
     @Override
     public void conflict() {
         ledger.conflict(writes.get(0));
         writes.subList(1, writes.size()).forEach(ledger::dropped);
-        Run current = ended();
+        Run current = finishCall();
         current.recorder().failed("conflict");
         next(current);
     }
 
-    private void answered() {
-        Run current = ended();
-        current.recorder().answered(task.kind(), due, current.now());
+    private void succeeded() {
+        Run current = finishCall();
+        current.recorder().succeeded(task.kind(), due, current.now());
         next(current);
     }
 
     @Override
     public void failed(String code) {
-        Run current = ended();
+        Run current = finishCall();
         current.failed(code);
         loop.schedule(() -> next(current), PAUSE_NANOS, TimeUnit.NANOSECONDS);
     }
 
-    private Run ended() {
+    private Run finishCall() {
         if (!busy || run == null) {
             throw new IllegalStateException("an answer to no call");
         }

@@ -3,51 +3,51 @@ package io.trivet.bench.load.generator;
 import java.util.List;
 
 /**
- * One client's connection to a system. One call at a time, and only on the event loop thread. A call connects first if
- * necessary, and is never repeated. The arguments' arrays may change once the answer has arrived.
+ * One client's connection to a system. It has one call in flight, and is used only on the event loop thread. A call
+ * connects first if necessary, and is not retried unless the implementation says so. The arguments' arrays may change
+ * once the response has arrived.
  */
 public interface Connection {
 
-    /** Reads a key. */
-    void get(byte[] key, AnswerListener listener);
+    void get(byte[] key, ResponseListener listener);
 
     /** Writes a key unconditionally. */
-    void set(byte[] key, byte[] value, AnswerListener listener);
+    void set(byte[] key, byte[] value, ResponseListener listener);
 
     /**
      * Writes a key if its record still has the given revision.
      *
-     * @param revision from an earlier answer
+     * @param revision from an earlier response
      */
-    default void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
+    default void compareAndSet(byte[] key, byte[] value, long revision, ResponseListener listener) {
         setAll(List.of(new Entry(key, value)), revision, listener);
     }
 
     /**
      * Reads the records of a range.
      *
-     * @param end the first key behind it
-     * @param limit how many it has at most
+     * @param end the first key after the range
+     * @param limit the maximum number of records
      */
-    default void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
+    default void list(byte[] start, byte[] end, int limit, ResponseListener listener) {
         throw new UnsupportedOperationException("no lists");
     }
 
     /**
      * Writes several keys in one transaction, if the record of the first one still has the given revision.
      *
-     * @param revision from an earlier answer; 0 writes them in any case
+     * @param revision from an earlier response; 0 writes them unconditionally
      */
-    default void setAll(List<Entry> records, long revision, AnswerListener listener) {
+    default void setAll(List<Entry> records, long revision, ResponseListener listener) {
         throw new UnsupportedOperationException("no transactions");
     }
 
     /** Counts all records. */
-    default void count(AnswerListener listener) {
+    default void count(ResponseListener listener) {
         throw new UnsupportedOperationException("no counts");
     }
 
-    /** Abandons the call in progress; its listener is not called. Another call may follow. */
+    /** Abandons the call in flight; its listener is not called. Another call may follow. */
     void abandon();
 
     /** Abandons the call in flight, and releases all resources. Nothing may be called after this. */

@@ -58,7 +58,7 @@ public final class Generator implements AutoCloseable {
      * @throws IllegalStateException when a read fails
      */
     public void sample(int count, long seed) {
-        runOrFail(Work.random(Mix.GET, ledger.begun(), seed).limit(count), Schedule.closedLoop(), UNLIMITED);
+        runOrFail(Work.random(Mix.GET, ledger.writtenKeys(), seed).limit(count), Schedule.closedLoop(), UNLIMITED);
     }
 
     /**

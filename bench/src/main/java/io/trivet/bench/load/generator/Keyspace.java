@@ -7,37 +7,36 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Keys with a number from 0 of ten digits, and values of one length that do not compress. A value contains the number of its
- * key and its version, and all its bytes are derived from these two. So a value is recognized as wrong if it was cut,
- * mixed up or stored under another key.
+ * Keys that are numbered from 0 with ten digits, and incompressible values of one length. A value contains the number
+ * of its key and its version, and all its bytes are derived from these two. So a value is recognized as wrong if it was
+ * truncated, mixed up or stored under another key.
  *
  * @param prefix of each key
  * @param keys how many keys
- * @param valueBytes the length of each value, at least {@link #SHORTEST_VALUE}
+ * @param valueBytes the length of each value, at least {@link #MIN_VALUE_BYTES}
  */
 public record Keyspace(String prefix, int keys, int valueBytes) {
 
-    /** The size of the number and the version. */
-    public static final int SHORTEST_VALUE = 2 * Integer.BYTES;
+    /** A value must hold its key's number and its version. */
+    public static final int MIN_VALUE_BYTES = 2 * Integer.BYTES;
 
-    private static final int MOST_AT_ONCE = 100;
-    private static final int BYTES_AT_ONCE = 1 << 19;
+    private static final int MAX_BATCH_RECORDS = 100;
+    private static final int MAX_BATCH_BYTES = 1 << 19;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final String ZERO = "0000000000";
     private static final long STEP = 0x9E3779B97F4A7C15L;
 
-    /** Keys of 16 bytes. */
+    /** Creates a keyspace with keys of 16 bytes. */
     public Keyspace(int keys, int valueBytes) {
         this("bench-", keys, valueBytes);
     }
 
-    /** How many records to write in one transaction: as many as every system takes. */
+    /** Returns how many records one transaction may write, within the limits of every system. */
     public int atOnce() {
-        return Math.max(1, Math.min(MOST_AT_ONCE, BYTES_AT_ONCE / valueBytes));
+        return Math.max(1, Math.min(MAX_BATCH_RECORDS, MAX_BATCH_BYTES / valueBytes));
     }
 
-    /** The key with this number. */
     public byte[] key(int number) {
         byte[] key = (prefix + ZERO).getBytes(StandardCharsets.US_ASCII);
         for (int at = key.length - 1, rest = number; rest > 0; at--, rest /= 10) {
@@ -46,7 +45,6 @@ public record Keyspace(String prefix, int keys, int valueBytes) {
         return key;
     }
 
-    /** The value for a version of a key. */
     public byte[] value(int number, int version) {
         byte[] value = new byte[valueBytes];
         long seed = ((long) number << Integer.SIZE) | version;
@@ -61,7 +59,7 @@ public record Keyspace(String prefix, int keys, int valueBytes) {
         return value;
     }
 
-    /** The version of a value of this key; 0 when it is not a valid one. */
+    /** Returns the version in a value of this key; 0 if the value is corrupt. */
     public int version(int number, byte[] value) {
         if (value.length != valueBytes) {
             return 0;

@@ -4,33 +4,32 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is known about each key, and so which answers are valid. It does not ask the system: it counts the versions of
- * each key as they are sent, and no other client may write these keys. Used only by the clients' thread.
+ * Tracks the writes of each key, and checks responses against them. It never queries the system: it counts the versions
+ * of each key as they are sent, and no other client may write these keys. Used only by the clients' thread.
  *
- * <p>A key is <em>settled</em> if its last write was alone: no other write of the key was in progress at any time from
+ * <p>A key is <em>settled</em> if its last write was alone: no other write of the key was in flight at any time from
  * before it was sent until it was acknowledged, and none has been sent since. A linearizable read that begins and ends
  * while the key is settled must show exactly that version. A write of unknown outcome may happen at any time, so its
  * key is never settled again.
  */
 public final class Ledger {
 
-    private static final int ENOUGH = 10;
+    private static final int MAX_DESCRIBED = 10;
 
     private final Keyspace keyspace;
     private final int[] sent;
     private final int[] settled;
-    private final short[] open;
+    private final short[] inFlight;
     private final long[] revisions;
     private final List<String> violations = new ArrayList<>();
-    private long violated;
-    private int begun;
+    private long violationCount;
+    private int writtenKeys;
 
-    /** Creates a ledger without any knowledge. */
     public Ledger(Keyspace keyspace) {
         this.keyspace = keyspace;
         this.sent = new int[keyspace.keys()];
         this.settled = new int[keyspace.keys()];
-        this.open = new short[keyspace.keys()];
+        this.inFlight = new short[keyspace.keys()];
         this.revisions = new long[keyspace.keys()];
     }
 
@@ -52,14 +51,14 @@ public final class Ledger {
         return revisions[key];
     }
 
-    /** How many keys were written or may have been, if they are written in their order. */
-    public int begun() {
-        return begun;
+    /** Returns the highest key number that a write was sent for, plus one. */
+    public int writtenKeys() {
+        return writtenKeys;
     }
 
     /** Returns this key, or the next one that has no write in flight. There must be more keys than clients. */
     public int nextIdle(int key) {
-        return open[key] == 0 ? key : nextIdle((key + 1) % open.length);
+        return inFlight[key] == 0 ? key : nextIdle((key + 1) % inFlight.length);
     }
 
     /** The version that a key certainly has; 0 when that is unknown. */
@@ -67,21 +66,21 @@ public final class Ledger {
         return settled[key];
     }
 
-    /** A write is about to be sent. */
+    /** Records a write that is about to be sent. */
     Write write(int key) {
         boolean wasSettled = settled[key] != 0;
-        boolean alone = open[key] == 0;
-        begun = Math.max(begun, key + 1);
-        open[key]++;
+        boolean alone = inFlight[key] == 0;
+        writtenKeys = Math.max(writtenKeys, key + 1);
+        inFlight[key]++;
         sent[key]++;
         settled[key] = 0;
         return new Write(key, sent[key], alone, wasSettled);
     }
 
-    /** A write was acknowledged. */
+    /** Records that a write was acknowledged, and checks its revision. */
     void written(Write write, long revision) {
         int key = write.key();
-        open[key]--;
+        inFlight[key]--;
         if (revision <= revisions[key] && stillAlone(write)) {
             violation(write.key(), "was written with revision " + revision + " after " + revisions[key]);
         }
@@ -91,23 +90,24 @@ public final class Ledger {
         }
     }
 
-    /** A conditional write was refused because the record had changed. */
+    /** Records that a conditional write was refused, and checks that the record could have changed. */
     void conflict(Write write) {
-        open[write.key()]--;
+        inFlight[write.key()]--;
         if (write.wasSettled() && stillAlone(write)) {
             violation(write.key(), "refused a compare-and-set that nobody had overtaken");
         }
     }
 
-    /** A write was not made, because another record of its transaction had changed. */
+    /** Records that a write was not applied, because another record of its transaction had changed. */
     void dropped(Write write) {
-        open[write.key()]--;
+        inFlight[write.key()]--;
     }
 
     /**
-     * A read has returned a value.
+     * Checks the value that a read has returned.
      *
-     * @param settledBefore the result of {@link #settled} when the read was sent; 0 to check less
+     * @param settledBefore the result of {@link #settled} when the read was sent; 0 accepts any version that was
+     *     written
      */
     void read(int key, byte[] value, int settledBefore) {
         int version = keyspace.version(key, value);
@@ -118,7 +118,7 @@ public final class Ledger {
         }
     }
 
-    /** A read did not find a key that was written before. */
+    /** Records a violation: a read did not find a key that was written before. */
     void missing(int key) {
         violation(key, "is missing");
     }
@@ -126,8 +126,8 @@ public final class Ledger {
     /** Describes the first violations, and how many more there are. */
     public List<String> violations() {
         List<String> shown = new ArrayList<>(violations);
-        if (violated > violations.size()) {
-            shown.add("and " + (violated - violations.size()) + " more");
+        if (violationCount > violations.size()) {
+            shown.add("and " + (violationCount - violations.size()) + " more");
         }
         return shown;
     }
@@ -140,10 +140,10 @@ public final class Ledger {
         violation("key " + key + " " + what);
     }
 
-    /** An answer was wrong; {@code what} is one sentence. */
+    /** Records a wrong response; {@code what} is one sentence. */
     public void violation(String what) {
-        violated++;
-        if (violations.size() < ENOUGH) {
+        violationCount++;
+        if (violations.size() < MAX_DESCRIBED) {
             violations.add(what);
         }
     }
@@ -151,7 +151,7 @@ public final class Ledger {
     /**
      * One write.
      *
-     * @param alone whether no other write of the key was in progress when it began
+     * @param alone whether no other write of the key was in flight when it began
      * @param wasSettled whether the key's value, and so its revision, was known at that time
      */
     record Write(int key, int version, boolean alone, boolean wasSettled) {}

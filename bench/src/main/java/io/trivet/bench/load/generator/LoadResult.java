@@ -8,7 +8,7 @@ import org.HdrHistogram.Histogram;
  * The results of a run.
  *
  * @param seconds how long it lasted
- * @param answered how many calls were answered in this time
+ * @param responses how many calls succeeded in this time
  * @param latencies of the calls that were due in it, in nanoseconds, by kind
  * @param errors how many of those calls failed, by code
  * @param unsent how many of those calls could not be sent before its end; each is in {@code latencies} with the time
@@ -17,15 +17,15 @@ import org.HdrHistogram.Histogram;
  */
 public record LoadResult(
         double seconds,
-        long answered,
+        long responses,
         Map<Kind, Histogram> latencies,
         Map<String, Long> errors,
         long unsent,
         List<Second> timeline) {
 
-    /** Answers per second. */
+    /** Returns the responses per second. */
     public double throughput() {
-        return answered / seconds;
+        return responses / seconds;
     }
 
     /** Returns how many calls failed. */
@@ -34,7 +34,7 @@ public record LoadResult(
     }
 
     public LoadResult withErrors(Map<String, Long> others) {
-        return new LoadResult(seconds, answered, latencies, others, unsent, timeline);
+        return new LoadResult(seconds, responses, latencies, others, unsent, timeline);
     }
 
     /** The latencies of all kinds of calls together. */
@@ -44,7 +44,7 @@ public record LoadResult(
         return all;
     }
 
-    /** A percentile of all latencies, in milliseconds; 0 when nothing was answered. */
+    /** A percentile of all latencies, in milliseconds; 0 without any response. */
     public double millis(double percentile) {
         return latency().getValueAtPercentile(percentile) / 1e6;
     }

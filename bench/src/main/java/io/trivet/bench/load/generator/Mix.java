@@ -2,7 +2,7 @@ package io.trivet.bench.load.generator;
 
 import java.util.Locale;
 
-/** The calls that the clients make, on keys that are drawn evenly at random. */
+/** The calls that the clients make, on keys that are drawn uniformly at random. */
 public enum Mix {
     SET,
     GET,
@@ -15,9 +15,9 @@ public enum Mix {
     /** Transactions that put two records if the first has not changed since it was last seen. */
     TXN;
 
-    private static final int SETS_IN_A_HUNDRED = 10;
+    private static final int SET_PERCENT = 10;
 
-    /** Its name on a command line. */
+    /** Returns its name on a command line. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);
@@ -28,7 +28,7 @@ public enum Mix {
         return switch (this) {
             case SET -> Kind.SET;
             case GET -> Kind.GET;
-            case MIXED -> dice < SETS_IN_A_HUNDRED ? Kind.SET : Kind.GET;
+            case MIXED -> dice < SET_PERCENT ? Kind.SET : Kind.GET;
             case CAS -> Kind.CAS;
             case LIST -> Kind.LIST;
             case TXN -> Kind.TXN;

@@ -11,14 +11,14 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Records the results of calls. Times are nanoseconds since the run began. Latencies and errors cover all calls that
- * were due in the run, even if they were answered after its end. The throughput and the seconds cover the calls that
- * were answered in it. Used only by the event loop thread.
+ * were due in the run, even if they completed after its end. The throughput and the seconds cover the calls that
+ * completed in it. Used only by the event loop thread.
  */
 final class Recorder {
 
     private static final long SECOND = 1_000_000_000L;
-    private static final long FINEST_NANOS = 1_000;
-    private static final long LONGEST_NANOS = 3_600 * SECOND;
+    private static final long RESOLUTION_NANOS = 1_000;
+    private static final long MAX_NANOS = 3_600 * SECOND;
     private static final int DIGITS = 3;
 
     private final long end;
@@ -28,7 +28,7 @@ final class Recorder {
     private final List<Second> seconds = new ArrayList<>();
     private final Histogram second = histogram();
     private long secondErrors;
-    private long answered;
+    private long responses;
     private long unsent;
 
     /** @param length how long calls are sent */
@@ -38,25 +38,23 @@ final class Recorder {
     }
 
     static Histogram histogram() {
-        return new Histogram(FINEST_NANOS, LONGEST_NANOS, DIGITS);
+        return new Histogram(RESOLUTION_NANOS, MAX_NANOS, DIGITS);
     }
 
-    /** When the run ends. */
+    /** Returns the time after which no call is sent. */
     long end() {
         return end;
     }
 
-    /** A call had a valid answer. */
-    void answered(Kind kind, long due, long now) {
-        long took = Math.min(LONGEST_NANOS, now - due);
+    void succeeded(Kind kind, long due, long now) {
+        long took = Math.min(MAX_NANOS, now - due);
         second.recordValue(took);
         if (now < end) {
-            answered++;
+            responses++;
         }
         latencies.computeIfAbsent(kind, any -> histogram()).recordValue(took);
     }
 
-    /** A call ended in any other way. */
     void failed(String code) {
         secondErrors++;
         errors.merge(code, 1L, Long::sum);
@@ -65,10 +63,10 @@ final class Recorder {
     /** A call was due, but there was no time left to send it. Its latency is at least the time that it has waited. */
     void unsent(Kind kind, long due) {
         unsent++;
-        latencies.computeIfAbsent(kind, any -> histogram()).recordValue(Math.min(LONGEST_NANOS, end - due));
+        latencies.computeIfAbsent(kind, any -> histogram()).recordValue(Math.min(MAX_NANOS, end - due));
     }
 
-    /** Ends a second; called every second. */
+    /** Adds the last second to the timeline. Called every second. */
     void closeSecond(long now) {
         if (now > end + SECOND / 2) {
             return;
@@ -86,9 +84,9 @@ final class Recorder {
         progress.accept(closed);
     }
 
-    /** The whole record, after the last call has ended. */
+    /** Returns the results. The last call must have completed. */
     LoadResult result(long now) {
         double measured = Math.min(now, end) / 1e9;
-        return new LoadResult(measured, answered, latencies, errors, unsent, seconds);
+        return new LoadResult(measured, responses, latencies, errors, unsent, seconds);
     }
 }

@@ -2,7 +2,7 @@ package io.trivet.bench.load.generator;
 
 /**
  * Decides when a client makes its calls. Latency is measured from that time, not from when the call could be sent. So a
- * system that stalls is charged for all the calls that it delayed, and not only for the one in progress ("coordinated
+ * system that stalls is charged for all the calls that it delayed, and not only for the one in flight ("coordinated
  * omission").
  */
 public interface Schedule {
@@ -16,12 +16,14 @@ public interface Schedule {
      */
     long due(int client, long call, long now);
 
-    /** Makes each call when the previous one has ended, so there are as many calls at a time as clients. */
+    /** Makes each call when the previous one has completed, so each client has one call in flight. */
     static Schedule closedLoop() {
         return (client, call, now) -> now;
     }
 
-    /** Makes a fixed number of calls per second, evenly spread over time and clients, however long the answers take. */
+    /**
+     * Makes a fixed number of calls per second, evenly spread over time and clients, however long the responses take.
+     */
     static Schedule fixedRate(double callsPerSecond, int clients) {
         double interval = 1e9 / callsPerSecond;
         return (client, call, now) -> (long) ((call * clients + client) * interval);

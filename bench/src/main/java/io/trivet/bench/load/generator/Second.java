@@ -4,9 +4,9 @@ package io.trivet.bench.load.generator;
  * One second of a run.
  *
  * @param at its end, in seconds since the run began
- * @param answered calls that were answered in it
+ * @param answered calls that succeeded in it; the name is that of the field in {@code result.json}
  * @param failed calls that failed in it
- * @param p50 median latency in milliseconds of the answered calls, 0 if there were none
+ * @param p50 median latency in milliseconds of those calls, 0 if there were none
  * @param p99 the 99th percentile of these latencies
  * @param longest the longest of these latencies
  */

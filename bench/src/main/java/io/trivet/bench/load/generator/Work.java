@@ -18,13 +18,13 @@ public interface Work {
     /** Is notified of each acknowledged write, and of the {@link System#nanoTime} at which it was sent. */
     default void acknowledged(long revision, long sentAt) {}
 
-    /** How many records a list has, if there are so many. */
+    /** The maximum number of records in a list. */
     int PAGE = 100;
 
     /** One call to make, about one key or about several at once. */
     record Task(Kind kind, int... keys) {}
 
-    /** Calls on random keys, without end. */
+    /** Returns endless calls on random keys. */
     static Work random(Mix mix, int keys, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         return () -> {
@@ -43,25 +43,25 @@ public interface Work {
         return IntStream.range(first, first + length).toArray();
     }
 
-    /** Lists of all keys, without end. */
+    /** Returns endless lists of all keys. */
     static Work lists(int keys) {
         Task all = new Task(Kind.LIST, range(0, keys));
         return () -> all;
     }
 
-    /** Endless calls on one key after the other; the first key follows the last. */
+    /** Returns endless calls on one key after the other; the first key follows the last. */
     static Work inOrder(Kind kind, int first, int keys) {
         int[] next = {first};
         return () -> new Task(kind, next[0]++ % keys);
     }
 
-    /** The next calls of this work, and no more. */
+    /** Returns this work, limited to a number of calls. */
     default Work limit(int calls) {
         int[] made = {0};
         return () -> made[0]++ < calls ? next() : null;
     }
 
-    /** A set of every key, so many in one call. */
+    /** Returns sets of every key, in batches of {@code atOnce}. */
     static Work fill(int keys, int atOnce) {
         int[] next = {0};
         return () -> {

@@ -21,8 +21,8 @@ import io.netty.handler.codec.http.HttpResponseDecoder;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.ssl.SslHandler;
-import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Connection;
+import io.trivet.bench.load.generator.ResponseListener;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -47,29 +47,28 @@ public abstract class HttpConnection implements Connection {
 
     private static final int HEAD_BYTES = 512;
     private static final int CONNECT_MILLIS = 2_000;
-    private static final int LONGEST_BODY = 64 << 20;
+    private static final int MAX_BODY_BYTES = 64 << 20;
 
-    /** Tells a listener what a response says. The response is released afterwards. */
+    /** Decodes a response, and reports it to a listener. The response is released afterwards. */
     protected interface Reading {
 
         /** @throws IOException when its body should be JSON, and is not */
-        void of(FullHttpResponse response, AnswerListener listener) throws IOException;
+        void of(FullHttpResponse response, ResponseListener listener) throws IOException;
     }
 
-    private record Exchange(AnswerListener listener, Reading reading) {}
+    private record Exchange(ResponseListener listener, Reading reading) {}
 
     private final String versionAndHost;
     private final Bootstrap bootstrap;
     private @Nullable Channel channel;
     private @Nullable Exchange pending;
 
-    /** Creates a connection that is not connected yet. */
     protected HttpConnection(EventLoop loop, URI server) {
         this.versionAndHost = " HTTP/1.1\r\nHost: " + server.getAuthority() + "\r\n";
         this.bootstrap = bootstrap(
                         loop,
                         server,
-                        pipeline -> pipeline.addLast(new HttpObjectAggregator(LONGEST_BODY), new Responses()))
+                        pipeline -> pipeline.addLast(new HttpObjectAggregator(MAX_BODY_BYTES), new Responses()))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
     }
 
@@ -91,7 +90,7 @@ public abstract class HttpConnection implements Connection {
                 });
     }
 
-    /** As every client in this JVM has it. */
+    /** Uses this JVM's default TLS context. */
     private static SslHandler tls(URI server) throws NoSuchAlgorithmException {
         SSLEngine engine = SSLContext.getDefault().createSSLEngine(server.getHost(), server.getPort());
         engine.setUseClientMode(true);
@@ -99,7 +98,7 @@ public abstract class HttpConnection implements Connection {
     }
 
     /** Sends a {@code GET} of a path and query. */
-    protected final void get(String path, AnswerListener listener, Reading reading) {
+    protected final void get(String path, ResponseListener listener, Reading reading) {
         send(head("GET " + path, "", 0), listener, reading);
     }
 
@@ -109,7 +108,7 @@ public abstract class HttpConnection implements Connection {
      * @param fields further header fields, each with its end of line
      */
     protected final void send(
-            String methodAndPath, String fields, byte[] body, AnswerListener listener, Reading reading) {
+            String methodAndPath, String fields, byte[] body, ResponseListener listener, Reading reading) {
         ByteBuf head = head(methodAndPath, fields + "Content-Length: " + body.length + "\r\n", body.length);
         send(head.writeBytes(body), listener, reading);
     }
@@ -146,7 +145,7 @@ public abstract class HttpConnection implements Connection {
     }
 
     /** Sends one complete request, which is then released. A failure without a response goes straight to the listener. */
-    private void send(ByteBuf request, AnswerListener listener, Reading reading) {
+    private void send(ByteBuf request, ResponseListener listener, Reading reading) {
         Exchange exchange = new Exchange(listener, reading);
         pending = exchange;
         if (channel != null && channel.isActive()) {
@@ -167,7 +166,7 @@ public abstract class HttpConnection implements Connection {
         });
     }
 
-    /** Abandons the request in progress, and closes the connection. The next request opens another. */
+    /** Abandons the request in flight, and closes the connection. The next request opens another. */
     @Override
     public final void abandon() {
         pending = null;
@@ -194,8 +193,8 @@ public abstract class HttpConnection implements Connection {
             if (context.channel() != channel || response.status().codeClass() == HttpStatusClass.INFORMATIONAL) {
                 return;
             }
-            Exchange answered = pending;
-            if (answered == null || response.decoderResult().isFailure()) {
+            Exchange exchange = pending;
+            if (exchange == null || response.decoderResult().isFailure()) {
                 fail("malformed");
                 return;
             }
@@ -204,9 +203,9 @@ public abstract class HttpConnection implements Connection {
                 abandon();
             }
             try {
-                answered.reading().of(response, answered.listener());
+                exchange.reading().of(response, exchange.listener());
             } catch (IOException e) {
-                answered.listener().failed("no_json");
+                exchange.listener().failed("no_json");
             }
         }
 

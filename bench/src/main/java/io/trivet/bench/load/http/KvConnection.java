@@ -7,9 +7,9 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Entry;
 import io.trivet.bench.load.generator.Keyspace;
+import io.trivet.bench.load.generator.ResponseListener;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -24,40 +24,36 @@ public final class KvConnection extends HttpConnection {
 
     private final String query;
 
-    /**
-     * Creates a connection to one node, which is not connected yet.
-     *
-     * @param consistency of reads, as in the API
-     */
+    /** @param consistency of reads, as in the API */
     public KvConnection(EventLoop loop, URI node, String consistency) {
         super(loop, node);
         this.query = "?consistency=" + consistency;
     }
 
     @Override
-    public void get(byte[] key, AnswerListener listener) {
+    public void get(byte[] key, ResponseListener listener) {
         get(path(key) + query, listener, KvConnection::read);
     }
 
     @Override
-    public void set(byte[] key, byte[] value, AnswerListener listener) {
+    public void set(byte[] key, byte[] value, ResponseListener listener) {
         send("PUT " + path(key), "", value, listener, KvConnection::written);
     }
 
     @Override
-    public void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
+    public void compareAndSet(byte[] key, byte[] value, long revision, ResponseListener listener) {
         String condition = "If-Match: \"" + revision + "\"\r\n";
         send("PUT " + path(key), condition, value, listener, KvConnection::written);
     }
 
     @Override
-    public void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
+    public void list(byte[] start, byte[] end, int limit, ResponseListener listener) {
         String range = "&start=" + text(start) + "&end=" + text(end) + "&limit=" + limit;
         get("/v1/kv" + query + range, listener, ifOk(KvConnection::listed));
     }
 
     @Override
-    public void setAll(List<Entry> records, long revision, AnswerListener listener) {
+    public void setAll(List<Entry> records, long revision, ResponseListener listener) {
         StringBuilder body = new StringBuilder("{");
         if (revision != 0) {
             body.append("\"compare\":[{\"key\":\"").append(text(records.get(0).key()));
@@ -84,13 +80,13 @@ public final class KvConnection extends HttpConnection {
         return RECORDS + text(key);
     }
 
-    /** The revision in an answer's tag, {@code "12"}; 0 without one. */
+    /** Returns the revision in a response's ETag, such as {@code "12"}; 0 without one. */
     private static long etag(FullHttpResponse response) {
         String tag = response.headers().get(HttpHeaderNames.ETAG);
         return tag == null ? 0 : Long.parseLong(tag, 1, tag.length() - 1, 10);
     }
 
-    private static void read(FullHttpResponse response, AnswerListener listener) {
+    private static void read(FullHttpResponse response, ResponseListener listener) {
         switch (response.status().code()) {
             case 200 -> listener.value(ByteBufUtil.getBytes(response.content()), etag(response));
             case 404 -> listener.missing();
@@ -98,7 +94,7 @@ public final class KvConnection extends HttpConnection {
         }
     }
 
-    private static void written(FullHttpResponse response, AnswerListener listener) {
+    private static void written(FullHttpResponse response, ResponseListener listener) {
         switch (response.status().code()) {
             case 201, 204 -> listener.written(etag(response));
             case 412 -> listener.conflict();
@@ -106,17 +102,17 @@ public final class KvConnection extends HttpConnection {
         }
     }
 
-    private static void transacted(FullHttpResponse response, AnswerListener listener) throws IOException {
+    private static void transacted(FullHttpResponse response, ResponseListener listener) throws IOException {
 
-        JsonNode answer = json(response);
-        if (answer.path("succeeded").asBoolean()) {
-            listener.written(answer.path("revision").asLong());
+        JsonNode body = json(response);
+        if (body.path("succeeded").asBoolean()) {
+            listener.written(body.path("revision").asLong());
         } else {
             listener.conflict();
         }
     }
 
-    private static void listed(FullHttpResponse response, AnswerListener listener) throws IOException {
+    private static void listed(FullHttpResponse response, ResponseListener listener) throws IOException {
 
         List<Entry> records = new ArrayList<>();
         try (JsonParser json = JSON.createParser(ByteBufUtil.getBytes(response.content()))) {

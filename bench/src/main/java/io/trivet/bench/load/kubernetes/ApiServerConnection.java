@@ -9,8 +9,8 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.ManagedChannel;
 import io.trivet.bench.load.etcd.EtcdGrpc;
-import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Entry;
+import io.trivet.bench.load.generator.ResponseListener;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,14 +30,14 @@ public class ApiServerConnection extends EtcdGrpc {
         this.pageSize = pageSize;
     }
 
-    /** {@code GuaranteedUpdate}, or {@code Create} if the record does not exist. */
+    /** Acts as {@code GuaranteedUpdate}, or as {@code Create} if the record does not exist. */
     @Override
-    public void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
+    public void compareAndSet(byte[] key, byte[] value, long revision, ResponseListener listener) {
         write(List.of(put(key, value)), revision, listener);
     }
 
     /** Writes records in one transaction, if each has the expected revision. */
-    protected final void write(List<PutRequest> puts, long expected, AnswerListener listener) {
+    protected final void write(List<PutRequest> puts, long expected, ResponseListener listener) {
         PutRequest first = puts.get(0);
         TxnRequest.Builder request = TxnRequest.newBuilder();
         for (PutRequest put : puts) {
@@ -49,44 +49,44 @@ public class ApiServerConnection extends EtcdGrpc {
                     RangeRequest.newBuilder().setKey(first.getKey()).build();
             request.addFailure(RequestOp.newBuilder().setRequestRange(current));
         }
-        call(KVGrpc.getTxnMethod(), request.build(), listener, (answer, to) -> {
-            if (answer.getSucceeded()) {
-                written(first, expected, answer.getHeader().getRevision(), to);
+        call(KVGrpc.getTxnMethod(), request.build(), listener, (response, to) -> {
+            if (response.getSucceeded()) {
+                written(first, expected, response.getHeader().getRevision(), to);
             } else {
-                refused(first, answer, to);
+                refused(first, response, to);
             }
         });
     }
 
-    /** A record was written; {@code replaced} is the revision of the one before. */
-    void written(PutRequest put, long replaced, long revision, AnswerListener listener) {
+    /** Reports a successful write; {@code replaced} is the record's previous revision. */
+    void written(PutRequest put, long replaced, long revision, ResponseListener listener) {
         listener.written(revision);
     }
 
     /** Reports a transaction whose comparison has failed. */
-    protected void refused(PutRequest put, TxnResponse answer, AnswerListener listener) {
-        if (answer.getResponsesCount() == 0) {
+    protected void refused(PutRequest put, TxnResponse response, ResponseListener listener) {
+        if (response.getResponsesCount() == 0) {
             listener.conflict();
         } else {
-            found(answer.getResponses(0).getResponseRange(), listener);
+            found(response.getResponses(0).getResponseRange(), listener);
         }
     }
 
-    /** {@code GetList}: page by page, all at the revision of the first. */
+    /** Acts as {@code GetList}: reads page by page, all at the revision of the first. */
     @Override
-    public void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
+    public void list(byte[] start, byte[] end, int limit, ResponseListener listener) {
         list(range(start, end, pageSize).build(), new ArrayList<>(), listener);
     }
 
-    private void list(RangeRequest page, List<Entry> records, AnswerListener listener) {
-        call(KVGrpc.getRangeMethod(), page, listener, (answer, to) -> {
-            records.addAll(entries(answer));
-            if (!answer.getMore() || answer.getKvsCount() == 0) {
+    private void list(RangeRequest page, List<Entry> records, ResponseListener listener) {
+        call(KVGrpc.getRangeMethod(), page, listener, (response, to) -> {
+            records.addAll(entries(response));
+            if (!response.getMore() || response.getKvsCount() == 0) {
                 to.page(records);
                 return;
             }
-            ByteString last = answer.getKvs(answer.getKvsCount() - 1).getKey();
-            long revision = page.getRevision() == 0 ? answer.getHeader().getRevision() : page.getRevision();
+            ByteString last = response.getKvs(response.getKvsCount() - 1).getKey();
+            long revision = page.getRevision() == 0 ? response.getHeader().getRevision() : page.getRevision();
             list(
                     page.toBuilder()
                             .setKey(last.concat(ZERO))

@@ -3,16 +3,16 @@ package io.trivet.bench.load.kubernetes;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.grpc.ManagedChannel;
-import io.trivet.bench.load.generator.AnswerListener;
+import io.trivet.bench.load.generator.ResponseListener;
 import java.time.Duration;
 import java.util.List;
 
 /** Writes records with a lease, which a thousand of them share, as in the API server's {@code lease_manager.go}. */
 public final class EventConnection extends ApiServerConnection {
 
-    private static final int RECORDS_OF_A_LEASE = 1_000;
+    private static final int RECORDS_PER_LEASE = 1_000;
 
-    /** Longer than any measurement. */
+    /** No lease expires during a measurement. */
     private static final Duration TTL = Duration.ofDays(30);
 
     private long lease;
@@ -23,7 +23,7 @@ public final class EventConnection extends ApiServerConnection {
     }
 
     @Override
-    public void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
+    public void compareAndSet(byte[] key, byte[] value, long revision, ResponseListener listener) {
         if (left > 0) {
             left--;
             write(List.of(put(key, value).toBuilder().setLease(lease).build()), revision, listener);
@@ -33,7 +33,7 @@ public final class EventConnection extends ApiServerConnection {
                 LeaseGrantRequest.newBuilder().setTTL(TTL.toSeconds()).build();
         call(LeaseGrpc.getLeaseGrantMethod(), request, listener, (granted, to) -> {
             lease = granted.getID();
-            left = RECORDS_OF_A_LEASE;
+            left = RECORDS_PER_LEASE;
             compareAndSet(key, value, revision, to);
         });
     }

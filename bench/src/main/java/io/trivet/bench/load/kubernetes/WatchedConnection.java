@@ -4,11 +4,11 @@ import io.etcd.jetcd.api.PutRequest;
 import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
 import io.trivet.bench.load.etcd.GrpcChannels;
-import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Connector;
 import io.trivet.bench.load.generator.Ledger;
+import io.trivet.bench.load.generator.ResponseListener;
 
-/** Writes records, and has the answer when all watchers have the event too. */
+/** Completes a write only when all watchers have its event too. */
 public final class WatchedConnection extends ApiServerConnection {
 
     private final Watchers watchers;
@@ -28,7 +28,7 @@ public final class WatchedConnection extends ApiServerConnection {
     }
 
     @Override
-    void written(PutRequest put, long replaced, long revision, AnswerListener listener) {
+    void written(PutRequest put, long replaced, long revision, ResponseListener listener) {
         written = revision;
         watchers.await(put, replaced, revision, () -> listener.written(revision));
     }

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Five watches of all records, over all members, as API servers have them. Each must tell of every update, once and in
+ * Five watches of all records, over all members, as API servers have them. Each must receive every update, once and in
  * order. Used by the event loop thread, except for {@link #open}.
  */
 final class Watchers {
@@ -29,19 +29,19 @@ final class Watchers {
 
     private final Ledger ledger;
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
-    private final List<Runnable> ends = new ArrayList<>();
+    private final List<Runnable> cancels = new ArrayList<>();
     private final long[] newest = new long[COUNT];
     private final Map<Long, Update> updates = new HashMap<>();
     private int created;
     private boolean closed;
 
-    /** What is known of the update with some revision: its events may come before its answer. */
+    /** The response and the events of one update, which may arrive in any order. */
     private static final class Update {
         private final List<Event> events = new ArrayList<>(COUNT);
-        private @Nullable Answer answer;
+        private @Nullable Response response;
     }
 
-    private record Answer(PutRequest put, long replaced, Runnable then) {
+    private record Response(PutRequest put, long replaced, Runnable then) {
 
         boolean agreesWith(Event event) {
             return event.getKv().getKey().equals(put.getKey())
@@ -50,7 +50,7 @@ final class Watchers {
         }
     }
 
-    /** @param ledger hears of wrong events */
+    /** @param ledger receives a violation for each wrong event */
     Watchers(Ledger ledger) {
         this.ledger = ledger;
     }
@@ -67,19 +67,19 @@ final class Watchers {
                 .build();
         for (int i = 0; i < COUNT; i++) {
             int watcher = i;
-            watchers.ends.add(
-                    channels.watch(loop, i, request, answer -> watchers.told(watcher, answer), watchers::ended));
+            watchers.cancels.add(channels.watch(
+                    loop, i, request, response -> watchers.received(watcher, response), watchers::onClose));
         }
         Futures.await(watchers.begun, START_TIMEOUT, "the start of the watches");
         return watchers;
     }
 
-    /** A watch has an answer. */
-    void told(int watcher, WatchResponse answer) {
-        if (answer.getCreated() && ++created == COUNT) {
+    /** Handles a response of one watch. */
+    void received(int watcher, WatchResponse response) {
+        if (response.getCreated() && ++created == COUNT) {
             begun.complete(null);
         }
-        for (Event event : answer.getEventsList()) {
+        for (Event event : response.getEventsList()) {
             long revision = event.getKv().getModRevision();
             if (revision <= newest[watcher]) {
                 ledger.violation("a watcher heard of revision " + revision + " after " + newest[watcher]);
@@ -87,34 +87,34 @@ final class Watchers {
             newest[watcher] = revision;
             Update update = updates.computeIfAbsent(revision, any -> new Update());
             update.events.add(event);
-            endIfComplete(revision, update);
+            completeIfReady(revision, update);
         }
     }
 
     /**
-     * Waits until all watchers have heard of an update that was answered.
+     * Runs {@code then} once all watchers have the event of an acknowledged update.
      *
-     * @param replaced the revision of the record before
+     * @param replaced the record's previous revision
      */
     void await(PutRequest put, long replaced, long revision, Runnable then) {
         Update update = updates.computeIfAbsent(revision, any -> new Update());
-        update.answer = new Answer(put, replaced, then);
-        endIfComplete(revision, update);
+        update.response = new Response(put, replaced, then);
+        completeIfReady(revision, update);
     }
 
-    private void endIfComplete(long revision, Update update) {
-        Answer answer = update.answer;
-        if (answer == null || update.events.size() < COUNT) {
+    private void completeIfReady(long revision, Update update) {
+        Response response = update.response;
+        if (response == null || update.events.size() < COUNT) {
             return;
         }
         updates.remove(revision);
-        if (!update.events.stream().allMatch(answer::agreesWith)) {
+        if (!update.events.stream().allMatch(response::agreesWith)) {
             ledger.violation("a watcher heard of another record in revision " + revision);
         }
-        answer.then().run();
+        response.then().run();
     }
 
-    /** Waits no longer for the events of an update. */
+    /** Stops waiting for the events of an update, and records the missing ones as a violation. */
     void abandon(long revision) {
         Update update = updates.remove(revision);
         if (update != null) {
@@ -123,7 +123,7 @@ final class Watchers {
         }
     }
 
-    private void ended(String why) {
+    private void onClose(String why) {
         if (!closed) {
             ledger.violation(why);
         }
@@ -131,7 +131,7 @@ final class Watchers {
 
     void close() {
         closed = true;
-        ends.forEach(Runnable::run);
-        ends.clear();
+        cancels.forEach(Runnable::run);
+        cancels.clear();
     }
 }

@@ -41,15 +41,15 @@ import picocli.CommandLine.Option;
         description = "Fills a store with large objects, then reads, lists, counts and updates them as Kubernetes does;"
                 + " also reports write amplification, and times a save and a restore.")
 public final class LargeCommand extends Benchmark {
-    private static final int FEWEST_OBJECTS = 1_000;
-    private static final int SETTLING_BYTES = 30 << 20;
+    private static final int MIN_OBJECTS = 1_000;
+    private static final int WARM_UP_BYTES = 30 << 20;
 
     @Mixin
     private WithEtcd systems = new WithEtcd();
 
     @Option(
             names = "--objects",
-            paramLabel = FEWEST_OBJECTS + "..20000000",
+            paramLabel = MIN_OBJECTS + "..20000000",
             description = "how many; each node needs twice their size on disk")
     private int objects = 150_000;
 
@@ -130,7 +130,7 @@ public final class LargeCommand extends Benchmark {
                 turns.systems().forEach(system -> printAmplification(system, turns.of(system)));
             }
         }
-        show(Table.ratios(phases));
+        show(contenders.size() > 1 ? Table.ratios(phases) : "");
         Path scratch = directory().resolve("backup");
         Rounds<BackupTimes> times = driver.rounds(
                 backups, contenders, next -> BackupTimes.measure(driver, next, store.apply(next), scratch));
@@ -143,9 +143,9 @@ public final class LargeCommand extends Benchmark {
 
     /** Runs every phase once with few objects, and returns the number of requests. */
     private long allPhases(Contender<GrpcTarget> contender) {
-        LargeStore few = new LargeStore(contender, settling());
+        LargeStore few = new LargeStore(contender, warmUpPlan());
         long requests = Stream.of(Phase.values())
-                .mapToLong(phase -> few.turn(phase).measured().load().answered())
+                .mapToLong(phase -> few.turn(phase).measured().load().responses())
                 .sum();
         few.pods().deleteAll();
         return requests;
@@ -178,10 +178,10 @@ public final class LargeCommand extends Benchmark {
                 settle.toSeconds());
     }
 
-    /** What a system does while it settles. */
-    private Plan settling() {
-        int few = Math.max(
-                FEWEST_OBJECTS, Math.min(objects, SETTLING_BYTES / Math.max(valueBytes, SETTLING_BYTES / 10_000)));
+    /** Returns the small plan that a system repeats during its warm-up. */
+    private Plan warmUpPlan() {
+        int few =
+                Math.max(MIN_OBJECTS, Math.min(objects, WARM_UP_BYTES / Math.max(valueBytes, WARM_UP_BYTES / 10_000)));
         return new Plan(few, valueBytes, batch, updateEvery, few, 1, Duration.ofSeconds(1));
     }
 }

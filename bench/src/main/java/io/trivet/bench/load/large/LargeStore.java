@@ -12,8 +12,8 @@ import io.trivet.bench.load.generator.Ledger;
 import io.trivet.bench.load.generator.LoadResult;
 import io.trivet.bench.load.generator.Mix;
 import io.trivet.bench.load.generator.Schedule;
-import io.trivet.bench.load.generator.Work.Task;
 import io.trivet.bench.load.generator.Work;
+import io.trivet.bench.load.generator.Work.Task;
 import io.trivet.bench.load.measure.Meter;
 import io.trivet.torture.cluster.ProcessFigures;
 import java.time.Duration;
@@ -32,7 +32,9 @@ import java.util.stream.IntStream;
 /** The objects of one run on one system, and the calls of each phase. Used by one thread. */
 final class LargeStore {
 
-    /** Fewer than the revisions that Trivet keeps by default, so that the earlier pages stay readable. */
+    /**
+     * The updates are fewer than the revisions that Trivet retains by default, so that the earlier pages stay readable.
+     */
     private static final int MAX_UPDATES = 50_000;
 
     static final int PAGE = 500;
@@ -61,17 +63,17 @@ final class LargeStore {
     record Turn(Measured measured, long sentBytes, long diskBytes) {}
 
     /**
-     * How much is done.
+     * The size of a run.
      *
      * @param batch how many objects one call creates
-     * @param updateEvery of how many objects one is updated
+     * @param updateEvery one in this number of objects is updated
      * @param churn how many updates the last phase makes
      * @param rounds into how many turns each phase is divided
      * @param length of a turn that reads
      */
     record Plan(int objects, int valueBytes, int batch, int updateEvery, int churn, int rounds, Duration length) {}
 
-    /** Takes a system whose processes are running. */
+    /** @throws IllegalStateException if the system has objects already */
     LargeStore(Contender<GrpcTarget> contender, Plan plan) {
         this.contender = contender;
         this.plan = plan;

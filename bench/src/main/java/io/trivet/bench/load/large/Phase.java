@@ -18,7 +18,10 @@ enum Phase {
     /** Reads 500 of these objects as they were before, with the count of all that follow. */
     PAST_PAGE("earlier pages", 1),
 
-    /** Updates random objects. Each turn begins with a compaction up to the turn before, so the system has to give back space. */
+    /**
+     * Updates random objects. Each turn begins with a compaction up to the turn before, so the system has to reclaim
+     * space.
+     */
     CHURN("churn", 64);
 
     private final String label;

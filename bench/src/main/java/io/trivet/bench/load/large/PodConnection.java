@@ -7,9 +7,9 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
-import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Entry;
 import io.trivet.bench.load.generator.Ledger;
+import io.trivet.bench.load.generator.ResponseListener;
 import io.trivet.bench.load.kubernetes.ApiServerConnection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -46,20 +46,20 @@ final class PodConnection extends ApiServerConnection {
     }
 
     @Override
-    protected void failed(Status status, AnswerListener listener, Runnable retry) {
+    protected void failed(Status status, ResponseListener listener, Runnable retry) {
         context.failures().incrementAndGet();
         context.loop().schedule(retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Creates some objects if the revision is 0, or else updates one. */
     @Override
-    public void setAll(List<Entry> records, long revision, AnswerListener listener) {
+    public void setAll(List<Entry> records, long revision, ResponseListener listener) {
         write(records.stream().map(record -> put(record.key(), record.value())).toList(), revision, listener);
     }
 
     /** No other client writes the key, so an attempt that seemed to fail must have written it. */
     @Override
-    protected void refused(PutRequest put, TxnResponse response, AnswerListener listener) {
+    protected void refused(PutRequest put, TxnResponse response, ResponseListener listener) {
         RangeRequest read = RangeRequest.newBuilder().setKey(put.getKey()).build();
         call(KVGrpc.getRangeMethod(), read, listener, (current, to) -> {
             if (current.getKvsCount() == 1 && current.getKvs(0).getValue().equals(put.getValue())) {
@@ -73,7 +73,7 @@ final class PodConnection extends ApiServerConnection {
 
     /** Reads the first page of all objects from {@code start} on. The response also counts them. */
     @Override
-    public void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
+    public void list(byte[] start, byte[] end, int limit, ResponseListener listener) {
         RangeRequest request = range(start, Pods.END.toByteArray(), limit)
                 .setRevision(context.revision())
                 .build();
@@ -89,7 +89,7 @@ final class PodConnection extends ApiServerConnection {
     }
 
     @Override
-    public void count(AnswerListener listener) {
+    public void count(ResponseListener listener) {
         member++;
         call(KVGrpc.getRangeMethod(), Pods.COUNT, listener, (response, to) -> to.counted(response.getCount()));
     }

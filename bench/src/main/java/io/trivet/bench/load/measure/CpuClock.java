@@ -42,8 +42,8 @@ public final class CpuClock {
     }
 
     /**
-     * Samples all threads but those known to serve requests, so that their time keeps its kind if they exit. The JVM stops a compiler
-     * thread only after it was idle for seconds, so a sample each second misses nothing.
+     * Samples new, compiler and periodic threads, so that their time keeps its kind if they exit. The JVM stops a
+     * compiler thread only after it was idle for seconds, so a sample each second misses nothing.
      */
     void sample() {
         for (String id : threadIds()) {

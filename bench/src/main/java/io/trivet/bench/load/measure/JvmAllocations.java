@@ -21,8 +21,8 @@ import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
 /**
- * Asks a JVM on this machine, over local JMX: its metrics count only at each garbage collection. {@link ThreadKind#PERIODIC} threads
- * are left out.
+ * Queries a JVM on this machine over local JMX, because its metrics are updated only at each garbage collection.
+ * {@link ThreadKind#PERIODIC} threads are left out.
  */
 public final class JvmAllocations implements Allocations {
     private final JMXConnector jmx;

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /** The distribution of a figure over several rounds. */
-public record Spread(double median, double least, double most) {
+public record Spread(double median, double min, double max) {
 
     /** Returns the distribution of a figure over at least one result. */
     public static <R> Spread of(List<R> results, ToDoubleFunction<R> figure) {
@@ -17,6 +17,6 @@ public record Spread(double median, double least, double most) {
 
     /** Formats it like {@code 3.10 (2.90 to 3.31)}, with the same format for each number. */
     public String toString(String number) {
-        return String.format(Locale.ROOT, number + " (" + number + " to " + number + ")", median, least, most);
+        return String.format(Locale.ROOT, number + " (" + number + " to " + number + ")", median, min, max);
     }
 }

@@ -16,10 +16,10 @@ public record Usage(double seconds, Map<String, Cost> costs) {
     /** The name of the process that makes the load. */
     public static final String GENERATOR = "generator";
 
-    /** From this share of all CPU time on, the compilers are still at work. */
-    static final double COMPILING = 0.05;
+    /** A system is warm while its compilers take less than this share of all CPU time. */
+    static final double MAX_COMPILER_SHARE = 0.05;
 
-    /** Several measurements of the same processes together. */
+    /** Adds up several measurements of the same processes. */
     public static Usage sum(List<Usage> parts) {
         Map<String, Cost> costs = new LinkedHashMap<>();
         parts.forEach(part -> part.costs.forEach((name, cost) -> costs.merge(name, cost, Cost::plus)));
@@ -30,7 +30,7 @@ public record Usage(double seconds, Map<String, Cost> costs) {
         return costs.getOrDefault(GENERATOR, Cost.NONE);
     }
 
-    /** All servers together. */
+    /** Returns the cost of all servers together. */
     public Cost servers() {
         return costs.entrySet().stream()
                 .filter(process -> !process.getKey().equals(GENERATOR))
@@ -44,14 +44,14 @@ public record Usage(double seconds, Map<String, Cost> costs) {
         return all.cpuSeconds() == 0 ? 0 : all.compilerSeconds() / all.cpuSeconds();
     }
 
-    /** Whether the compilers had next to nothing to do. */
+    /** Whether the compilers were almost idle. */
     public boolean isWarm() {
-        return compilerShare() < COMPILING;
+        return compilerShare() < MAX_COMPILER_SHARE;
     }
 
     /** Says in one sentence whether the figures are warm, and why. */
     public String verdict() {
-        return verdict(COMPILING);
+        return verdict(MAX_COMPILER_SHARE);
     }
 
     String verdict(double maxCompilerShare) {
@@ -65,7 +65,7 @@ public record Usage(double seconds, Map<String, Cost> costs) {
                 generator().compilerSeconds());
     }
 
-    /** False for servers that were not started here. */
+    /** Whether the servers were measured, which requires that they were started here. */
     public boolean seesServers() {
         return costs.keySet().stream().anyMatch(name -> !name.equals(GENERATOR));
     }

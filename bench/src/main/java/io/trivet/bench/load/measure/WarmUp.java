@@ -27,16 +27,16 @@ public record WarmUp(Duration limit, PrintStream out) {
     public record Step(Usage usage, long requests) {}
 
     /**
-     * When a system is warm.
+     * The conditions under which a system is warm.
      *
      * @param compilerShare the compilers take less than this share of the CPU time
      * @param requests the minimum number of requests, unless the servers compile nothing
      */
     public record Goal(double compilerShare, long requests) {
 
-        /** Fully compiled code on every node. */
+        /** Returns the goal of fully compiled code on every node. */
         public static Goal compiled(int nodes) {
-            return new Goal(Usage.COMPILING, nodes * CALLS_BEFORE_C2);
+            return new Goal(Usage.MAX_COMPILER_SHARE, nodes * CALLS_BEFORE_C2);
         }
     }
 

@@ -1,4 +1,4 @@
-/** One measurement of one system: the results of the calls, and the resources that they needed. */
+/** Measures what processes use: CPU time, memory and allocations. Warms them up until their JIT compilers are idle. */
 @NullMarked
 package io.trivet.bench.load.measure;
 

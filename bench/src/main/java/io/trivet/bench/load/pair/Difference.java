@@ -8,7 +8,7 @@ import org.apache.commons.math3.stat.StatUtils;
  * One figure of two builds over several rounds. It is a paired t-test on logarithms: the machine's speed in a round cancels out.
  *
  * @param ours the geometric mean of the measured build
- * @param theirs that of the other build
+ * @param theirs the geometric mean of the other build
  * @param standardError of the logarithm of their ratio
  */
 record Difference(double ours, double theirs, double standardError, int rounds) {
@@ -26,7 +26,7 @@ record Difference(double ours, double theirs, double standardError, int rounds) 
                 ours.length);
     }
 
-    /** 0.1 if ours is a tenth higher. */
+    /** Returns the relative change: 0.1 if ours is a tenth higher. */
     double change() {
         return ours / theirs - 1;
     }
@@ -36,12 +36,12 @@ record Difference(double ours, double theirs, double standardError, int rounds) 
         return ours / theirs * Math.expm1(margin(ALPHA));
     }
 
-    /** The lower end of that interval. */
-    double leastChange() {
+    /** Returns the lower end of the change's 95 % confidence interval. */
+    double minChange() {
         return ours / theirs * Math.exp(-margin(ALPHA)) - 1;
     }
 
-    /** Whether chance cannot explain it, although it was picked from so many figures (Bonferroni's correction). */
+    /** Whether the change is significant, given the number of figures that are tested (Bonferroni's correction). */
     boolean isSignificantAmong(int figures) {
         return Math.abs(Math.log(ours / theirs)) > margin(ALPHA / figures);
     }

@@ -14,11 +14,14 @@ enum Figure {
     P99_MILLIS("p99", "ms"),
     /** The median time from a set's response to its event. A faster write cannot hide a late event in it. */
     EVENT_LAG_MILLIS("event lag", "ms"),
-    /** This and the next are CPU time that a whole line has left out. */
+    /**
+     * The compilers' CPU time during a whole line. Like the periodic work, it is excluded from the CPU time per
+     * operation.
+     */
     COMPILER_SECONDS("JIT compilers", "s"),
     PERIODIC_SECONDS("integrity checks and monitor", "s");
 
-    /** Every line has these. */
+    /** The figures that every line has. */
     static final Set<Figure> PER_OPERATION = Collections.unmodifiableSet(EnumSet.range(CPU_MICROS, P99_MILLIS));
 
     private final String title;
@@ -38,7 +41,7 @@ enum Figure {
         return String.format(Locale.ROOT, value >= 100 ? "%.0f %s" : value >= 10 ? "%.1f %s" : "%.2f %s", value, unit);
     }
 
-    /** Its name in {@code result.json}. */
+    /** Returns its name in {@code result.json}. */
     @JsonValue
     String key() {
         return name().toLowerCase(Locale.ROOT);

@@ -21,7 +21,7 @@ record Line(Workload workload, Api api, int clients, int percent) {
         HTTP,
         GRPC;
 
-        /** Its name on a command line. */
+        /** Returns its name on a command line. */
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
@@ -46,7 +46,7 @@ record Line(Workload workload, Api api, int clients, int percent) {
         return Math.max(1, scaled(workload.operations(clients)) / operationsPerTurn());
     }
 
-    /** How many are measured. */
+    /** How many operations of each cluster are measured. */
     int operations() {
         return turns() * operationsPerTurn();
     }

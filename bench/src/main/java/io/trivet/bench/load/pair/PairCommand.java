@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bin/bench pair}. */
+/** {@code bin/bench pair}: compares builds request by request, over several {@link Round}s. */
 @Command(
         name = "pair",
         description = {

@@ -26,7 +26,7 @@ final class Results {
 
     private final List<String> builds;
 
-    /** By line, round and build. */
+    /** The figures by line, round and build. */
     private final Map<Line, List<List<Map<Figure, Double>>>> lines = new LinkedHashMap<>();
 
     private enum Finding {
@@ -64,7 +64,7 @@ final class Results {
         return text.toString();
     }
 
-    /** Empty if no line has these figures. */
+    /** Formats the lines that have these figures. Empty if there is none. */
     private String table(Set<Figure> columns, int other) {
         List<Line> rows = lines.keySet().stream()
                 .filter(line -> line.figures().containsAll(columns))
@@ -131,7 +131,7 @@ final class Results {
                         : "");
     }
 
-    /** Without a finding, a figure may still be worse. */
+    /** Counts the lines without a finding whose error could hide a loss. */
     private String blindSpots(int other) {
         StringJoiner counts = new StringJoiner(", ", "Further lines whose error could hide a loss of 10 %: ", ".\n");
         for (Figure figure : Figure.PER_OPERATION) {
@@ -166,7 +166,7 @@ final class Results {
                 line,
                 figure.title(),
                 100 * difference.change(),
-                100 * difference.leastChange(),
+                100 * difference.minChange(),
                 100 * (difference.change() + difference.error()),
                 figure.format(difference.ours()),
                 figure.format(difference.theirs()));

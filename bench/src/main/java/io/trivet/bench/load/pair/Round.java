@@ -110,7 +110,7 @@ final class Round implements AutoCloseable {
     /** Writes the keys of a line, if it needs them and no earlier line has. */
     private static Ledger fill(Contender<GrpcTarget> contender, Line line) {
         Ledger ledger = contender.ledger(line.workload().keyspace(line));
-        if (line.workload().needsRecords() && ledger.begun() == 0) {
+        if (line.workload().needsRecords() && ledger.writtenKeys() == 0) {
             Connector grpc = contender.target().channels().connector(true);
             try (Generator generator = new Generator(contender.loop(), grpc, 1, ledger, true)) {
                 generator.fill(ledger.keyspace().atOnce(), second -> {});

@@ -24,7 +24,7 @@ final class Trial implements AutoCloseable {
     private static final int READ_BACK = 30;
 
     /** A ratio of shorter lags would only compare the order in which the client reads its sockets. */
-    private static final double LEAST_LAG_MILLIS = 0.1;
+    private static final double MIN_LAG_MILLIS = 0.1;
 
     private final Contender<GrpcTarget> contender;
     private final List<Allocations> allocations;
@@ -75,7 +75,7 @@ final class Trial implements AutoCloseable {
         }
     }
 
-    /** Forgets the turns so far. */
+    /** Discards the latencies and allocations so far. */
     void endWarmUp() {
         drainLatencies();
         long first = allocatedBytes();
@@ -132,7 +132,7 @@ final class Trial implements AutoCloseable {
             latencies = delays.afterRequest();
             figures.put(
                     Figure.EVENT_LAG_MILLIS,
-                    Math.max(LEAST_LAG_MILLIS, delays.afterResponse().getValueAtPercentile(50) / 1e6));
+                    Math.max(MIN_LAG_MILLIS, delays.afterResponse().getValueAtPercentile(50) / 1e6));
         }
         figures.put(Figure.MEDIAN_MILLIS, latencies.getValueAtPercentile(50) / 1e6);
         figures.put(Figure.P99_MILLIS, latencies.getValueAtPercentile(99) / 1e6);

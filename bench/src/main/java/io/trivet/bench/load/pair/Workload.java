@@ -30,12 +30,15 @@ enum Workload {
         this.concurrentOperations = concurrentOperations;
     }
 
-    /** About a second's work. It is a number and no time, so that all stores and JIT compilers reach the same state in each round. */
+    /**
+     * Returns the number of operations, about a second's work. It is a count and not a duration, so that all stores and
+     * JIT compilers reach the same state in each round.
+     */
     int operations(int clients) {
         return clients == 1 ? loneOperations : concurrentOperations;
     }
 
-    /** What each of many clients sends in a turn. Short turns cancel noise best. */
+    /** Returns how many operations each of many clients sends in a turn. Short turns cancel noise best. */
     int operationsPerClient() {
         return isWatched() || this == CREATE_6K ? 1 : 2;
     }
@@ -77,7 +80,7 @@ enum Workload {
         };
     }
 
-    /** Its name on a command line. */
+    /** Returns its name on a command line. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -2,7 +2,7 @@
  * {@code bin/bench pair}: finds small differences between builds on a noisy machine.
  *
  * <ol>
- *   <li>A {@code Round} starts a {@code Cluster} of each {@code Build}.
+ *   <li>A {@code Round} starts a cluster of each {@code Build}.
  *   <li>For each {@code Line}, the clusters get the same requests in short turns, so that the machine's changing speed hits all alike.
  *       A {@code Trial} counts what they cost.
  *   <li>Two processes of one build differ too, in their compiled code and their heap. So each round has new processes, and a

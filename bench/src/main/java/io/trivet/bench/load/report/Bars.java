@@ -25,11 +25,11 @@ final class Bars {
     }
 
     private static Svg group(String title, String number, Rounds<Figures> rounds, ToDoubleFunction<Figures> figure) {
-        double most = rounds.systems().stream()
-                .mapToDouble(name -> rounds.spread(name, figure).most())
+        double max = rounds.systems().stream()
+                .mapToDouble(name -> rounds.spread(name, figure).max())
                 .max()
                 .orElse(0);
-        double length = most > 0 ? most * ROOM_FOR_TEXT : 1;
+        double length = max > 0 ? max * ROOM_FOR_TEXT : 1;
         Svg svg = new Svg(length);
         Plot.title(svg, title);
         for (String name : rounds.systems()) {
@@ -38,8 +38,8 @@ final class Bars {
             String text = spread.toString(number);
             svg.label(lane + 13, name);
             svg.bar(0, spread.median(), lane + 2, LANE - 4, "median", text);
-            svg.bar(spread.least(), spread.most(), lane + LANE / 2 - 1, 2, "spread", text);
-            svg.text(spread.most() + length / 100, lane + 13, text, "inside");
+            svg.bar(spread.min(), spread.max(), lane + LANE / 2 - 1, 2, "spread", text);
+            svg.text(spread.max() + length / 100, lane + 13, text, "inside");
         }
         return svg;
     }

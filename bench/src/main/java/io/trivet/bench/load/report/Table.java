@@ -20,7 +20,7 @@ public final class Table {
 
     private static final String RATIO = "%.2f";
 
-    /** In processors. From here on, answers often wait for the generator. */
+    /** The number of processors from which the generator is a bottleneck: responses often wait for it. */
     private static final double BUSY_GENERATOR = 0.5;
 
     private Table() {}
@@ -76,7 +76,7 @@ public final class Table {
                 Spread.of(turns, Figures::serverMicros).median(),
                 Spread.of(turns, turn -> turn.compilers().serverMicros()).median(),
                 Spread.of(turns, Figures::residentMib).median(),
-                Spread.of(turns, Figures::peakMib).most());
+                Spread.of(turns, Figures::peakMib).max());
     }
 
     private static void warn(Formatter text, String name, List<Figures> turns) {
@@ -95,7 +95,7 @@ public final class Table {
         }
     }
 
-    /** Ratios of figures from the same round. */
+    /** Formats Trivet's ratios to the other systems, for each contest. */
     public static String ratios(Map<?, Rounds<Figures>> results) {
         Formatter text = new Formatter(Locale.ROOT);
         text.format(

@@ -216,7 +216,7 @@ public final class EventDelays implements AutoCloseable {
         }
 
         @Override
-        public void ended(String why) {
+        public void closed(String why) {
             closeReason = why;
             retryDelayed();
             completeAwaited();

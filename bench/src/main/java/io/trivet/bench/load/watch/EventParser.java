@@ -2,7 +2,10 @@ package io.trivet.bench.load.watch;
 
 import io.netty.buffer.ByteBuf;
 
-/** Finds the revisions in a stream of server-sent events: that of each event with data, and the first id, which comes alone. */
+/**
+ * Extracts the revisions from a stream of server-sent events. The first id has no data, and is the watch's start. Each
+ * later event with data is a change.
+ */
 final class EventParser {
 
     private final WatchListener listener;

@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.WatchResponse;
 import io.netty.channel.EventLoop;
 import io.trivet.bench.load.etcd.GrpcChannels;
 
-/** etcd's watch over gRPC: a stream for each watcher, all of a member on one connection. */
+/** A watch over etcd's gRPC API. Each has its own stream, and those of one member share a connection. */
 final class GrpcWatch {
 
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
@@ -17,13 +17,13 @@ final class GrpcWatch {
     static Runnable open(EventLoop loop, GrpcChannels channels, int watcher, WatchListener listener) {
         WatchCreateRequest all =
                 WatchCreateRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build();
-        return channels.watch(loop, watcher, all, answer -> read(answer, listener), listener::ended);
+        return channels.watch(loop, watcher, all, response -> read(response, listener), listener::closed);
     }
 
-    private static void read(WatchResponse answer, WatchListener listener) {
-        if (answer.getCreated()) {
-            listener.begun(answer.getHeader().getRevision());
+    private static void read(WatchResponse response, WatchListener listener) {
+        if (response.getCreated()) {
+            listener.begun(response.getHeader().getRevision());
         }
-        answer.getEventsList().forEach(event -> listener.changed(event.getKv().getModRevision()));
+        response.getEventsList().forEach(event -> listener.changed(event.getKv().getModRevision()));
     }
 }

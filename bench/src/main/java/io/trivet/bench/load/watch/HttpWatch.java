@@ -35,7 +35,7 @@ final class HttpWatch extends SimpleChannelInboundHandler<HttpObject> {
             if (done.isSuccess()) {
                 connected.channel().writeAndFlush(Unpooled.copiedBuffer(REQUEST, StandardCharsets.US_ASCII));
             } else {
-                listener.ended("there was no connection to " + member);
+                listener.closed("there was no connection to " + member);
             }
         });
         return () -> connected.channel().close();
@@ -44,17 +44,17 @@ final class HttpWatch extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
         if (part instanceof HttpResponse response && response.status().code() != 200) {
-            listener.ended("a watch was answered with " + response.status());
+            listener.closed("a watch was answered with " + response.status());
         } else if (part instanceof HttpContent content) {
             parser.read(content.content());
         }
         if (part instanceof LastHttpContent) {
-            listener.ended("the node ended the watch");
+            listener.closed("the node ended the watch");
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        listener.ended("the connection was lost");
+        listener.closed("the connection was lost");
     }
 }

@@ -52,7 +52,7 @@ public final class WatchCommand extends Benchmark {
     @Option(names = "--rate", paramLabel = "1..100000", description = "sets per second while latency is measured")
     private int rate = 1_000;
 
-    @Option(names = "--value-size", paramLabel = Keyspace.SHORTEST_VALUE + "..65536", description = "bytes of a value")
+    @Option(names = "--value-size", paramLabel = Keyspace.MIN_VALUE_BYTES + "..65536", description = "bytes of a value")
     private int valueBytes = 256;
 
     @Option(names = "--settle", paramLabel = "0..3600", description = WarmUp.HELP)

@@ -1,14 +1,14 @@
 package io.trivet.bench.load.watch;
 
-/** Hears what a watch tells, on the event loop thread. */
+/** Receives the events of a watch, on the event loop thread. */
 interface WatchListener {
 
-    /** The watch has begun: it tells of all changes behind this revision. */
+    /** The watch has begun, and will report all changes after this revision. */
     void begun(long revision);
 
     /** A key has changed, in this revision. */
     void changed(long revision);
 
-    /** The watch has ended; {@code why} is one sentence. */
-    void ended(String why);
+    /** The watch has closed; {@code why} is one sentence. */
+    void closed(String why);
 }

@@ -1,4 +1,4 @@
-/** How many changes a second watchers hear of, and how soon: {@code bin/bench watch}. */
+/** {@code bin/bench watch}: how many events per second watchers receive, and how soon. */
 @NullMarked
 package io.trivet.bench.load.watch;
 

@@ -1,8 +1,8 @@
 package io.trivet.bench.load.zookeeper;
 
 import io.netty.channel.EventLoop;
-import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Connection;
+import io.trivet.bench.load.generator.ResponseListener;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.apache.zookeeper.AsyncCallback.Create2Callback;
@@ -37,7 +37,7 @@ final class ZooKeeperConnection implements Connection {
     }
 
     @Override
-    public void get(byte[] key, AnswerListener listener) {
+    public void get(byte[] key, ResponseListener listener) {
         long call = ++current;
         if (linearizable) {
             VoidCallback synced = (code, path, context) -> {
@@ -58,17 +58,17 @@ final class ZooKeeperConnection implements Connection {
     }
 
     @Override
-    public void set(byte[] key, byte[] value, AnswerListener listener) {
+    public void set(byte[] key, byte[] value, ResponseListener listener) {
         write(key, value, ANY_VERSION, listener);
     }
 
     @Override
-    public void compareAndSet(byte[] key, byte[] value, long revision, AnswerListener listener) {
+    public void compareAndSet(byte[] key, byte[] value, long revision, ResponseListener listener) {
         write(key, value, (int) revision - 1, listener);
     }
 
     /** An unconditional write creates a missing node. */
-    private void write(byte[] key, byte[] value, int version, AnswerListener listener) {
+    private void write(byte[] key, byte[] value, int version, ResponseListener listener) {
         long call = ++current;
         Create2Callback created = (code, path, context, name, stat) -> written(call, code, stat, listener);
         StatCallback updated = (code, path, context, stat) -> {
@@ -81,7 +81,7 @@ final class ZooKeeperConnection implements Connection {
         session.setData(path(key), value, version, updated, null);
     }
 
-    private void written(long call, int code, Stat stat, AnswerListener listener) {
+    private void written(long call, int code, Stat stat, ResponseListener listener) {
         respond(call, () -> {
             switch (Code.get(code)) {
                 case OK -> listener.written(stat.getVersion() + 1L);
@@ -101,7 +101,7 @@ final class ZooKeeperConnection implements Connection {
         });
     }
 
-    private static void fail(int code, AnswerListener listener) {
+    private static void fail(int code, ResponseListener listener) {
         listener.failed(Code.get(code).name().toLowerCase(Locale.ROOT));
     }
 

@@ -46,8 +46,8 @@ public final class ZooKeeperTarget implements Target {
                 () -> start(ProcessGroup.emptyDirectory(parent, "zookeeper"), NodeAddress.onLoopback(2 * SERVERS)));
     }
 
-    /** A server needs three ports: both of one address, and the first of another. */
-    private void start(Path folder, List<NodeAddress> addresses) throws IOException {
+    /** A server needs three ports. It gets both ports of one address, and the Raft port of another. */
+    private void start(Path directory, List<NodeAddress> addresses) throws IOException {
         StringBuilder servers = new StringBuilder();
         for (int i = 0; i < SERVERS; i++) {
             NodeAddress first = addresses.get(i);
@@ -57,16 +57,16 @@ public final class ZooKeeperTarget implements Target {
         }
         for (int i = 0; i < SERVERS; i++) {
             NodeAddress self = addresses.get(i);
-            Path data = Files.createDirectories(folder.resolve(self.id()));
+            Path data = Files.createDirectories(directory.resolve(self.id()));
             Files.writeString(data.resolve("myid"), Integer.toString(i + 1));
-            Path config = folder.resolve(self.id() + ".cfg");
+            Path config = directory.resolve(self.id() + ".cfg");
             Files.writeString(
                     config,
                     "tickTime=2000\ninitLimit=10\nsyncLimit=5\nadmin.enableServer=false\ndataDir=" + data
                             + "\nclientPortAddress=" + self.host() + "\nclientPort=" + self.httpPort() + "\n"
                             + servers);
             List<String> command = JavaProgram.command(List.of(HEAP), MAIN, List.of(config.toString()));
-            processes.start(self.id(), command, folder.resolve(self.id() + ".log"));
+            processes.start(self.id(), command, directory.resolve(self.id() + ".log"));
         }
     }
 
@@ -87,9 +87,9 @@ public final class ZooKeeperTarget implements Target {
         sessions.clear();
     }
 
-    /** ZooKeeper has no lists in pages, and its transactions compare other numbers than those of a record. */
+    /** ZooKeeper has no paginated lists, and its transactions do not compare revisions. */
     @Override
-    public boolean takes(Mix mix) {
+    public boolean supports(Mix mix) {
         return mix != Mix.LIST && mix != Mix.TXN;
     }
 
@@ -105,13 +105,13 @@ public final class ZooKeeperTarget implements Target {
         }
     }
 
-    /** Uses the only four-letter command that a server answers by default. */
+    /** Probes with the only four-letter command that a server allows by default. */
     private static boolean serves(NodeAddress server) {
         try (Socket socket = new Socket(server.host(), server.httpPort())) {
             socket.setSoTimeout((int) PROBE.toMillis());
             socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            return answer.contains("Mode: ");
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            return response.contains("Mode: ");
         } catch (IOException e) {
             return false;
         }

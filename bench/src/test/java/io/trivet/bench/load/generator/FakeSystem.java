@@ -55,7 +55,7 @@ final class FakeSystem implements Connector {
             this.loop = loop;
         }
 
-        private void answer(Runnable answer, AnswerListener listener) {
+        private void answer(Runnable answer, ResponseListener listener) {
             calls++;
             long now = System.nanoTime();
             if (calls == stallFrom) {
@@ -67,7 +67,7 @@ final class FakeSystem implements Connector {
         }
 
         @Override
-        public void get(byte[] key, AnswerListener listener) {
+        public void get(byte[] key, ResponseListener listener) {
             byte[] value = data.get(name(key));
             answer(
                     () -> {
@@ -81,19 +81,19 @@ final class FakeSystem implements Connector {
         }
 
         @Override
-        public void set(byte[] key, byte[] value, AnswerListener listener) {
+        public void set(byte[] key, byte[] value, ResponseListener listener) {
             data.put(name(key), value);
             long made = ++revision;
             answer(() -> listener.written(made), listener);
         }
 
         @Override
-        public void compareAndSet(byte[] key, byte[] value, long expected, AnswerListener listener) {
+        public void compareAndSet(byte[] key, byte[] value, long expected, ResponseListener listener) {
             set(key, value, listener);
         }
 
         @Override
-        public void list(byte[] start, byte[] end, int limit, AnswerListener listener) {
+        public void list(byte[] start, byte[] end, int limit, ResponseListener listener) {
             List<Entry> records = data.subMap(name(start), name(end)).entrySet().stream()
                     .limit(limit)
                     .map(record -> new Entry(
@@ -103,7 +103,7 @@ final class FakeSystem implements Connector {
         }
 
         @Override
-        public void setAll(List<Entry> records, long expected, AnswerListener listener) {
+        public void setAll(List<Entry> records, long expected, ResponseListener listener) {
             records.forEach(record -> data.put(name(record.key()), record.value()));
             long made = ++revision;
             answer(() -> listener.written(made), listener);

@@ -56,7 +56,7 @@ class GeneratorTest {
     void when_systemIsRight_then_everyKindOfLoadIsCounted(Mix mix) {
         LoadResult result = run(new FakeSystem(UnaryOperator.identity()), 4, mix);
         assertEquals(List.of(), ledger.violations());
-        assertEquals(CALLS, result.answered());
+        assertEquals(CALLS, result.responses());
         assertEquals(
                 switch (mix) {
                     case SET -> Set.of(Kind.SET);
@@ -130,7 +130,7 @@ class GeneratorTest {
             system.failing("overloaded");
             LoadResult result = generator.run(calls(Mix.GET), Schedule.closedLoop(), MINUTE, second -> {});
             assertEquals(Set.of("overloaded"), result.errors().keySet());
-            assertEquals(0, result.answered());
+            assertEquals(0, result.responses());
             assertThrows(IllegalStateException.class, () -> generator.sample(5, 1));
         }
     }

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
-import io.trivet.bench.load.generator.AnswerListener;
 import io.trivet.bench.load.generator.Connection;
 import io.trivet.bench.load.generator.Entry;
+import io.trivet.bench.load.generator.ResponseListener;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -62,7 +62,7 @@ class KvConnectionTest {
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 
-    private final class Listener implements AnswerListener {
+    private final class Listener implements ResponseListener {
 
         @Override
         public void value(byte[] value, long revision) {

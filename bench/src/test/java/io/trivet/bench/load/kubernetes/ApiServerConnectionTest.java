@@ -137,7 +137,7 @@ class ApiServerConnectionTest {
     @Test
     void when_aListHasSeveralPages_then_allAreOfTheFirstRevision() {
         LoadResult result = run(once(Work.lists(keyspace.keys())));
-        assertEquals(1, result.answered());
+        assertEquals(1, result.responses());
         assertEquals(List.of(), ledger.violations());
         assertEquals(
                 List.of(0L, 11L), ranges.stream().map(RangeRequest::getRevision).toList());

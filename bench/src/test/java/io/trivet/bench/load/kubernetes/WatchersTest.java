@@ -39,7 +39,7 @@ class WatchersTest {
                 .setKv(record.setModRevision(revision).build())
                 .setPrevKv(record.setModRevision(revision - 1).build())
                 .build();
-        watchers.told(watcher, WatchResponse.newBuilder().addEvents(event).build());
+        watchers.received(watcher, WatchResponse.newBuilder().addEvents(event).build());
     }
 
     private void tell(long revision, int first, int end) {

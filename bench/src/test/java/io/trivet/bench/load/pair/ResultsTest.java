@@ -30,7 +30,7 @@ class ResultsTest {
         assertEquals(10, difference.theirs(), 1e-9);
         assertEquals(Math.exp(0.2) - 1, difference.change(), 1e-9);
         assertEquals(Math.exp(0.2 + 4.303 * 0.1 / Math.sqrt(3)) - Math.exp(0.2), difference.error(), 1e-3);
-        assertEquals(Math.exp(0.2 - 4.303 * 0.1 / Math.sqrt(3)) - 1, difference.leastChange(), 1e-3);
+        assertEquals(Math.exp(0.2 - 4.303 * 0.1 / Math.sqrt(3)) - 1, difference.minChange(), 1e-3);
     }
 
     @Test

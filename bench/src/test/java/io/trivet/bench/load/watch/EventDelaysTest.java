@@ -87,7 +87,7 @@ class EventDelaysTest {
 
     @Test
     void when_theWatchEnds_then_waitingFails() {
-        watch.ended("it was lost");
+        watch.closed("it was lost");
         assertEquals(
                 "it was lost",
                 assertThrows(IllegalStateException.class, delays::awaitEvents).getMessage());

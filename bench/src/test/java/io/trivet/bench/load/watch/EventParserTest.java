@@ -25,7 +25,7 @@ class EventParserTest {
         }
 
         @Override
-        public void ended(String why) {
+        public void closed(String why) {
             heard.add(why);
         }
     };

@@ -3,7 +3,7 @@ package io.trivet.bench.load.generator;
 import java.util.List;
 
 /** Receives the result of a call. Exactly one of these methods is called, once, on the event loop thread. */
-public interface AnswerListener {
+public interface ResponseListener {
 
     /**
      * The key has this value; {@code revision} is that of its record. After a conditional write: this is not the expected
@@ -27,7 +27,7 @@ public interface AnswerListener {
     void conflict();
 
     /**
-     * None of the other answers. A write may have happened or may still happen.
+     * The call has failed. The outcome of a write is unknown: it may have been applied, or may still be.
      *
      * @param code the reason in one word, for counting, such as {@code overloaded}
      */
