@@ -41,8 +41,10 @@ public final class CheckSchedule {
     private final Proposer proposer;
     private long busyAt;
 
-    /** The size of the store when this node last started a check. */
-    private long bytesAtStart;
+    /** The index of the last check that this node has seen as the leader, and the size of its store at that moment. */
+    private long lastIndex = -1;
+
+    private long lastBytes;
 
     /**
      * @param cost how long this node's last digest has taken
@@ -62,6 +64,14 @@ public final class CheckSchedule {
                 .map(MemberView::status)
                 .filter(member -> member.role() != Role.UNREACHABLE)
                 .toList();
+        long last = members.stream()
+                .mapToLong(member -> member.check().index())
+                .max()
+                .orElse(0);
+        if (last != lastIndex) {
+            lastIndex = last;
+            lastBytes = storeBytes.getAsLong();
+        }
         long now = scheduler.nanoTime();
         if (members.stream()
                 .anyMatch(member -> member.check().isReading() && member.fault().isEmpty())) {
@@ -70,21 +80,16 @@ public final class CheckSchedule {
                 && members.size() > 1
                 && isDue(members, Duration.ofNanos(now - busyAt))) {
             busyAt = now;
-            bytesAtStart = storeBytes.getAsLong();
             proposer.proposeHere(new Command.Check(false), Deadline.after(SHORTEST_INTERVAL, scheduler));
         }
     }
 
     /** Whether a check is due. A member that has not reached the last check yet will still take part in that one. */
     private boolean isDue(List<MemberStatus> members, Duration idle) {
-        long last = members.stream()
-                .mapToLong(member -> member.check().index())
-                .max()
-                .orElse(0);
         boolean hasMissed =
-                members.stream().anyMatch(member -> member.check().index() == 0 && member.appliedIndex() >= last);
-        boolean hasChanged = members.stream().anyMatch(member -> member.appliedIndex() > last);
-        long growth = Math.max(0, storeBytes.getAsLong() - bytesAtStart);
+                members.stream().anyMatch(member -> member.check().index() == 0 && member.appliedIndex() >= lastIndex);
+        boolean hasChanged = members.stream().anyMatch(member -> member.appliedIndex() > lastIndex);
+        long growth = Math.max(0, storeBytes.getAsLong() - lastBytes);
         Duration delay = Comparators.min(LONGEST_DELAY, Duration.ofSeconds(growth / GROWTH_PER_SECOND));
         Duration interval = Comparators.max(
                 SHORTEST_INTERVAL, cost.get().multipliedBy(PART_OF_TIME).plus(delay));

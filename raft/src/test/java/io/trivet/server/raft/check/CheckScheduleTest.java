@@ -71,13 +71,18 @@ class CheckScheduleTest {
     void when_theStoreFillsQuickly_then_checksWaitButAtMostTenMinutes() {
         bytesPerSecond = 20 << 20;
         assertEquals(601, secondsToCheck(member(20, 9, "d"), member(20, 9, "d")));
-        assertEquals(1, secondsToCheck(member(20, 9, "d"), member(20, 0, "")));
+        assertEquals(1, secondsToCheck(member(20, 10, "d"), member(20, 0, "")));
         bytesPerSecond = 500 << 10;
+        assertEquals(10, secondsToCheck(member(20, 11, "d"), member(20, 11, "d")));
+    }
+
+    @Test
+    void when_aNewLeaderHasALargeStore_then_onlyItsGrowthDelaysTheNextCheck() {
+        storeBytes = 1L << 30;
         assertEquals(10, secondsToCheck(member(20, 9, "d"), member(20, 9, "d")));
-        bytesPerSecond = 0;
         storeBytes += 100 << 20;
         assertEquals(101, secondsToCheck(member(20, 9, "d"), member(20, 9, "d")));
-        assertEquals(10, secondsToCheck(member(20, 9, "d"), member(20, 9, "d")));
+        assertEquals(10, secondsToCheck(member(20, 10, "d"), member(20, 10, "d")));
     }
 
     @Test
