@@ -157,6 +157,7 @@ public final class Restore {
             for (Job job : jobs) {
                 job.stage();
             }
+            staged.requireIntactFile();
             for (Job job : jobs) {
                 done.accept(job.config(), job.install());
             }

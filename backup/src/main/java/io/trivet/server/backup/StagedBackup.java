@@ -118,6 +118,13 @@ final class StagedBackup implements AutoCloseable {
         return verified == null ? backup.origin() : verified.origin();
     }
 
+    /** Compares the file's digests unless staging has done that. So a corrupt file is refused even if no member needs it. */
+    void requireIntactFile() throws BackupException {
+        if (verified == null && backup instanceof TrivetBackup own) {
+            own.verify(progress);
+        }
+    }
+
     /** Warnings about what is missing from the staged store, or may be wrong in it. */
     List<String> warnings() {
         return Objects.requireNonNull(verified).warnings();

@@ -4,7 +4,6 @@ import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -45,15 +44,14 @@ final class StagingDirectory implements AutoCloseable {
     }
 
     private static void deleteAbandoned(Path directory, String prefix) throws IOException {
-        try {
-            for (Path path : Disk.list(directory)) {
-                String name = path.getFileName().toString();
-                if (name.startsWith(prefix) && name.substring(prefix.length()).matches("(\\.[0-9]+)?")) {
-                    Disk.deleteTree(path);
-                }
+        if (!Files.isReadable(directory)) {
+            return; // the parent may belong to another user
+        }
+        for (Path path : Disk.list(directory)) {
+            String name = path.getFileName().toString();
+            if (name.startsWith(prefix) && name.substring(prefix.length()).matches("(\\.[0-9]+)?")) {
+                new StagingDirectory(path).close();
             }
-        } catch (AccessDeniedException e) { // the parent may belong to another user
-            LOG.debug("cannot clean up {}: {}", directory, Disk.reason(e));
         }
     }
 

@@ -28,6 +28,15 @@ public record TrivetBackup(Path path, BackupFile file) implements Restorable {
         }
     }
 
+    /** Reads the whole file, and compares every digest. */
+    void verify(Progress progress) throws BackupException {
+        try {
+            BackupFile.verify(path, progress.begin("verified"));
+        } catch (StoreException e) {
+            throw Kind.NOT_A_BACKUP.because(e);
+        }
+    }
+
     @Override
     public String digest() {
         return file.digest();

@@ -378,6 +378,18 @@ class RestoreTest {
         assertEquals(List.of(), staged());
     }
 
+    @Test
+    void when_aCorruptCopyOfTheRestoredFileIsGiven_then_itIsRefused() throws Exception {
+        restore(config(1), false, step -> {});
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file, bytes);
+
+        BackupException refused = assertThrows(BackupException.class, () -> restore(config(1), false, step -> {}));
+
+        assertEquals(Kind.NOT_A_BACKUP, refused.kind());
+    }
+
     /** An interrupted restore, done again, deletes what it finds in the folder. */
     @Test
     void when_fileLiesInTheDataFolder_then_itIsRefusedAndStays() throws Exception {
