@@ -121,7 +121,7 @@ public final class TrivetCluster extends TrivetEndpoints implements FailingClust
     public void awaitReady() {
         awaitEach("is ready", KvClient::ready);
         awaitEach(
-                "answers a read",
+                "serves a read",
                 client -> READ_STATUSES.contains(client.get("any").status()));
     }
 

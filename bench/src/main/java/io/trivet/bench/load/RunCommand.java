@@ -123,7 +123,7 @@ final class RunCommand extends Benchmark {
 
     private void show(Second second) {
         print(
-                "  %4.0f s  %,8d answered, %d failed, p50 %.2f ms, p99 %.2f ms, longest %.2f ms",
+                "  %4.0f s  %,8d responses, %d failed, p50 %.2f ms, p99 %.2f ms, longest %.2f ms",
                 second.at(), second.answered(), second.failed(), second.p50(), second.p99(), second.longest());
     }
 

@@ -62,7 +62,7 @@ final class RunReport {
         Formatter text = new Formatter(Locale.ROOT);
         LoadResult load = measured.load();
         text.format(
-                "throughput %,.0f a second, %,d calls answered in %.1f s%n",
+                "throughput %,.0f a second, %,d responses in %.1f s%n",
                 load.throughput(), load.responses(), load.seconds());
         text.format(
                 "%-10s %10s %9s %9s %9s %9s %9s%n", "latency, ms", "calls", "p50", "p90", "p99", "p99.9", "longest");
@@ -94,7 +94,7 @@ final class RunReport {
         Svg svg = new Svg(load.seconds());
         new Plot(svg, "calls a second: answered, failed")
                 .counts(Map.of("ok", line(load, Second::answered), "failed", line(load, Second::failed)));
-        new Plot(svg, "latency of what was answered, milliseconds: p50, p99, longest")
+        new Plot(svg, "latency of responses, milliseconds: p50, p99, longest")
                 .millis(Map.of(
                         "p50",
                         line(load, Second::p50),

@@ -84,7 +84,7 @@ class ReportTest {
     @Test
     void when_summaryIsMade_then_itTellsCostsAndErrors() {
         String text = RunReport.of("get", measured()).text();
-        assertTrue(text.contains("throughput 50 a second, 100 calls answered in 2.0 s"), text);
+        assertTrue(text.contains("throughput 50 a second, 100 responses in 2.0 s"), text);
         assertTrue(text.contains("7 calls were due and could not be sent in time"), text);
         assertTrue(text.contains("0.50 s of CPU, 5000 us a call, 200 MiB resident"), text);
         assertTrue(text.contains("NOT WARM: compilers took 50.0 % of the CPU time"), text);

@@ -223,7 +223,7 @@ final class Client implements ResponseListener {
 
     private Run finishCall() {
         if (!busy || run == null) {
-            throw new IllegalStateException("an answer to no call");
+            throw new IllegalStateException("a response to no call");
         }
         busy = false;
         writes = List.of();

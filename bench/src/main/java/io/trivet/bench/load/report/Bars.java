@@ -18,7 +18,7 @@ final class Bars {
     static String draw(Map<?, Rounds<Figures>> results) {
         StringBuilder drawings = new StringBuilder();
         results.forEach((contest, rounds) -> {
-            drawings.append(group(contest + ": answers a second", "%,.0f", rounds, Figures::throughput));
+            drawings.append(group(contest + ": responses a second", "%,.0f", rounds, Figures::throughput));
             drawings.append(group(contest + ": p99, milliseconds", "%,.2f", rounds, Figures::p99));
         });
         return drawings.toString();

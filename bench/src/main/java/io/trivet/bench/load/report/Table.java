@@ -47,7 +47,7 @@ public final class Table {
         text.format(
                 "%n%-26s %26s %9s %9s %8s %9s %9s %9s %9s %9s %9s%n",
                 contest,
-                "answers a second",
+                "responses a second",
                 "p50, ms",
                 "p99, ms",
                 "failed",

@@ -44,7 +44,7 @@ final class HttpWatch extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
         if (part instanceof HttpResponse response && response.status().code() != 200) {
-            listener.closed("a watch was answered with " + response.status());
+            listener.closed("a watch got status " + response.status());
         } else if (part instanceof HttpContent content) {
             parser.read(content.content());
         }

@@ -66,7 +66,7 @@ class BenchIT {
         for (String system : List.of("trivet, HTTP", "constant, HTTP")) {
             assertTrue(round.path(system).path("throughput").asDouble() > 0, round::toString);
         }
-        assertTrue(Files.readString(report.resolve("report.html")).contains("get, 4 clients: answers a second"));
+        assertTrue(Files.readString(report.resolve("report.html")).contains("get, 4 clients: responses a second"));
     }
 
     @Test
