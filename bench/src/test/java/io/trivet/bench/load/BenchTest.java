@@ -17,7 +17,8 @@ class BenchTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     private static Tool bench(String... arguments) {
-        List<String> command = JavaProgram.command(List.of(), Bench.class.getName(), List.of(arguments));
+        List<String> command = JavaProgram.command(
+                List.of("--enable-native-access=ALL-UNNAMED"), Bench.class.getName(), List.of(arguments));
         return Tool.run(LIMIT, Map.of("PATH", "/nowhere"), command);
     }
 
