@@ -122,11 +122,11 @@ class TakeoverTest extends ChangingCluster {
     void when_allCrashRightAfterTheDecision_then_theTakeoverFinishesByItself() throws Exception {
         startSites(List.of("a1"), List.of("b1", "b2", "b3"));
         write("a1", "k", "before");
-        await(() -> read("b1", "k").equals("before"));
-        long committed =
-                status("b1").path("members").path(0).path("committed_index").asLong();
-        stop("b1");
+        await(() -> read("b2", "k").equals("before"));
         stop("b2");
+        assertEquals("before", read("b1", "k")); // b1 now has all that b2 has, also the leader's own entries
+        stop("b1");
+        long committed = appliedIndex("b1");
         write("a1", "k", "only a1 and b3 have it");
         await(() -> read("b3", "k").startsWith("only"));
         stopAll();
@@ -377,6 +377,14 @@ class TakeoverTest extends ChangingCluster {
                     Map.of());
             Incarnation formation = new Incarnation(NodeIdentity.random(), members, takeover);
             data.update(data.identity().admitted(formation).with(State.TAKING_OVER, NodeIdentity.EMPTY));
+        }
+    }
+
+    /** The applied index of a stopped node. */
+    private long appliedIndex(String node) {
+        try (DataDirectory data = DataDirectory.stopped(folder.resolve(node));
+                Store store = Store.open(data.store(), clusterId, new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
+            return store.appliedIndex();
         }
     }
 

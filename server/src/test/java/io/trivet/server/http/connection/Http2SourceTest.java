@@ -62,10 +62,12 @@ class Http2SourceTest {
                 other.getWriteSetter().set(ready -> turnBytes = 0);
                 other.resumeWrites();
                 client.post(1, "/");
+                client.hold(); // one write keeps the upload ahead, even while this thread gets no processor
                 for (int i = 0; i < 2 * most; i++) {
                     client.send(RawHttp2.DATA, 0, 1, "x".repeat(frameBytes));
                 }
                 client.send(RawHttp2.DATA, RawHttp2.END_STREAM, 1, "");
+                client.send(client.takeHeld());
 
                 int frames = longestTurn.get(PATIENCE.toSeconds(), TimeUnit.SECONDS) / frameBytes;
                 assertTrue(frames >= least && frames <= most, "the longest turn read " + frames + " frames");
