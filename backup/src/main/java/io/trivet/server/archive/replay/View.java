@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A timeline with a {@link Fork} ends with its last common object.
- *   <li>The successor of a fork also has the objects of the old timeline that its cluster has claimed.
+ *   <li>The successor of a fork also has the objects of the old timeline that its cluster has claimed. If the successor
+ *       has forked too, they end at that fork, like its own.
  *   <li>A timeline that may be a copy's is read only if the operator names it.
  * </ol>
  */
@@ -52,9 +53,16 @@ public final class View {
     }
 
     private boolean shows(ObjectName name) {
-        return isReadWhole(name.timeline())
-                || name.end().index() <= Fork.common(catalog.forks(), name.timeline())
-                || inherited().anyMatch(fork -> fork.claims(name));
+        List<Fork> forks = inherited()
+                .filter(fork -> fork.timeline().equals(name.timeline()))
+                .toList();
+        return (reaches(name.timeline(), name) || forks.stream().anyMatch(fork -> fork.claims(name)))
+                && forks.stream().allMatch(fork -> reaches(fork.successor(), name));
+    }
+
+    /** Whether the readable part of a timeline reaches the index at which an object ends. */
+    private boolean reaches(TimelineId timeline, ObjectName name) {
+        return isReadWhole(timeline) || name.end().index() <= Fork.common(catalog.forks(), timeline);
     }
 
     private boolean isReadWhole(TimelineId timeline) {

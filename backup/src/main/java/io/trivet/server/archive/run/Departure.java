@@ -26,6 +26,13 @@ import org.jspecify.annotations.Nullable;
  * this cluster's archiver was down.
  */
 final class Departure {
+    /** The part of a timeline that is the leaving cluster's: a {@link Fork} whose successor is not chosen yet. */
+    record Claim(TimelineId timeline, long proved, long last, String writer) {
+        Fork to(TimelineId successor) {
+            return new Fork(timeline, proved, last, writer, successor);
+        }
+    }
+
     /** At most this many ends of objects are compared with a member's log. */
     private static final int MAX_ENDS = 1024;
 
@@ -55,16 +62,16 @@ final class Departure {
         this.session = session;
     }
 
-    /** Returns the fork to record, or null if there is none. */
-    @Nullable Fork fork(TimelineId successor, boolean isWitnessed) throws IOException, MemberException {
+    /** Returns what to record as a fork, or null if there is no fork. */
+    @Nullable Claim claim(boolean isWitnessed) throws IOException, MemberException {
         ObjectName own = lastOwn();
         if (!isWitnessed && (own == null || others.contains(own.writer()) || (others.isEmpty() && !hasFork))) {
             return null;
         }
         long proved = own == null ? 0 : own.end().index();
         return session == null
-                ? new Fork(timeline, proved, proved, ObjectName.newWriter(), successor)
-                : new Fork(timeline, proved, last.index(), session.writer(), successor);
+                ? new Claim(timeline, proved, proved, ObjectName.newWriter())
+                : new Claim(timeline, proved, last.index(), session.writer());
     }
 
     /**

@@ -204,9 +204,9 @@ final class Follower {
             old.finish();
         }
         if (old == null || !isOf(old.session().id(), head)) {
-            Resumption found = Resumption.find(bucket, policy, member, head, null);
+            Resumption found = Resumption.find(bucket, policy, member, head, null, 0);
             for (TimelineId passed : found.passed()) {
-                record(new Departure(bucket, passed, member, previous(head), null).fork(found.timeline(), false));
+                record(new Departure(bucket, passed, member, previous(head), null).claim(false), found.timeline());
             }
             resume(found);
         } else if (isRolledBack || old.session().history().isForked()) {
@@ -226,26 +226,27 @@ final class Follower {
      * lose the record.
      */
     private void leave(Session left, Member member, LogPage head) throws IOException, MemberException {
-        Resumption found = Resumption.find(bucket, policy, member, head, left);
         boolean isForked = left.history().isForked();
         boolean hasSeenRollback = !isForked && left.history().wasConfirmed();
         Session intact = left.history().wasConfirmed() && !isRolledBack ? left : null;
-        Fork fork = hasSeenRollback
+        Departure.Claim claim = hasSeenRollback
                 ? null
-                : new Departure(bucket, left.id(), member, previous(head), intact).fork(found.timeline(), isForked);
-        record(fork);
+                : new Departure(bucket, left.id(), member, previous(head), intact).claim(isForked);
+        Resumption found = Resumption.find(bucket, policy, member, head, left, claim == null ? 0 : claim.last());
+        record(claim, found.timeline());
         resume(found);
-        if (fork == null) {
+        if (claim == null) {
             LOG.warn(
                     "the cluster lacks writes that are archived in {}; were its nodes rolled back, or are they a copy?",
                     left.id());
         }
     }
 
-    private void record(@Nullable Fork fork) throws IOException {
-        if (fork == null) {
+    private void record(Departure.@Nullable Claim claim, TimelineId successor) throws IOException {
+        if (claim == null) {
             return;
         }
+        Fork fork = claim.to(successor);
         Path file = work.newFile();
         try {
             Files.writeString(file, "A cluster has left this timeline for " + fork.successor() + ".\n");

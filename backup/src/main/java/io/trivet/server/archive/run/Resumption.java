@@ -39,8 +39,11 @@ record Resumption(
      * @param head the page that follows the cluster's last entry
      * @param left the session being left, whose timeline has entries that the cluster lacks; null if there was no
      *     session in this incarnation
+     * @param claimed the index up to which a fork will add entries of the timeline being left to the one that is found,
+     *     or 0. A timeline that ends earlier is not resumed: it may be that of a cluster that lacks those entries
      */
-    static Resumption find(Bucket bucket, Policy policy, Member member, LogPage head, @Nullable Session left)
+    static Resumption find(
+            Bucket bucket, Policy policy, Member member, LogPage head, @Nullable Session left, long claimed)
             throws IOException, MemberException {
         NavigableMap<Integer, Point> ends = new TreeMap<>();
         Map<Integer, Point> ownEnds = new HashMap<>();
@@ -69,7 +72,8 @@ record Resumption(
         for (Map.Entry<Integer, Point> found : furthestFirst) {
             TimelineId timeline = id(head, found.getKey());
             Stamp end = found.getValue().stamp();
-            if (isOnlyOne || (isOpen(timeline, end, last, forks) && Proof.of(member, end) == Proof.HAS)) {
+            boolean mayResume = end.index() >= claimed && isOpen(timeline, end, last, forks);
+            if (isOnlyOne || (mayResume && Proof.of(member, end) == Proof.HAS)) {
                 return new Resumption(
                         timeline,
                         ownEnds.getOrDefault(found.getKey(), found.getValue()).stamp(),

@@ -263,6 +263,42 @@ class ArchiveEdgesTest {
         assertTrue(notes.stream().anyMatch(note -> note.contains("may be a copy's")), notes::toString);
     }
 
+    @Test
+    void when_aCopyLeavesAFork_andUploadsNothingMore_then_theTimelineOfTheOriginalLacksItsWrites() throws Exception {
+        apply(Event.CLONE, Event.REWRITE, Event.ROLL_BACK);
+        PlayedCluster copy = world.archivers.get("clone").cluster;
+        world.bucket.refusesPut = name -> !world.forks().isEmpty();
+        apply(Event.CLONE_WRITES);
+
+        assertEquals(1, world.forks().size());
+        assertNotEquals(lastWrite(copy), extract(new Goal.Revision(copy.entries.size()), inStatus()));
+    }
+
+    @Test
+    void when_twoArchiversOfACopyJoinATimelineInTurn_then_itsForkHidesWhatTheSecondHasClaimed() throws Exception {
+        PlayedCluster copy = new PlayedCluster(world.production);
+        Policy policy = world.archivers.get("first").policy;
+        PlayedArchiver early = new PlayedArchiver(copy, world.bucket, work, policy);
+        PlayedArchiver late = new PlayedArchiver(copy, world.bucket, work, policy);
+        PlayedArchiver.run(copy, List.of(early, late), Duration.ofSeconds(5));
+        long common = copy.entries.size();
+        world.production.put("undone");
+        world.run(Duration.ofSeconds(20));
+        world.production.rollBack(common);
+        world.run(Duration.ofSeconds(20));
+        Choice joined = inStatus();
+        early.run(Duration.ofSeconds(20));
+        copy.put("drill");
+        early.run(Duration.ofSeconds(20));
+        late.run(Duration.ofSeconds(20));
+        assertEquals(joined.timeline(), late.timeline.toString());
+        world.run(Duration.ofSeconds(20));
+
+        assertTrue(extract(new Goal.Revision(common + 1), joined).contains("has forked"));
+        assertEquals(lastWrite(world.production), extract(new Goal.Revision(common), joined));
+        assertEquals(lastWrite(copy), extract(new Goal.Revision(common + 1), new Choice(joined.timeline(), true)));
+    }
+
     private Choice inStatus() {
         return new Choice(world.archivers.get("first").timeline.toString(), false);
     }

@@ -48,6 +48,7 @@ class ArchiveModelTest {
                 "WRITE CLONE BOTH_WRITE",
                 "COMPACT CLONE WRITE CLONE_WRITES MINUTES",
                 "WRITE KILL CLONE CLONE_WRITES WRITE RESTART",
+                "CLONE REWRITE ROLL_BACK CLONE_WRITES",
                 "MINUTES EMPTY MINUTES",
                 "MINUTES KILL CUT_BASE RESTART MINUTES",
                 "MINUTES BASES_FAIL DAY",
