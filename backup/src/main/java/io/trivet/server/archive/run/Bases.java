@@ -48,6 +48,9 @@ final class Bases {
     private final Clocks clocks;
     private @Nullable Ready ready;
 
+    /** The name of the last base, with its session as the writer. */
+    private @Nullable ObjectName lastName;
+
     Bases(List<Member> members, Follower follower, Bucket bucket, WorkDirectory work, Policy policy, Clocks clocks) {
         this.members = members;
         this.follower = follower;
@@ -166,7 +169,19 @@ final class Bases {
             throw e;
         }
         Point end = new Point(stamp, manifest.revision(), true, time);
-        return new Ready(session, session.withWriter(policy.base(session.id(), end)), file, savedAt);
+        return new Ready(session, name(session, end), file, savedAt);
+    }
+
+    /**
+     * Returns a name that no earlier base has. Two bases have the same end if the cluster is idle and its last write is
+     * dated in the future. The later one then keeps a random writer.
+     */
+    private ObjectName name(Session session, Point end) {
+        ObjectName random = policy.base(session.id(), end);
+        ObjectName own = session.withWriter(random);
+        boolean isTaken = own.equals(lastName);
+        lastName = own;
+        return isTaken ? random : own;
     }
 
     /** Wraps a source so that the download fails before it leaves too little space for the encrypted copy. */
