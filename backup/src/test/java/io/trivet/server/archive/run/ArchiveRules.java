@@ -48,6 +48,9 @@ import java.util.stream.Stream;
 final class ArchiveRules {
     private static final Pattern NEAREST = Pattern.compile("--(at|revision) ([0-9][0-9TZ:.-]*)");
 
+    /** An archiver lists its timeline every 10 seconds, and reports every 2. */
+    private static final Duration FORK_DELAY = Duration.ofSeconds(12);
+
     /** @param state null if it was refused */
     private record Outcome(State state, String refusal) {}
 
@@ -73,7 +76,7 @@ final class ArchiveRules {
     /** Checks each archiver, and two points of a timeline that was written lately. */
     void check() throws Exception {
         for (PlayedArchiver archiver : world.archivers.values()) {
-            if (archiver.isComplete() && world.calm.compareTo(ArchiveWorld.MINUTES) >= 0) {
+            if (archiver.isComplete() && world.calm.compareTo(ArchiveWorld.MINUTES) >= 0 && !hasUnseenFork(archiver)) {
                 checkComplete(archiver);
             }
         }
@@ -85,6 +88,17 @@ final class ArchiveRules {
             checkRevision(name);
             checkTime(name);
         }
+    }
+
+    /** Whether a fork of the archiver's timeline is too recent to show in its report. */
+    private boolean hasUnseenFork(PlayedArchiver archiver) {
+        Instant seen = world.production.realTime().minus(FORK_DELAY);
+        return world.forks().stream()
+                .filter(fork -> fork.timeline().equals(archiver.timeline))
+                .map(fork -> world.bucket.modified.get(fork.toString()))
+                .min(Comparator.naturalOrder())
+                .filter(seen::isBefore)
+                .isPresent();
     }
 
     /** Once production's archiver has run, a copy's writes come only from a timeline that the operator names, and not from production's. */
