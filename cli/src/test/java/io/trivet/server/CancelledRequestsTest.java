@@ -8,7 +8,6 @@ import io.trivet.testing.JavaProcess;
 import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +21,7 @@ class CancelledRequestsTest {
     private static final int AT_ONCE = 100;
 
     @Test
-    void when_aClientCancelsOnAndOn_then_itLosesItsConnection_andTheNodeServes(@TempDir Path folder) throws Exception {
+    void when_aClientCancelsOnAndOn_then_itKeepsItsConnection_andTheNodeServes(@TempDir Path folder) throws Exception {
         int port = FreePorts.one();
         Path log = folder.resolve("log");
         ProcessBuilder server = JavaProcess.of(
@@ -37,14 +36,13 @@ class CancelledRequestsTest {
         try {
             Poll.until(() -> serves(port));
             cancel(port);
-            Poll.until(() -> Files.readString(log).contains("requests were cancelled on it"));
             assertTrue(serves(port), () -> "the node does not serve; it runs: " + node.isAlive());
         } finally {
             node.destroyForcibly().waitFor();
         }
     }
 
-    private static void cancel(int port) {
+    private static void cancel(int port) throws IOException {
         try (RawHttp2 client = new RawHttp2(TestTls.connect(port))) {
             client.openWindow(0, 1 << 30);
             for (int i = 0; i < REQUESTS; i += AT_ONCE) {
@@ -56,8 +54,8 @@ class CancelledRequestsTest {
                     client.reset(2 * j + 1);
                 }
             }
-        } catch (IOException e) {
-            // the node has closed the connection
+            client.get(2 * REQUESTS + 1, "/readyz");
+            assertTrue(client.await(RawHttp2.HEADERS, 2 * REQUESTS + 1).isOk());
         }
     }
 
