@@ -11,16 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The backup file named on a command line. A backup is read more than once, so input from a pipe is copied to a
  * temporary file.
  */
 public final class BackupInput implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(BackupInput.class);
-
     private final Path file;
     private final Path temporary;
     private final boolean isCopy;
@@ -85,12 +81,8 @@ public final class BackupInput implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            if (isCopy) {
-                Files.deleteIfExists(file);
-            }
-        } catch (IOException e) {
-            LOG.warn("{} is of no more use and could not be deleted: {}", file, Disk.reason(e));
+        if (isCopy) {
+            Leftovers.delete(file);
         }
     }
 }

@@ -14,13 +14,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The open store of a backup, extracted with every digest and checksum verified. One thread. */
 public final class ExtractedBackup implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ExtractedBackup.class);
-
     /**
      * Small caches suffice, as the page cache has the files that were just written. The archiver has little memory to
      * verify its bases in.
@@ -61,7 +57,7 @@ public final class ExtractedBackup implements AutoCloseable {
             recreate(temporary);
             return extract(temporary.resolve("store"), backup, progress, file -> {}, temporary);
         } catch (BackupException | RuntimeException | Error e) {
-            delete(temporary);
+            Leftovers.delete(temporary);
             throw e;
         }
     }
@@ -147,15 +143,7 @@ public final class ExtractedBackup implements AutoCloseable {
     public void close() {
         store.close();
         if (temporary != null) {
-            delete(temporary);
-        }
-    }
-
-    private static void delete(Path directory) {
-        try {
-            Disk.deleteTree(directory);
-        } catch (IOException e) {
-            LOG.warn("{} is of no more use and could not be deleted: {}", directory, Disk.reason(e));
+            Leftovers.delete(temporary);
         }
     }
 }

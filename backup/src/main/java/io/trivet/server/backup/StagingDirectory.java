@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The hidden directory in which a restore prepares a store, before it changes the data directory. One rename then moves the store into
@@ -18,8 +16,6 @@ import org.slf4j.LoggerFactory;
  * random number, so that no restore ever takes over files that another one wrote. After a crash, the next restore deletes it.
  */
 final class StagingDirectory implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(StagingDirectory.class);
-
     private final Path path;
 
     private StagingDirectory(Path path) {
@@ -50,7 +46,7 @@ final class StagingDirectory implements AutoCloseable {
         for (Path path : Disk.list(directory)) {
             String name = path.getFileName().toString();
             if (name.startsWith(prefix) && name.substring(prefix.length()).matches("(\\.[0-9]+)?")) {
-                new StagingDirectory(path).close();
+                Leftovers.delete(path);
             }
         }
     }
@@ -78,10 +74,6 @@ final class StagingDirectory implements AutoCloseable {
     /** Deletes the directory with whatever is left in it. */
     @Override
     public void close() {
-        try {
-            Disk.deleteTree(path);
-        } catch (IOException e) {
-            LOG.warn("{} is of no more use and could not be deleted: {}", path, Disk.reason(e));
-        }
+        Leftovers.delete(path);
     }
 }

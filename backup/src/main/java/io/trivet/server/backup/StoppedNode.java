@@ -21,15 +21,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A backup from the data directory of a stopped node: its store, plus all later entries of its log. The directory is
  * only read. The work is done on a copy, with hard links to the immutable files.
  */
 public final class StoppedNode implements Source {
-    private static final Logger LOG = LoggerFactory.getLogger(StoppedNode.class);
     static final StoreOptions STORE = new StoreOptions(64 << 20, 1 << 20, 32 << 20);
 
     private final Path dataDir;
@@ -63,22 +60,13 @@ public final class StoppedNode implements Source {
         } catch (StoreException e) {
             throw failed(String.valueOf(e.getMessage()), e);
         } finally {
-            clear();
+            Leftovers.delete(work);
         }
     }
 
     @Override
     public Kind blame() {
         return Kind.DATA_DIRECTORY;
-    }
-
-    /** Deletes the copy. A failure is logged, and does not fail the backup. */
-    private void clear() {
-        try {
-            Disk.deleteTree(work);
-        } catch (IOException e) {
-            LOG.warn("{} is of no more use and could not be deleted: {}", work, Disk.reason(e));
-        }
     }
 
     @Override
@@ -100,7 +88,7 @@ public final class StoppedNode implements Source {
         try {
             return replayed(directory, Store::revision);
         } finally {
-            clear();
+            Leftovers.delete(work);
         }
     }
 
