@@ -71,18 +71,22 @@ class PoolModelTest {
         private void check() {
             long sum = 0;
             long aboveLimit = 0;
+            long shrunk = 0;
             int large = 0;
             for (Client client : clients) {
                 long held = client.holds() ? client.bytes : 0;
                 sum += held;
                 aboveLimit += held > COMMON ? held : 0;
+                client.wasAboveLimit = client.holds() && (client.wasAboveLimit || held > COMMON);
+                shrunk += client.wasAboveLimit && held <= COMMON ? held : 0;
                 large += held > SMALL ? 1 : 0;
                 assertEquals(client.holds(), client.reservation != null && client.reservation.isHeld());
                 assertTrue(
                         client.reservation == null || client.holds() || step - client.since < LONGEST_WAIT, "starved");
             }
             assertEquals(sum, pool.used());
-            assertTrue(sum - aboveLimit <= LIMIT, "above the limit");
+            // One that was granted above the limit may shrink to just below it, while small ones hold the rest.
+            assertTrue(sum - aboveLimit - (large <= 1 ? shrunk : 0) <= LIMIT, "above the limit");
             assertTrue(aboveLimit == 0 || large == 1, "one above the limit is not alone");
             assertTrue(sum > 0 || !pool.hasWaiting(), "somebody waits for an empty pool");
         }
@@ -97,6 +101,7 @@ class PoolModelTest {
 
             long bytes;
             boolean isGranted;
+            boolean wasAboveLimit;
             int since;
 
             Client(Account account, int most, boolean cancels) {
