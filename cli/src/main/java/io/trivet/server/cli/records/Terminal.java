@@ -57,11 +57,8 @@ public record Terminal(InputStream in, OutputStream out, boolean isInteractive) 
     /** Formats a value as part of a line. On a terminal, a long one is truncated. */
     String shortLine(byte[] value) {
         String text = Text.line(Keys.of(value));
-        return isInteractive && text.length() > MAX_WIDTH
-                ? text.substring(
-                                0,
-                                text.offsetByCodePoints(0, Math.min(MAX_WIDTH, text.codePointCount(0, text.length()))))
-                        + "…"
+        return isInteractive && text.codePointCount(0, text.length()) > MAX_WIDTH
+                ? text.substring(0, text.offsetByCodePoints(0, MAX_WIDTH)) + "…"
                 : text;
     }
 }
