@@ -309,10 +309,14 @@ public final class ClusterService {
             String troubles = cluster.troubles();
             return new Health(false, "not ready: no leader is known" + (troubles.isEmpty() ? "" : "; " + troubles));
         }
-        return new Health(
-                false,
-                staleness == null
-                        ? "not ready: catching up with " + leader + ", at log index " + own.appliedIndex()
-                        : "not ready: " + leader + " has not confirmed a read for " + staleness.toMillis() + " ms");
+        return new Health(false, "not ready: " + whyUnconfirmed(nodeId(), leader, staleness, own.appliedIndex()));
+    }
+
+    /** @param staleness the age of the node's last confirmed read; null if it has had none */
+    static String whyUnconfirmed(String node, String leader, @Nullable Duration staleness, long appliedIndex) {
+        if (staleness != null) {
+            return leader + " has not confirmed a read for " + staleness.toMillis() + " ms";
+        }
+        return "catching up with " + (leader.equals(node) ? "its own log" : leader) + ", at log index " + appliedIndex;
     }
 }
