@@ -249,6 +249,8 @@ class AuthenticatorTest {
         assertEquals(version, before.token());
         assertFalse(store.accounts().allow(version, store.time()));
         assertTrue(store.accounts().allow(after.token(), store.time()));
+        assertFalse(store.accounts().isCurrent(version, store.time()));
+        assertTrue(store.accounts().isCurrent(after.token(), store.time()));
 
         commit(new Command.DeleteToken(ID));
         assertFails(Failure.Forbidden.class, withCertificate("app", true));
