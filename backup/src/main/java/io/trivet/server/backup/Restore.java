@@ -200,6 +200,7 @@ public final class Restore {
         }
 
         void check() throws BackupException {
+            StagingDirectory.deleteAbandoned(root); // first, as finding the old node's revision needs space too
             NodeIdentity node = destination.node();
             isAlreadyRestored = node != null && isRestoredFromIt(node);
             if (node != null && !isAlreadyRestored) {

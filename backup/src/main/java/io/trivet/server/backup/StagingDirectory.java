@@ -22,26 +22,37 @@ final class StagingDirectory implements AutoCloseable {
         this.path = path;
     }
 
-    /** Deletes the staging directories of earlier restores of a data directory, and creates a new one. */
     static StagingDirectory create(Path root) throws BackupException {
         Path parent = Disk.parent(root);
-        String prefix = DataFiles.staging(root).getFileName().toString();
+        String prefix = prefix(root);
         try {
             Disk.makeDirectories(parent);
-            deleteAbandoned(parent, prefix);
             if (!Disk.exists(root)) {
                 return new StagingDirectory(Files.createTempDirectory(parent, prefix + "."));
             }
-            deleteAbandoned(root, prefix);
             return new StagingDirectory(moveIfPossible(Files.createTempDirectory(root, prefix + "."), parent));
         } catch (IOException e) {
             throw Kind.DISK.failed("cannot make a temporary directory for " + root, e);
         }
     }
 
+    private static String prefix(Path root) {
+        return DataFiles.staging(root).getFileName().toString();
+    }
+
+    /** Deletes the staging directories of earlier restores of a data directory. */
+    static void deleteAbandoned(Path root) throws BackupException {
+        try {
+            deleteAbandoned(Disk.parent(root), prefix(root));
+            deleteAbandoned(root, prefix(root));
+        } catch (IOException e) {
+            throw Kind.DISK.failed("cannot look for the temporary directories of " + root, e);
+        }
+    }
+
     private static void deleteAbandoned(Path directory, String prefix) throws IOException {
         if (!Files.isReadable(directory)) {
-            return; // the parent may belong to another user
+            return; // it may not exist yet, and the parent may belong to another user
         }
         for (Path path : Disk.list(directory)) {
             String name = path.getFileName().toString();

@@ -201,6 +201,18 @@ class RestoreTest {
         assertEquals(List.of(), staged());
     }
 
+    /** The checks replay the old node's log on a copy of its store, and need the space for that. */
+    @Test
+    void when_aRestoreWasKilled_then_whatItStagedIsDeletedBeforeTheChecks() throws Exception {
+        NodeConfig config = config(1);
+        fillWithOtherNode(config);
+        Files.createDirectory(config.dataDir().resolveSibling(".trivet-restore-data.17"));
+
+        assertThrows(BackupException.class, () -> restore(config, false, step -> {}));
+
+        assertEquals(List.of(), staged());
+    }
+
     @Test
     void when_theLastOfSeveralMembersIsRefused_then_noneIsRestored() throws Exception {
         fillWithOtherNode(config(3));
