@@ -28,9 +28,8 @@ public record BackupIncarnation(Membership members, long revision) {
     /** Reads a backup by extracting it in its own directory, which also verifies its digests. */
     static BackupIncarnation read(Path backup) throws BackupException {
         try (PartFile part = DirectoryTarget.newPart(Disk.parent(backup))) {
-            Disk.makeDirectories(part.work()); // inaccessible to other users
-            Path extracted = part.work().resolve("store");
-            BackupFile file = BackupFile.extract(backup, extracted, bytes -> {});
+            Path extracted = part.work();
+            BackupFile file = BackupFile.extract(backup, extracted, bytes -> {}, name -> {});
             try (Database store = Database.openToRead(extracted, StoppedNode.STORE)) {
                 return new BackupIncarnation(
                         Meta.membership(store), file.manifest().revision());

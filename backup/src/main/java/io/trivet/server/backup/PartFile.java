@@ -17,70 +17,94 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.UUID;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A backup that is being saved, as {@code NAME.part}. It gets its final name only when it is complete, verified and on
- * disk. A crash leaves the part file behind unlocked, and the next attempt deletes it. No process writes into a file
- * that another has created, so a verified file stays unchanged. Only its owner may read it.
+ * A backup that is being saved. It gets its final name only when it is complete, verified and on disk. Only its owner
+ * may read it.
+ *
+ * <ul>
+ *   <li>{@code NAME.part} is locked meanwhile. A crash leaves it unlocked, and the next attempt deletes what is left. It
+ *       is empty and never opened again, because a process loses its lock when it closes any descriptor of the file.
+ *   <li>{@code NAME.part.store} is a directory with the backup, and with its store while that is verified. The backup
+ *       has a random name there, so no process can ever rename a file that another has written.
+ * </ul>
  */
 final class PartFile implements AutoCloseable {
     static final String SUFFIX = ".part";
 
     private static final Logger LOG = LoggerFactory.getLogger(PartFile.class);
 
+    private final Path lockFile;
+    private final FileChannel lock;
     private final Path path;
-    private final FileChannel channel;
-    private boolean renamed;
 
-    private PartFile(Path path, FileChannel channel) {
-        this.path = path;
-        this.channel = channel;
+    private PartFile(Path lockFile, FileChannel lock) {
+        this.lockFile = lockFile;
+        this.lock = lock;
+        this.path = directory(lockFile).resolve(UUID.randomUUID().toString());
     }
 
     /**
-     * Creates the part file, and locks it until it is closed.
+     * Locks the name until this is closed.
      *
      * @param file the backup's final name
      * @throws BackupException also when another process is saving the same file
      */
     static PartFile create(Path file) throws BackupException {
-        Path path = file.resolveSibling(file.getFileName() + SUFFIX);
+        Path lockFile = file.resolveSibling(file.getFileName() + SUFFIX);
         try {
             while (true) {
                 try {
-                    FileChannel channel =
-                            Disk.createFile(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+                    FileChannel lock =
+                            Disk.createFile(lockFile, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
                     // Before the file was locked, another process may have deleted it as abandoned.
-                    if (isFree(channel) && Files.exists(path)) {
-                        return new PartFile(path, channel);
+                    if (isFree(lock) && Files.exists(lockFile)) {
+                        return new PartFile(lockFile, lock).withEmptyDirectory();
                     }
-                    channel.close();
+                    lock.close();
                 } catch (FileAlreadyExistsException e) {
-                    if (!deleteAbandoned(path)) {
+                    if (!deleteAbandoned(lockFile)) {
                         throw Kind.IN_THE_WAY.because("another process is saving " + file + " just now");
                     }
                 }
             }
         } catch (IOException e) {
-            throw cannotWrite(path, e);
+            throw cannotWrite(lockFile, e);
         }
     }
 
-    /** Deletes what an interrupted process has left. Returns false if a process is still writing it. */
-    static boolean deleteAbandoned(Path path) throws IOException {
-        try (FileChannel left = FileChannel.open(path, StandardOpenOption.WRITE)) {
+    private PartFile withEmptyDirectory() throws IOException {
+        try {
+            Disk.deleteTree(directory(lockFile));
+            Disk.makeDirectories(directory(lockFile));
+            return this;
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Deletes what an interrupted process has left. Returns false if a process is still saving there. */
+    static boolean deleteAbandoned(Path lockFile) throws IOException {
+        try (FileChannel left = FileChannel.open(lockFile, StandardOpenOption.WRITE)) {
             if (!isFree(left)) {
                 return false;
             }
-            Disk.deleteTree(work(path));
-            Files.deleteIfExists(path);
+            delete(lockFile);
         } catch (NoSuchFileException e) {
-            LOG.debug("{} has just got its name", path);
+            LOG.debug("the save of {} has just ended", lockFile);
         }
         return true;
+    }
+
+    /** Deletes the lock file last, so that a later process can finish an interrupted deletion. */
+    private static void delete(Path lockFile) throws IOException {
+        Disk.deleteTree(directory(lockFile));
+        Files.deleteIfExists(lockFile);
     }
 
     private static boolean isFree(FileChannel channel) throws IOException {
@@ -93,7 +117,8 @@ final class PartFile implements AutoCloseable {
 
     /** Writes the backup, and verifies it while it is synced. */
     Saved write(Source source, Progress progress) throws BackupException {
-        try (Worker syncs = new Worker("trivet-sync")) {
+        try (FileChannel channel = Disk.createFile(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+                Worker syncs = new Worker("trivet-sync")) {
             OutputStream out = new Counting(Channels.newOutputStream(channel), progress.begin("written"));
             source.writeTo(out);
             out.flush();
@@ -120,35 +145,31 @@ final class PartFile implements AutoCloseable {
         }
     }
 
-    /** A directory to which a store may be extracted while the part file is open. */
+    /** An unused path to which a store may be extracted until this is closed. Other users cannot access it. */
     Path work() {
-        return work(path);
+        return path.resolveSibling("extracted");
     }
 
-    private static Path work(Path part) {
-        return part.resolveSibling(part.getFileName() + ".store");
+    private static Path directory(Path lockFile) {
+        return lockFile.resolveSibling(lockFile.getFileName() + ".store");
     }
 
     /** Gives the backup its final name, replacing any file of that name. */
     void rename(Path file) throws BackupException {
         try {
             Disk.rename(path, file);
-            renamed = true;
         } catch (IOException e) {
             throw cannotWrite(path, e);
         }
     }
 
-    /** Deletes the part file and its {@link #work} directory, unless it was renamed. */
+    /** Deletes all but a backup that was renamed. A failure is only a warning, as it does not affect that backup. */
     @Override
-    public void close() throws BackupException {
-        try (channel) {
-            if (!renamed) {
-                Disk.deleteTree(work());
-                Files.deleteIfExists(path);
-            }
+    public void close() {
+        try (lock) {
+            delete(lockFile);
         } catch (IOException e) {
-            throw cannotWrite(path, e);
+            LOG.warn("cannot delete {} and {}: {}", lockFile, directory(lockFile), Disk.reason(e));
         }
     }
 
