@@ -98,7 +98,7 @@ final class SaveCommand extends ClusterCommand {
             return;
         }
         if (keep != null && Files.notExists(file)) {
-            warn("there is no directory " + file + " yet, and it is made; is the disk for backups mounted?");
+            warn("there is no directory " + file + " yet, so it is created; is the disk for backups mounted?");
         }
         Target target = keep == null ? new FileTarget(file, force) : new DirectoryTarget(file, Clock.systemUTC());
         Saved saved = dataDir == null ? cluster().save(node -> save(target, node)) : fromDirectory(target, dataDir);
