@@ -20,6 +20,9 @@ public final class Archiver implements AutoCloseable {
     private final Thread shutdownHook = new Thread(this::kill9, "kill-archiver");
     private volatile Process process;
 
+    /** Whether {@link #kill9} has ended the current process. Guarded by this. */
+    private boolean isKilled;
+
     /**
      * Starts the process.
      *
@@ -48,16 +51,17 @@ public final class Archiver implements AutoCloseable {
         return process.pid();
     }
 
-    /** @throws IllegalStateException when the process has exited; the message has the end of its log */
-    public void requireAlive() {
-        if (!process.isAlive()) {
+    /** @throws IllegalStateException when the process has exited, unless it was killed; the message has the end of its log */
+    public synchronized void requireAlive() {
+        if (!isKilled && !process.isAlive()) {
             throw new IllegalStateException(
                     "the archiver has exited with code " + process.exitValue() + "; its log ends:\n" + logTail());
         }
     }
 
     /** Sends SIGKILL, and waits until the process is gone. */
-    void kill9() {
+    synchronized void kill9() {
+        isKilled = true;
         process.destroyForcibly();
         awaitExit("SIGKILL");
     }
@@ -75,8 +79,9 @@ public final class Archiver implements AutoCloseable {
     }
 
     /** Starts the archiver again after its exit. */
-    void restart() {
+    synchronized void restart() {
         process = Unchecked.get(builder::start);
+        isKilled = false;
     }
 
     /** The output of all its runs so far. */
