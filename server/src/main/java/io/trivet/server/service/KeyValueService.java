@@ -129,7 +129,7 @@ public final class KeyValueService {
     }
 
     private CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
-        CompletableFuture<Outcome> proposed = RenewalTime.isRenewal(write.command())
+        CompletableFuture<Outcome> proposed = write.command().isRenewal()
                 ? log.renew(write, deadline, renewalTime(write.command())::remains, thread)
                 : log.propose(write, outcomeBytes, deadline, thread);
         return proposed.handle((outcome, failure) -> new WriteResult(outcome, failure, scheduler.nanoTime()))

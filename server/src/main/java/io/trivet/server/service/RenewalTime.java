@@ -31,10 +31,6 @@ final class RenewalTime {
         this.lookUp = lookUp;
     }
 
-    static boolean isRenewal(Command command) {
-        return command instanceof Command.RenewLease || command instanceof Command.RenewLock;
-    }
-
     /** Whether the lease or lock may still be alive. */
     synchronized boolean remains() {
         if (ttl == null) {

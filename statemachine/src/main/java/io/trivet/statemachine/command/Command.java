@@ -24,6 +24,11 @@ public sealed interface Command {
         return true;
     }
 
+    /** Whether this command renews a lease or a lock. */
+    default boolean isRenewal() {
+        return this instanceof RenewLease || this instanceof RenewLock;
+    }
+
     /**
      * Writes a key's record.
      *

@@ -29,6 +29,8 @@ final class Batch implements Iterable<PendingWrite> {
     /** How many of the pending writes need an entry of their own. */
     private int solitary;
 
+    private int renewing;
+
     void addFirst(PendingWrite write) {
         pending.addFirst(write);
         count(write, 1);
@@ -57,6 +59,7 @@ final class Batch implements Iterable<PendingWrite> {
     private void count(PendingWrite write, int sign) {
         writes += sign * write.writes.size();
         solitary += write.sharesEntry ? 0 : sign;
+        renewing += write.hasRenewal ? sign : 0;
         bytes += (long) sign * write.bytes;
         weight += sign * write.weight;
         largeWeight += write.mayBeOvertaken() ? sign * write.weight : 0;
@@ -95,6 +98,10 @@ final class Batch implements Iterable<PendingWrite> {
     /** Whether a write needs an entry of its own. No later write can then join the first one. */
     boolean hasSolitary() {
         return solitary > 0;
+    }
+
+    boolean hasRenewal() {
+        return renewing > 0;
     }
 
     /** Whether a write can share one entry with this batch. */

@@ -39,6 +39,8 @@ final class PendingWrite {
 
     final boolean sharesEntry;
 
+    final boolean hasRenewal;
+
     Deadline deadline;
 
     /** Fires at the deadline. */
@@ -72,13 +74,16 @@ final class PendingWrite {
         this.queuedAt = queuedAt;
         int allBytes = 0;
         int highest = Level.OLDEST;
+        boolean renews = false;
         for (Write write : writes) {
+            renews |= write.command().isRenewal();
             allBytes += write.expectedBytes();
             highest = Math.max(highest, write.level());
         }
         this.bytes = allBytes;
         this.weight = allBytes + outcomeBytes;
         this.level = highest;
+        this.hasRenewal = renews;
         this.sharesEntry = writes.get(0).sharesEntry();
     }
 

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * earlier batches are in flight, and then go together. Waiting costs little: the log is synced in order, so a later entry
  * is not committed before an earlier one anyway. A full batch waits only for {@link #BYTES_IN_FLIGHT}.
  *
+ * <p>A renewal does not wait. On slow disks each window would cost it several syncs, and its client needs two renewals
+ * to complete within one TTL.
+ *
  * <p>After an entry the leader lingers. Clients usually write again as soon as they get a response; without the pause
  * they would always miss the batch with the writes that have been waiting. The pause ends once as many writes wait as
  * were in flight before, and at the latest after {@link #LINGER} of the time that the entry took. A lone writer never
@@ -29,8 +32,8 @@ final class Window {
     static final int MESSAGES_IN_FLIGHT = 3;
 
     /**
-     * The in-flight limit while a write needs an entry of its own, so that such entries share a sync. Each may take
-     * long to apply, and have a long outcome.
+     * The in-flight limit while a renewal waits, or a write that needs an entry of its own. Such entries share a sync.
+     * Each may take long to apply, and have a long outcome.
      */
     static final int SOLITARY_IN_FLIGHT = 16;
 
@@ -68,7 +71,7 @@ final class Window {
 
     /** Whether the next batch of the waiting writes may be sent now. */
     boolean isOpenFor(Batch waiting) {
-        boolean isFree = waiting.hasSolitary()
+        boolean isFree = (waiting.hasSolitary() || waiting.hasRenewal())
                 ? inFlight < SOLITARY_IN_FLIGHT
                 : inFlight < (isLocal ? ENTRIES_IN_FLIGHT : MESSAGES_IN_FLIGHT)
                         && (lingersAfter == null || waiting.size() >= expectedWrites);

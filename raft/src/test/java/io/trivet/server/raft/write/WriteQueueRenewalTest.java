@@ -9,15 +9,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.QueueTimeout;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The queue does not look at a renewal's command, so puts stand for them. */
+/** A renewal's deadline does not depend on its command, so puts stand for them in those tests. */
 class WriteQueueRenewalTest extends WriteQueueFixture {
     private static final Duration LONGEST = Duration.ofSeconds(60);
 
@@ -27,6 +31,7 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
     @BeforeEach
     void write() {
         afterTheFirstWrite();
+        node.apply(List.of(new Write(new Command.RaiseLevel(new Command.RenewLease(7).level()))));
     }
 
     private CompletableFuture<Outcome> renew(int number) {
@@ -55,6 +60,40 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
         pass(TIMEOUT.multipliedBy(2));
         sent.get(1).end();
         assertEquals(written(2), renewal.getNow(null));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void when_theWindowIsFull_then_aRenewalGoesAtOnceWithTheWritesThatWait(boolean leadsItself) {
+        node.elect(leadsItself ? TestQueue.SELF : OTHER);
+        IntStream.rangeClosed(1, 5).forEach(i -> propose(put(i)));
+        int inFlight = sent.size();
+
+        propose(new Write(new Command.RenewLease(7)));
+        propose(put(6));
+
+        assertEquals(inFlight + 1, sent.size());
+        assertEquals(5 - inFlight + 1, sent.get(inFlight).numbers().size());
+    }
+
+    @Test
+    void when_aMessageHasARenewal_then_itDoesNotWaitForTheEntryInFlight() {
+        node.elect(TestQueue.SELF);
+        propose(put(1));
+        receive(List.of(put(2), new Write(new Command.RenewLease(7))));
+        assertEquals("[1] [2, -1]", batches());
+    }
+
+    @Test
+    void when_manyLeasesAreRenewed_then_theyShareEntries() {
+        node.elect(TestQueue.SELF);
+        IntStream.rangeClosed(1, 100).forEach(i -> propose(new Write(new Command.RenewLease(i))));
+        sent.get(0).end();
+        pass(Duration.ZERO); // the leader lingers for a part of the entry's latency
+        assertEquals(Window.SOLITARY_IN_FLIGHT + 1, sent.size());
+        assertEquals(
+                100 - Window.SOLITARY_IN_FLIGHT,
+                sent.get(Window.SOLITARY_IN_FLIGHT).numbers().size());
     }
 
     @Test
