@@ -32,10 +32,10 @@ final class Window {
     static final int MESSAGES_IN_FLIGHT = 3;
 
     /**
-     * The in-flight limit while a renewal waits, or a write that needs an entry of its own. Such entries share a sync.
-     * Each may take long to apply, and have a long outcome.
+     * The in-flight limit for a batch that goes early: it has a renewal, or a write that needs an entry of its own. Such
+     * entries share a sync. Each may take long to apply, and have a long outcome.
      */
-    static final int SOLITARY_IN_FLIGHT = 16;
+    static final int EARLY_IN_FLIGHT = 16;
 
     /** Limits the copies of large writes and outcomes: in messages, on the leader and in its log, which refuses all writes when its memory is full. */
     static final long BYTES_IN_FLIGHT = 4 << 20;
@@ -72,7 +72,7 @@ final class Window {
     /** Whether the next batch of the waiting writes may be sent now. */
     boolean isOpenFor(Batch waiting) {
         boolean isFree = (waiting.hasSolitary() || waiting.hasRenewal())
-                ? inFlight < SOLITARY_IN_FLIGHT
+                ? inFlight < EARLY_IN_FLIGHT
                 : inFlight < (isLocal ? ENTRIES_IN_FLIGHT : MESSAGES_IN_FLIGHT)
                         && (lingersAfter == null || waiting.size() >= expectedWrites);
         return closedBy == null && bytesInFlight < BYTES_IN_FLIGHT && (isFree || waiting.isFull());

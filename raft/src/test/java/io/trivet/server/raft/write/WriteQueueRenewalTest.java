@@ -90,10 +90,10 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
         IntStream.rangeClosed(1, 100).forEach(i -> propose(new Write(new Command.RenewLease(i))));
         sent.get(0).end();
         pass(Duration.ZERO); // the leader lingers for a part of the entry's latency
-        assertEquals(Window.SOLITARY_IN_FLIGHT + 1, sent.size());
+        assertEquals(Window.EARLY_IN_FLIGHT + 1, sent.size());
         assertEquals(
-                100 - Window.SOLITARY_IN_FLIGHT,
-                sent.get(Window.SOLITARY_IN_FLIGHT).numbers().size());
+                100 - Window.EARLY_IN_FLIGHT,
+                sent.get(Window.EARLY_IN_FLIGHT).numbers().size());
     }
 
     @Test
