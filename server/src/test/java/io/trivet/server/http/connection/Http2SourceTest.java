@@ -35,12 +35,16 @@ class Http2SourceTest {
     @TempDir
     private Path folder;
 
+    /**
+     * A turn may end when the socket is empty, and TCP often refills it only then. So the least is what fits into a new
+     * socket's receive buffer of 128 KiB. Undertow alone reads at most half of that least.
+     */
     @ParameterizedTest
     @CsvSource({
-        "false, 16384, 20, 150",
-        "true, 16384, 20, 150",
-        "true, 16375, 20, 150",
-        "false, 6000, 20, 150",
+        "false, 16384, 6, 150",
+        "true, 16384, 6, 150",
+        "true, 16375, 6, 150",
+        "false, 6000, 16, 150",
         "false, 100, 1, 1000"
     })
     void when_anUploadIsAheadOfItsThread_then_aTurnReadsManyFrames_butNotAll(
