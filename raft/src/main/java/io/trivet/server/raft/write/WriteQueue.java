@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriteQueue {
     /**
      * The retry delay after a leader has refused a batch: it may have been unreachable for a moment, or not ready yet.
+     * Also the longest that a renewal waits for others to share its batch.
      */
     static final Duration RETRY = Duration.ofMillis(50);
 
@@ -403,6 +404,7 @@ public final class WriteQueue {
             followLeader();
             if (window.leader != null) {
                 window.closedBy = null;
+                window.isRetried = true;
             } else {
                 giveUp(PendingWrite::hasLeaderWaitExpired, Objects.requireNonNull(window.closedBy));
             }

@@ -64,13 +64,15 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void when_theWindowIsFull_then_aRenewalGoesAtOnceWithTheWritesThatWait(boolean leadsItself) {
+    void when_theWindowIsFull_then_aRenewalGoesAtTheNextRetryWithTheWritesThatWait(boolean leadsItself) {
         node.elect(leadsItself ? TestQueue.SELF : OTHER);
         IntStream.rangeClosed(1, 5).forEach(i -> propose(put(i)));
         int inFlight = sent.size();
 
         propose(new Write(new Command.RenewLease(7)));
+        pass(WriteQueue.RETRY);
         propose(put(6));
+        pass(WriteQueue.RETRY);
 
         assertEquals(inFlight + 1, sent.size());
         assertEquals(5 - inFlight + 1, sent.get(inFlight).numbers().size());
@@ -81,18 +83,35 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
         node.elect(TestQueue.SELF);
         propose(put(1));
         receive(List.of(put(2), new Write(new Command.RenewLease(7))));
+        pass(WriteQueue.RETRY);
         assertEquals("[1] [2, -1]", batches());
     }
 
     @Test
     void when_manyLeasesAreRenewed_then_theyShareEntries() {
         node.elect(TestQueue.SELF);
-        IntStream.rangeClosed(1, 100).forEach(i -> propose(new Write(new Command.RenewLease(i))));
+        propose(put(1));
+        for (int retries = 0; retries < 2; retries++) {
+            IntStream.rangeClosed(1, 3).forEach(i -> propose(new Write(new Command.RenewLease(i))));
+            pass(WriteQueue.RETRY);
+        }
+        assertEquals("[1] [-1, -1, -1] [-1, -1, -1]", batches());
+    }
+
+    @Test
+    void when_theDiskHangs_then_renewalsGoEarlyOnlyUpToTheLimit() {
+        node.elect(TestQueue.SELF);
+        for (int lease = 1; lease <= 30; lease++) {
+            propose(new Write(new Command.RenewLease(lease)));
+            pass(WriteQueue.RETRY);
+        }
+        assertEquals(Window.EARLY_IN_FLIGHT, sent.size());
+
         sent.get(0).end();
-        pass(Duration.ZERO); // the leader lingers for a part of the entry's latency
+        pass(WriteQueue.RETRY);
         assertEquals(Window.EARLY_IN_FLIGHT + 1, sent.size());
         assertEquals(
-                100 - Window.EARLY_IN_FLIGHT,
+                30 - Window.EARLY_IN_FLIGHT,
                 sent.get(Window.EARLY_IN_FLIGHT).numbers().size());
     }
 
