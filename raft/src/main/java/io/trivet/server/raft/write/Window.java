@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * earlier batches are in flight, and then go together. Waiting costs little: the log is synced in order, so a later entry
  * is not committed before an earlier one anyway. A full batch waits only for {@link #BYTES_IN_FLIGHT}.
  *
- * <p>A renewal waits at most until the queue's next {@linkplain WriteQueue#RETRY retry}. On slow disks each window would
- * cost it several syncs, and its client needs two renewals to complete within one TTL. Without any wait, few renewals
- * would share an entry.
+ * <p>From the queue's next {@linkplain WriteQueue#RETRY retry} on, a renewal waits only for {@link #EARLY_IN_FLIGHT} and
+ * the bytes. On slow disks each window would cost it several syncs, and its client needs two renewals to complete within
+ * one TTL. Without any wait, few renewals would share an entry.
  *
  * <p>After an entry the leader lingers. Clients usually write again as soon as they get a response; without the pause
  * they would always miss the batch with the writes that have been waiting. The pause ends once as many writes wait as
@@ -56,7 +56,7 @@ final class Window {
     /** Why nothing is sent now: there is no leader, or it has just refused a batch. Otherwise null. */
     @Nullable FailureException closedBy;
 
-    /** Whether the queue has retried since the last batch was sent. A renewal then waits no longer. */
+    /** Whether the queue has retried since the last batch was sent. A renewal may then go early. */
     boolean isRetried;
 
     private int inFlight;

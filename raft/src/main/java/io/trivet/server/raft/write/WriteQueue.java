@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriteQueue {
     /**
      * The retry delay after a leader has refused a batch: it may have been unreachable for a moment, or not ready yet.
-     * Also the longest that a renewal waits for others to share its batch.
+     * Also how long a renewal may wait for other writes before it goes early: see {@link Window}.
      */
     static final Duration RETRY = Duration.ofMillis(50);
 

@@ -78,11 +78,13 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
         assertEquals(5 - inFlight + 1, sent.get(inFlight).numbers().size());
     }
 
-    @Test
-    void when_aMessageHasARenewal_then_itDoesNotWaitForTheEntryInFlight() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void when_aMessageHasARenewal_then_itDoesNotWaitForTheEntryInFlight(boolean isLock) {
+        Command renewal = isLock ? new Command.RenewLock(new byte[] {'k'}, 1, 0, "") : new Command.RenewLease(7);
         node.elect(TestQueue.SELF);
         propose(put(1));
-        receive(List.of(put(2), new Write(new Command.RenewLease(7))));
+        receive(List.of(put(2), new Write(renewal)));
         pass(WriteQueue.RETRY);
         assertEquals("[1] [2, -1]", batches());
     }
