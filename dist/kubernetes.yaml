@@ -58,7 +58,7 @@ data:
       - {id: trivet-0, raft: "trivet-0.trivet-nodes:7001", http: "trivet-0.trivet-nodes:8080"}
       - {id: trivet-1, raft: "trivet-1.trivet-nodes:7001", http: "trivet-1.trivet-nodes:8080"}
       - {id: trivet-2, raft: "trivet-2.trivet-nodes:7001", http: "trivet-2.trivet-nodes:8080"}
-  pods: "b5694c17282136851cb59d2bde50e48c35890c574d96d8023add8aca15905f75"
+  pods: "cab51f6255c4b36580424fb87447854396f5e4d18cc402d6c64d1a8d808d797e"
   started.sh: |
     #!/bin/bash
     # The startup probe. It waits until the node is ready, so that a normal start causes no warning. What it prints otherwise appears in
@@ -174,7 +174,7 @@ spec:
             - --config=/etc/trivet/trivet.yaml
           envFrom:
             - secretRef: {name: "trivet-archive"}
-          image: "trivet:0.9.0"
+          image: "trivet:0.10.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -247,7 +247,7 @@ spec:
               cp /etc/trivet/trivet.yaml /tmp/started-with.yaml # for the startup probe
               exec trivet server --config /etc/trivet/trivet.yaml --set node_id=$NODE \
                 --set cluster.rejoin=true --set cluster.form=${FORM:-true}
-          image: "trivet:0.9.0"
+          image: "trivet:0.10.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -370,7 +370,7 @@ spec:
           restartPolicy: Never
           containers:
             - name: backup
-              image: "trivet:0.9.0"
+              image: "trivet:0.10.0"
               imagePullPolicy: IfNotPresent
               terminationMessagePolicy: FallbackToLogsOnError
               resources:
