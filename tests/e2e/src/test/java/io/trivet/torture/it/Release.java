@@ -19,7 +19,8 @@ public enum Release {
     V0_5("477f67159dd8e8bfe4c1ad2ea792cae5a6e3f77d", 7),
     V0_6("a27ead3acfbb59e6f2daaf9c2d911553ca17ecd7", 8),
     V0_7("27bc071b28c7fd1e36f78df16c664c5a0b71ae7c", 8),
-    V0_8("9114b73993eaeb991f860dd9531c929fb8380828", 9);
+    V0_8("9114b73993eaeb991f860dd9531c929fb8380828", 9),
+    V0_9("2e5cfb678e8a1710c8e3f44749564218b0e6e229", 10);
 
     private static final Duration LIMIT = Duration.ofMinutes(15);
 
