@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * release, which has booked an order once. {@code level-6.zip} has that of a node of 0.4.0, which has answered each of
  * {@code repeated-requests.txt}. {@code level-5.zip} and {@code level-7.zip} have those of 0.3.0 and 0.5.0 after a kill -9, with a
  * snapshot, a booked order and a lease. {@code level-8.zip} has that of 0.6.0 after a kill -9, with a booked order, a lease, a lock and a
- * long value in its snapshot. Its last entries, in the log alone, delete a key and replace the long value. {@code data-0.7.0.zip}
- * and {@code data-0.8.0.zip} have the same of those releases.
+ * long value in its snapshot. Its last entries, in the log alone, delete a key and replace the long value. {@code data-0.7.0.zip},
+ * {@code data-0.8.0.zip} and {@code data-0.9.0.zip} have the same of those releases.
  */
 class OlderReleaseTest {
     private static final long REVISION = 188;
@@ -160,7 +160,8 @@ class OlderReleaseTest {
     @CsvSource({
         "/level-8.zip, sixth-release, 2, 4, 37",
         "/data-0.7.0.zip, seventh-release, 3, 5, 38",
-        "/data-0.8.0.zip, eighth-release, 3, 5, 38"
+        "/data-0.8.0.zip, eighth-release, 3, 5, 38",
+        "/data-0.9.0.zip, ninth-release, 3, 5, 38"
     })
     void when_aKilledNodeWithLongValuesAndALockIsUpgraded_then_nothingIsMissing(
             String archive, String clusterId, long oldRevision, long token, long revision) throws Exception {
