@@ -19,6 +19,7 @@ package io.trivet.statemachine.command;
  *   <li>Level 8: 0.6.0 and 0.7.0
  *   <li>Level 9: 0.8.0
  *   <li>Level 10: 0.9.0
+ *   <li>Level 11: 0.10.0
  * </ul>
  */
 public final class Level {
@@ -109,8 +110,17 @@ public final class Level {
     /** A {@link MigrationStep.Abort} deletes fewer records if their keys are long. */
     public static final int ABORT_BYTE_LIMIT = 10;
 
+    /** An {@link IdempotencyKey} outlives its response, if that has to make room. */
+    public static final int LASTING_KEYS = 11;
+
+    /** An entry tells how long its leader could not commit, and what came due meanwhile gets a grace period. */
+    public static final int STALL_GRACE = 11;
+
+    /** A deletion of a range takes one revision, however many records it has. */
+    public static final int LARGE_DELETIONS = 11;
+
     /** The highest level that this build supports. */
-    public static final int NEWEST = ADMIN_REQUESTS;
+    public static final int NEWEST = LASTING_KEYS;
 
     private Level() {}
 }
