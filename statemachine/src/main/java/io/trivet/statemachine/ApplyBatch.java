@@ -127,6 +127,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         if (proposal.clusterMillis() > 0) {
             leases.begin(batch, proposal.clusterMillis(), term, level);
         }
+        if (proposal.stalledSince() > 0) {
+            leases.stalled(batch, proposal.stalledSince());
+        }
     }
 
     /** The leases, the expiry of records, and the cluster's time. */

@@ -17,6 +17,7 @@ import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.LockRequest;
 import io.trivet.statemachine.command.Member;
@@ -181,9 +182,9 @@ class GoldenBytesTest {
         requireOutcome("01" + "ff" + "0000000000000009" + "00000004" + "66756c6c", new Outcome.OutOfSpace(9, "full"));
         StoreException tooHigh = assertThrows(
                 StoreException.class,
-                () -> ProposalCodec.decode(ByteBuffer.wrap(hex("03" + CLOCK + "00000001" + "05" + "0b"))));
+                () -> ProposalCodec.decode(ByteBuffer.wrap(hex("03" + CLOCK + "00000001" + "05" + "0c"))));
         assertEquals(
-                "the cluster was raised to level 11, this build understands up to 10: upgrade this node",
+                "the cluster was raised to level 12, this build understands up to 11: upgrade this node",
                 tooHigh.getMessage());
     }
 
@@ -483,6 +484,16 @@ class GoldenBytesTest {
         requireTimed("04", golden, new Write(command));
     }
 
+    @Test
+    void when_anEntryReportsAStall_then_bytesAreGolden() {
+        String bytes = "07" + CLOCK + "00000000000003e7" + "0000000000000009" + "00000001" + "0a" + "0000000000000005";
+        Proposal proposal =
+                new Proposal(Long.parseLong(CLOCK, 16), 999, 9, List.of(new Write(new Command.RenewLease(5))));
+        assertEquals(bytes, Rows.hex(ProposalCodec.encode(proposal, Level.STALL_GRACE)));
+        assertEquals(proposal, ProposalCodec.decode(ByteBuffer.wrap(hex(bytes))));
+        requireOnlyWhole(hex(bytes), cut -> ProposalCodec.decode(ByteBuffer.wrap(cut)));
+    }
+
     private static void requireTimed(String version, String golden, Command command) {
         requireTimed(version, golden, new Write(command));
     }
@@ -608,8 +619,8 @@ class GoldenBytesTest {
     @Test
     void when_formatIsNewer_then_operatorIsToldToUpgrade() {
         StoreException entry =
-                assertThrows(StoreException.class, () -> ProposalCodec.decode(ByteBuffer.wrap(hex("07ff"))));
-        assertEquals("log entry has format version 7, this build reads up to 6: upgrade this node", entry.getMessage());
+                assertThrows(StoreException.class, () -> ProposalCodec.decode(ByteBuffer.wrap(hex("08ff"))));
+        assertEquals("log entry has format version 8, this build reads up to 7: upgrade this node", entry.getMessage());
         StoreException outcome =
                 assertThrows(StoreException.class, () -> OutcomeCodec.decode(ByteBuffer.wrap(hex("ff"))));
         assertEquals(

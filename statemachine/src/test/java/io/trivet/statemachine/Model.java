@@ -75,6 +75,7 @@ final class Model {
         term = entryTerm;
         clock = level < 5 ? Math.max(clock, proposal.wallMillis()) : proposal.wallMillis();
         leases.begin(proposal.clusterMillis(), entryTerm, level);
+        leases.stalled(proposal.stalledSince());
         return proposal.writes().stream().map(this::apply).toList();
     }
 

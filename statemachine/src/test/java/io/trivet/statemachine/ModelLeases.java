@@ -32,6 +32,12 @@ final class ModelLeases {
         }
     }
 
+    void stalled(long since) {
+        if (since > 0) {
+            gaps.add(new long[] {since - 2_500, time});
+        }
+    }
+
     boolean isOver(ExpiryTime expiry) {
         return time > end(expiry);
     }

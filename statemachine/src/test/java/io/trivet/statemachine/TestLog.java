@@ -99,7 +99,9 @@ public final class TestLog {
         int before = commands.level();
         List<Write> writes = writes();
         long told = writes.get(0).command() instanceof Command.Compact ? 0 : time;
-        byte[] data = ProposalCodec.encode(new Proposal(clock, told, writes), before);
+        boolean isStalled = told > 0 && before >= Level.STALL_GRACE && random.nextInt(20) == 0;
+        long stalledSince = isStalled ? Math.max(1, time - 2_501 - random.nextInt(9_000)) : 0;
+        byte[] data = ProposalCodec.encode(new Proposal(clock, told, stalledSince, writes), before);
         entries.add(new Entry(index, term, ByteBuffer.wrap(data)));
     }
 

@@ -8,14 +8,17 @@ import java.util.List;
  * build reads; golden-bytes tests pin it. Equal proposals have equal bytes. Stateless.
  */
 public final class ProposalCodec {
+    /** The version of entries that report a stall, from {@link Level#STALL_GRACE} on. */
+    private static final int STALLED = 7;
+
     /**
-     * The version of all entries in a cluster of level 5 or higher, and of entries with a command that needs such a
-     * level.
+     * The version of all other entries in a cluster of level 5 or higher, and of entries with a command that needs such
+     * a level.
      */
     private static final int CLUSTER_TIME = 6;
 
     /** The newest version: older builds ask to be upgraded. */
-    static final int VERSION = CLUSTER_TIME;
+    static final int VERSION = STALLED;
 
     /** The version of entries with a command that needs level 4. */
     private static final int TOKENS = 5;
@@ -64,16 +67,26 @@ public final class ProposalCodec {
             throw new IllegalArgumentException("no commands, or such that cannot share an entry");
         }
         ByteWriter out = new ByteWriter((writes.size() + 1) * Write.FIXED_BYTES); // values need no room
-        int version = level >= Level.CLUSTER_TIME ? VERSION : version(writes);
+        int version = version(proposal, level);
         out.unsignedByte(version).counter(proposal.wallMillis());
         if (version >= TIMED) {
             out.counter(proposal.clusterMillis());
+        }
+        if (version >= STALLED) {
+            out.counter(proposal.stalledSince());
         }
         if (version != SINGLE) {
             out.count(writes.size());
         }
         writes.forEach(write -> encode(write, out));
         return out.toBytes();
+    }
+
+    private static int version(Proposal proposal, int level) {
+        if (proposal.stalledSince() != 0) {
+            return STALLED;
+        }
+        return level >= Level.CLUSTER_TIME ? CLUSTER_TIME : version(proposal.writes());
     }
 
     /** The oldest format version that can hold the writes. */
@@ -87,8 +100,7 @@ public final class ProposalCodec {
             case Level.TRANSACTIONS -> TRANSACTIONS;
             case Level.EXPIRY -> TIMED;
             case Level.TOKENS -> TOKENS;
-            case Level.CLUSTER_TIME, Level.LEASE_RENEWAL, Level.TAKEOVER -> CLUSTER_TIME;
-            default -> VERSION;
+            default -> CLUSTER_TIME;
         };
     }
 
@@ -124,12 +136,13 @@ public final class ProposalCodec {
         int version = in.version(VERSION);
         long wallMillis = in.counter();
         long clusterMillis = version >= TIMED ? in.counter() : 0;
+        long stalledSince = version >= STALLED ? in.counter() : 0;
         List<Write> writes = version == SINGLE ? List.of(write(in)) : in.list(MIN_BYTES, ProposalCodec::write);
         in.check(
-                isAllowed(writes) && (version == VERSION || version == version(writes)),
+                isAllowed(writes) && (version >= CLUSTER_TIME || version == version(writes)),
                 "commands that do not belong into such an entry");
         in.end();
-        return new Proposal(wallMillis, clusterMillis, writes);
+        return new Proposal(wallMillis, clusterMillis, stalledSince, writes);
     }
 
     /** The {@link Proposal#wallMillis} of an entry, without decoding its writes. Fails as {@link #decode}. */

@@ -58,6 +58,12 @@ public final class Leases {
         batch.put(Family.META, ExpiryRows.TIME, time.encode());
     }
 
+    /** Records the stall that an entry reports, after {@link #begin}. */
+    public void stalled(Batch batch, long since) {
+        time = time.afterStall(since);
+        batch.put(Family.META, ExpiryRows.TIME, time.encode());
+    }
+
     /**
      * Gives a record the lifetime that its write has specified.
      *

@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The clock by which records and leases expire: milliseconds that leaders have counted, from the last log entry that
  * carried a time. While anything has an expiry, the leader proposes such an entry every second. So the log also shows
- * when there was no leader and nothing could be renewed; what came due then gets a grace period.
+ * when there was no leader and nothing could be renewed; what came due then gets a grace period. A leader that can append
+ * but not commit leaves no such gap, and {@linkplain #afterStall reports} the stall itself.
  *
  * @param millis the time, 0 at first
  * @param term the term of the last entry with a time
- * @param leaderless the latest periods without a leader, oldest first
+ * @param leaderless the latest periods without a leader that could commit, oldest first. Those of stalls may overlap
  * @param leaderSince when the latest leader took over and thereby renewed leases and locks; 0 before
  *     {@link Level#LEASE_RENEWAL}
  */
@@ -30,7 +31,7 @@ public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderles
      * A leader that is silent for longer was frozen, or had no quorum. Its last entry may have waited for a quorum too,
      * so the leaderless period starts this much earlier.
      */
-    private static final long MAX_SILENCE_MILLIS = 2_500;
+    public static final long MAX_SILENCE_MILLIS = 2_500;
 
     private static final int VERSION = 2;
 
@@ -58,6 +59,20 @@ public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderles
     }
 
     /**
+     * Returns the clock once its latest entry has reported a stall. Further reports of the same stall extend its period.
+     * On a disk that is always slow, each entry has a period of its own, so things still expire.
+     *
+     * @param since the time of the entry that the leader could not commit
+     */
+    public ClusterTime afterStall(long since) {
+        LeaderlessTime stall = new LeaderlessTime(Math.max(0, since - MAX_SILENCE_MILLIS), millis);
+        List<LeaderlessTime> recent = new ArrayList<>(leaderless);
+        recent.removeIf(time -> time.from() >= stall.from());
+        recent.add(stall);
+        return new ClusterTime(millis, term, List.copyOf(recent), leaderSince);
+    }
+
+    /**
      * The effective expiry of a lease or a lock. Each new leader renews them all, as in etcd, so that no owner loses
      * one because it could not renew it. That needs no writes: it follows from {@link #leaderSince} and each TTL.
      */
@@ -73,12 +88,13 @@ public record ClusterTime(long millis, long term, List<LeaderlessTime> leaderles
 
     /** The deadline including any grace period, assuming no renewal and no loss of the leader. */
     public long effectiveDeadline(ExpiryTime expiry) {
+        long deadline = expiry.deadline();
         for (LeaderlessTime time : leaderless) {
             if (time.from() <= expiry.deadline() && expiry.deadline() < time.to()) {
-                return time.to() + Math.min(GRACE_MILLIS, expiry.ttlMillis());
+                deadline = time.to() + Math.min(GRACE_MILLIS, expiry.ttlMillis());
             }
         }
-        return expiry.deadline();
+        return deadline;
     }
 
     public byte[] encode() {

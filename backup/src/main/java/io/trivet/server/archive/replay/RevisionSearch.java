@@ -128,8 +128,8 @@ final class RevisionSearch {
         } else {
             writes = whole.writes().subList(0, count);
         }
-        byte[] data =
-                ProposalCodec.encode(new Proposal(whole.wallMillis(), whole.clusterMillis(), writes), Level.NEWEST);
+        Proposal part = new Proposal(whole.wallMillis(), whole.clusterMillis(), whole.stalledSince(), writes);
+        byte[] data = ProposalCodec.encode(part, Level.NEWEST);
         return new Entry(entry.index(), entry.term(), ByteBuffer.wrap(data));
     }
 

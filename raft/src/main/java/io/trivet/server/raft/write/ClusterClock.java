@@ -26,6 +26,7 @@ public final class ClusterClock {
     private final Supplier<ClusterTime> applied;
     private final LongSupplier nanoTime;
     private final Leadership leadership;
+    private final Stalls stalls = new Stalls();
     private ClusterTime seen;
     private long seenAt;
 
@@ -54,9 +55,13 @@ public final class ClusterClock {
     /** Follows the leader's time, unless this node leads. Called on the apply thread when entries were applied. */
     public void entriesApplied() {
         ClusterTime time = applied.get();
-        if (time.millis() == seen.millis()) {
-            return;
+        if (time.millis() != seen.millis()) {
+            follow(time);
         }
+        stalls.applied(time.millis(), millis());
+    }
+
+    private void follow(ClusterTime time) {
         long now = nanoTime.getAsLong();
         if (!leadership.isEstablished()) {
             // A leader's last entry may be applied seconds later, once there is another leader. Counting from the
@@ -83,7 +88,7 @@ public final class ClusterClock {
 
     /**
      * Builds the entry for writes that this node appends as the leader. It has the cluster time if a write needs it, or
-     * has an idempotency key, which is kept for a day of cluster time.
+     * has an idempotency key, which is kept for a day of cluster time. Such an entry also reports {@link Stalls}.
      *
      * @param level the cluster's level
      */
@@ -92,7 +97,9 @@ public final class ClusterClock {
         for (Write write : writes) {
             needsTime |= needsTime(write, level);
         }
-        return new Proposal(Math.max(0, wallMillis), needsTime ? millis() : 0, writes);
+        long now = needsTime ? millis() : 0;
+        long stalledSince = needsTime && level >= Level.STALL_GRACE ? stalls.appending(now) : 0;
+        return new Proposal(Math.max(0, wallMillis), now, stalledSince, writes);
     }
 
     private static boolean needsTime(Write write, int level) {
