@@ -67,7 +67,7 @@ until [ -z "$(etcdctl get session)" ]; do sleep 0.1; done
 etcdctl lease timetolive "$lease" | sed 's/.*already/already/'
 lease=$(etcdctl lease grant 600 | cut -d' ' -f2)
 etcdctl put session there --lease="$lease"
-etcdctl lease keep-alive --once "$lease" | sed 's/.*keepalived/keepalived/'
+etcdctl lease keep-alive --once "$lease" | sed 's/.*keepalived/keepalived/; s/(59.)/(600)/'
 etcdctl lease list | grep -c "$lease"
 etcdctl lease revoke "$lease" | sed 's/.*revoked/revoked/'
 etcdctl get session

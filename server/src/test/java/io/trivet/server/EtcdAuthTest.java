@@ -238,7 +238,7 @@ class EtcdAuthTest {
                 for (int i = 0; i < 3; i++) {
                     client.send(renewals, renew);
                     LeaseKeepAliveResponse renewed = client.next(renewals).as(LeaseKeepAliveResponse.parser());
-                    assertEquals(60, renewed.getTTL());
+                    assertTrue(renewed.getTTL() > 0);
                     call(node, root, "auth/role/grant", "{'name':'staff','perm':{'key':'<x" + i + ">'}}");
                     call(node, root, "kv/put", "{'key':'<d/" + i + ">'}");
                     assertTrue(watch.nextData().data().contains("d/" + i));
@@ -257,7 +257,7 @@ class EtcdAuthTest {
             makeUsers(node, "");
             long lease = lease(node, "", "a");
             int renewals = client.begin(RawGrpc.KEEP_ALIVE);
-            assertEquals(60, renew(client, renewals, lease));
+            assertTrue(renew(client, renewals, lease) > 0);
             int watches = client.begin(RawGrpc.WATCH);
             assertFalse(watch(client, watches, "b").getCanceled());
             WatchClient ours = new WatchClient(node.port(), "prefix=d/");
@@ -265,7 +265,7 @@ class EtcdAuthTest {
 
             call(node, "", "auth/enable", "{}");
             assertEquals("problem", ours.nextData().type()); // so the node has looked at all watches
-            assertEquals(60, renew(client, renewals, lease));
+            assertTrue(renew(client, renewals, lease) > 0);
             call(node, login(node, "ann", "a"), "kv/put", "{'key':'<b>'}");
             assertEquals(1, client.next(watches).as(WatchResponse.parser()).getEventsCount());
 
@@ -292,19 +292,19 @@ class EtcdAuthTest {
             String ann = login(node, "ann", "a");
             long ofStaff = lease(node, ann, "a");
             int renewals = client.begin(RawGrpc.KEEP_ALIVE, "token", ann);
-            assertEquals(60, renew(client, renewals, ofStaff));
+            assertTrue(renew(client, renewals, ofStaff) > 0);
             int watches = client.begin(RawGrpc.WATCH, "token", ann);
             assertFalse(watch(client, watches, "b").getCanceled());
 
             call(node, root, "auth/user/grant", "{'user':'ann','role':'guest'}");
             long ofGuest = lease(node, ann, "g");
-            assertEquals(60, renew(client, renewals, ofGuest));
+            assertTrue(renew(client, renewals, ofGuest) > 0);
             WatchResponse asGuest = watch(client, watches, "g");
             assertFalse(asGuest.getCanceled(), asGuest::toString);
 
             call(node, root, "auth/user/revoke", "{'name':'ann','role':'guest'}");
             assertEquals(0, renew(client, renewals, ofGuest));
-            assertEquals(60, renew(client, renewals, ofStaff));
+            assertTrue(renew(client, renewals, ofStaff) > 0);
             WatchResponse ended = client.next(watches).as(WatchResponse.parser());
             assertEquals(asGuest.getWatchId(), ended.getWatchId());
             assertEquals("etcdserver: permission denied", ended.getCancelReason());

@@ -215,12 +215,8 @@ class EtcdGatewayTest {
         JsonNode left = call("kv/lease/timetolive", "{'ID':'" + lease + "','keys':true}");
         assertEquals("60", left.path("grantedTTL").asText());
         assertEquals(prefix + "a", decoded(left.path("keys").path(0)));
-        assertEquals(
-                "60",
-                call("lease/keepalive", "{'ID':" + lease + "}")
-                        .path("result")
-                        .path("TTL")
-                        .asText());
+        JsonNode renewed = call("lease/keepalive", "{'ID':" + lease + "}");
+        assertTrue(renewed.at("/result/TTL").textValue().matches("60|5\\d"), renewed::toString);
         call("lease/revoke", "{'ID':'" + lease + "'}");
         JsonNode ended = call("lease/keepalive", "{'ID':" + lease + "}").path("result");
         assertEquals(lease, ended.path("ID").asText());

@@ -223,7 +223,7 @@ class EtcdWebSocketTest {
         try (RawWebSocket client = new RawWebSocket(node.port(), "/v3/lease/keepalive", AS_ROOT)) {
             for (int i = 0; i < 2; i++) {
                 client.send("{'ID':7}");
-                assertEquals(600, client.message().at("/result/TTL").asInt());
+                assertEquals(600, client.message().at("/result/TTL").asDouble(), 10);
             }
         }
         Poll.until(() -> Files.readString(folder.resolve("audit.log")).contains("/v3/lease/keepalive"));

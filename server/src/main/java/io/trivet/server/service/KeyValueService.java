@@ -20,6 +20,7 @@ import io.trivet.statemachine.Read;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.disk.ReadBudget;
@@ -30,9 +31,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -271,6 +274,18 @@ public final class KeyValueService {
     /** The cluster's time, by which records and leases expire. */
     public long clusterMillis() {
         return log.clusterMillis();
+    }
+
+    /**
+     * Starts to count before a lease is granted or renewed. The function returns how many milliseconds of its new expiry
+     * are certainly left. This node's own clock limits that, as its estimate of the cluster's time lags on a slow follower.
+     */
+    public ToLongFunction<ExpiryTime> countdown() {
+        long begun = scheduler.nanoTime();
+        return expiry -> {
+            long passed = TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime() - begun);
+            return Math.min(expiry.left(clusterMillis()), Math.max(0, expiry.ttlMillis() - passed));
+        };
     }
 
     /** The maximum staleness of the store; null if unknown. */

@@ -2,25 +2,25 @@ package io.trivet.server.http.etcd;
 
 import com.google.protobuf.Message;
 import io.trivet.etcd.LeaseKeepAliveRequest;
-import io.trivet.etcd.LeaseKeepAliveResponse;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.etcd.rpc.MessageStream;
 import io.trivet.server.http.etcd.rpc.OrderedResponses;
 import io.trivet.server.http.etcd.rpc.StreamedCall;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@code etcdserverpb.Lease/LeaseKeepAlive}: each message renews a lease. */
 final class KeepAliveCall implements StreamedCall<LeaseKeepAliveRequest> {
     private final MessageStream<LeaseKeepAliveRequest> stream;
     private final OrderedResponses responses;
-    private final Function<LeaseKeepAliveRequest, CompletableFuture<LeaseKeepAliveResponse>> renew;
+    private final Function<LeaseKeepAliveRequest, CompletableFuture<Supplier<Message>>> renew;
     private boolean isHalfClosed;
 
     KeepAliveCall(
             MessageStream<LeaseKeepAliveRequest> stream,
-            Function<LeaseKeepAliveRequest, CompletableFuture<LeaseKeepAliveResponse>> renew) {
+            Function<LeaseKeepAliveRequest, CompletableFuture<Supplier<Message>>> renew) {
         this.stream = stream;
         this.responses = new OrderedResponses(stream);
         this.renew = renew;

@@ -1,5 +1,6 @@
 package io.trivet.server.http.etcd;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.trivet.etcd.LeaseGrantRequest;
 import io.trivet.etcd.LeaseGrantResponse;
@@ -27,10 +28,10 @@ import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.LeaseService.LeaseKeys;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.expiry.Lease;
-import io.trivet.statemachine.outcome.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@code etcdserverpb.Lease}. */
@@ -88,14 +89,12 @@ final class LeaseCalls {
             throw EtcdErrors.NEGATIVE_LEASE.exception();
         }
         long seconds = Math.max(MIN_SECONDS, message.getTTL());
-        return writes.write(request, grant(message.getID(), seconds)).thenApply(outcome -> {
-            Outcome.Leased leased = (Outcome.Leased) outcome;
-            return LeaseGrantResponse.newBuilder()
-                    .setHeader(headers.at(leased.revision()))
-                    .setID(leased.lease())
-                    .setTTL(seconds)
-                    .build();
-        });
+        return LeasePromise.of(grant(message.getID(), seconds), command -> writes.write(request, command), keys)
+                .thenApply(promise -> LeaseGrantResponse.newBuilder()
+                        .setHeader(headers.at(promise.leased().revision()))
+                        .setID(promise.leased().lease())
+                        .setTTL(promise.seconds())
+                        .build());
     }
 
     /** Checks the id of a lease that a client names: there are no negative ones. */
@@ -121,15 +120,18 @@ final class LeaseCalls {
     /**
      * Renews a lease. If it has expired or was revoked, the response has no TTL: that is how clients learn of it. A
      * lease that the client may not renew gets the same response, because a failure would stop the renewals of all
-     * other leases on the stream.
+     * other leases on the stream. The response is built when it is sent, as the TTL runs while it waits for earlier ones.
      */
-    private CompletableFuture<LeaseKeepAliveResponse> renew(Request request, LeaseKeepAliveRequest message) {
+    private CompletableFuture<Supplier<Message>> renew(Request request, LeaseKeepAliveRequest message) {
         return CompletableFuture.completedFuture(message.getID())
                 .thenApply(LeaseCalls::existing)
-                .thenCompose(id -> access.decide(request, now -> writes.write(now, new Command.RenewLease(id))))
-                .thenApply(outcome -> renewed((Outcome.Leased) outcome))
+                .thenCompose(id -> LeasePromise.of(
+                        new Command.RenewLease(id),
+                        command -> access.decide(request, now -> writes.write(now, command)),
+                        keys))
+                .<Supplier<Message>>thenApply(promise -> () -> renewed(promise))
                 .exceptionallyCompose(failure -> affectsOnlyThisLease(failure)
-                        ? CompletableFuture.completedFuture(LeaseKeepAliveResponse.newBuilder()
+                        ? CompletableFuture.completedFuture(() -> LeaseKeepAliveResponse.newBuilder()
                                 .setHeader(headers.at(leases.revision()))
                                 .setID(message.getID())
                                 .build())
@@ -141,11 +143,11 @@ final class LeaseCalls {
                 || EtcdErrors.status(failure, true).equals(EtcdErrors.LEASE_NOT_FOUND);
     }
 
-    private LeaseKeepAliveResponse renewed(Outcome.Leased leased) {
+    private LeaseKeepAliveResponse renewed(LeasePromise promise) {
         return LeaseKeepAliveResponse.newBuilder()
-                .setHeader(headers.at(leased.revision()))
-                .setID(leased.lease())
-                .setTTL(seconds(leased.expiry().ttlMillis()))
+                .setHeader(headers.at(promise.leased().revision()))
+                .setID(promise.leased().lease())
+                .setTTL(promise.seconds())
                 .build();
     }
 

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/leases}: grants, renews, revokes and lists leases. */
@@ -68,9 +69,10 @@ public final class LeaseHandler {
             throw ErrorResponses.noSuchRoute(PATH + "/" + path);
         }
         long id = Lifetimes.leaseId(path.substring(0, path.length() - KEEPALIVE.length()));
+        ToLongFunction<ExpiryTime> left = keys.countdown();
         return write(request, new Command.RenewLease(id), (outcome, headers) -> {
             Outcome.Leased leased = (Outcome.Leased) outcome;
-            return Response.json(200, headers, json(leased.lease(), leased.ttl(), leased.expiry()));
+            return Response.json(200, headers, json(leased.lease(), leased.ttl(), left.applyAsLong(leased.expiry())));
         });
     }
 
@@ -225,13 +227,10 @@ public final class LeaseHandler {
     }
 
     private ObjectNode json(Lease lease) {
-        return json(lease.id(), lease.ttl(), lease.expiry());
+        return json(lease.id(), lease.ttl(), lease.expiry().left(keys.clusterMillis()));
     }
 
-    private ObjectNode json(long id, String ttl, ExpiryTime expiry) {
-        return Json.object()
-                .put("id", Lifetimes.text(id))
-                .put("ttl", ttl)
-                .put("remaining", expiry.left(keys.clusterMillis()) + "ms");
+    private static ObjectNode json(long id, String ttl, long leftMillis) {
+        return Json.object().put("id", Lifetimes.text(id)).put("ttl", ttl).put("remaining", leftMillis + "ms");
     }
 }

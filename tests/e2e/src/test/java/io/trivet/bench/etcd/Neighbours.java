@@ -66,7 +66,7 @@ final class Neighbours implements AutoCloseable {
         try (OpenStream renewals = new OpenStream(anybody, "LeaseKeepAlive");
                 OpenStream watch = new OpenStream(anybody, "Watch")) {
             long session = lease(anybody, "la/lock");
-            assertEquals(TTL, renew(renewals, session));
+            assertEquals(TTL, (double) renew(renewals, session), 10);
             watch.ask("create_request { key: 'la/config' }");
             Clients.call(anybody, "Range", "key: 'la/config'");
             Clients.call(clients.member(0), "AuthEnable", "");
@@ -76,7 +76,7 @@ final class Neighbours implements AutoCloseable {
                 useTwoRoles();
                 logInBesideOldPasswords();
 
-                assertEquals(TTL, renew(renewals, session), "a session from before auth enable");
+                assertEquals(TTL, (double) renew(renewals, session), 10, "a session from before auth enable");
                 Clients.call(lea, "Put", "key: 'la/config'");
                 assertEquals(1, ((WatchResponse) watch.next()).getEventsCount(), "a watch from before auth enable");
             } finally {
@@ -101,10 +101,10 @@ final class Neighbours implements AutoCloseable {
         long kept = lease(lea, "la/kept");
         assertEquals("OK", Clients.outcome(lea, "Range", "key: 'la/' range_end: 'lb'"), "a range of two roles");
         try (OpenStream renewals = new OpenStream(lea, "LeaseKeepAlive")) {
-            assertEquals(TTL, renew(renewals, lost));
+            assertEquals(TTL, (double) renew(renewals, lost), 10);
             Clients.call(login("root"), "UserRevokeRole", "name: 'lea' role: 'more'");
             renew(renewals, lost); // etcd 3.4 renews it
-            assertEquals(TTL, renew(renewals, kept), "the lease of the other role");
+            assertEquals(TTL, (double) renew(renewals, kept), 10, "the lease of the other role");
         }
     }
 

@@ -68,7 +68,7 @@ class EtcdctlTakeoverIT {
 
             assertEquals("session\nhere\n", Etcd.etcdctl(last, "get", "session"));
             assertTrue(
-                    Etcd.etcdctl(last, "lease", "keep-alive", "--once", lease).contains("TTL(" + TTL + ")"));
+                    Etcd.etcdctl(last, "lease", "keep-alive", "--once", lease).matches("(?s).*TTL\\((600|59\\d)\\).*"));
             Etcd.etcdctl(last, "lease", "revoke", lease);
             assertEquals("", Etcd.etcdctl(last, "get", "session"));
 

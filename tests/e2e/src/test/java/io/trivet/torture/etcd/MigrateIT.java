@@ -158,8 +158,8 @@ class MigrateIT {
             cluster.nodes().forEach(NodeProcess::kill9);
             Clusters.revive(cluster);
             assertEquals(before, Etcd.content(node));
-            assertTrue(
-                    Etcd.etcdctl(node, "lease", "keep-alive", "--once", lease).contains("TTL(3600)"));
+            assertTrue(Etcd.etcdctl(node, "lease", "keep-alive", "--once", lease)
+                    .matches("(?s).*TTL\\((3600|359\\d)\\).*"));
 
             Etcd.etcdctl(node, "put", "last", "next");
             String watch = "timeout 5 "

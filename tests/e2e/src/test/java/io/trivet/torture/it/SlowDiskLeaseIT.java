@@ -71,7 +71,7 @@ class SlowDiskLeaseIT {
     }
 
     private static void assertRenewed(CompletableFuture<String> response) {
-        assertTrue(response.join().matches("(?s).*\"(TTL\":\"30|ttl\":\"30(s|000ms))\".*"), response::join);
+        assertTrue(response.join().matches("(?s).*\"(TTL\":\"[1-9]\\d?|ttl\":\"30(s|000ms))\".*"), response::join);
     }
 
     private CompletableFuture<String> send(NodeProcess node, String method, String path, String body) {

@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.Threads;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,14 +17,14 @@ public final class OrderedResponses {
     public static final int MAX_PENDING = 10_000;
 
     private final MessageStream<?> stream;
-    private final Queue<CompletableFuture<? extends Message>> pending = new ArrayDeque<>(1);
+    private final Queue<CompletableFuture<Supplier<Message>>> pending = new ArrayDeque<>(1);
 
     public OrderedResponses(MessageStream<?> stream) {
         this.stream = stream;
     }
 
-    /** Adds the response to the client's latest message. If it fails, the call fails with that error. */
-    public void add(CompletableFuture<? extends Message> response) {
+    /** Adds the response to the client's latest message, which is built when it is sent. If it fails, the call fails with that error. */
+    public void add(CompletableFuture<Supplier<Message>> response) {
         if (pending.size() == MAX_PENDING) {
             throw EtcdErrors.TOO_MANY_PENDING.exception();
         }
@@ -33,7 +34,7 @@ public final class OrderedResponses {
 
     /** Adds a response that is ready. */
     public void add(Message response) {
-        add(CompletableFuture.completedFuture(response));
+        add(CompletableFuture.completedFuture(() -> response));
     }
 
     public boolean isEmpty() {
@@ -42,13 +43,13 @@ public final class OrderedResponses {
 
     /** The next response; null if it is not ready yet. */
     public @Nullable Message next() {
-        CompletableFuture<? extends Message> first = pending.peek();
+        CompletableFuture<Supplier<Message>> first = pending.peek();
         if (first == null || !first.isDone()) {
             return null;
         }
         pending.remove();
         try {
-            return first.join();
+            return first.join().get();
         } catch (RuntimeException e) {
             stream.end(EtcdErrors.status(Threads.unwrap(e), true));
             return null;
