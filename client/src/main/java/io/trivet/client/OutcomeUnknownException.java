@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * try {
  *     client.transact(order, once);
  * } catch (OutcomeUnknownException e) {
- *     client.transact(order, once); // perhaps much later, and by another process
+ *     client.transact(order, once); // perhaps by another process
  * }
  * }</pre>
  */
-public final class OutcomeUnknownException extends TrivetException {
+public sealed class OutcomeUnknownException extends TrivetException permits ResponseEvictedException {
     /** Creates an exception without a status or code. */
     public OutcomeUnknownException(String message) {
         super(message);
@@ -28,6 +28,10 @@ public final class OutcomeUnknownException extends TrivetException {
     }
 
     OutcomeUnknownException(CallResult response) {
-        super(response, "it may have been done, or may still be: ");
+        this(response, "it may have been done, or may still be: ");
+    }
+
+    OutcomeUnknownException(CallResult response, String prefix) {
+        super(response, prefix);
     }
 }

@@ -68,7 +68,9 @@ public class TrivetException extends RuntimeException {
 
     /** Returns the exception for a response that is not a result of its call. */
     static TrivetException of(CallResult response) {
-        if (response.isUnsure()) {
+        if (response.code().equals("response_evicted")) {
+            return new ResponseEvictedException(response);
+        } else if (response.isUnsure()) {
             return new OutcomeUnknownException(response);
         } else if (response.code().equals("lock_lost")) {
             return new LockLostException(response);

@@ -84,8 +84,9 @@ public final class WriteOptions {
     }
 
     /**
-     * Sets the idempotency key, of 1 to 255 visible characters. Within 24 hours, writes with the same key are applied only once, even if
-     * they come from different processes. By default the client generates a key for each call, which covers only its own retries.
+     * Sets the idempotency key, of 1 to 255 visible characters. Writes with the same key are applied only once, even if they come
+     * from different processes: always within 10 minutes, and within 24 hours unless a million other keys came between.
+     * By default the client generates a key for each call, which covers only its own retries.
      */
     public WriteOptions idempotencyKey(String key) {
         isKeyGiven = true;

@@ -21,12 +21,10 @@ import io.trivet.statemachine.outcome.KeptOutcomes;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
-import io.trivet.statemachine.outcome.OutcomeCodec;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreState;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,7 +43,7 @@ final class Applier {
     /** A batch is written once it reaches this size, but never in the middle of an entry. */
     private static final long BATCH_BYTES = 8 << 20;
 
-    /** The maximum number of stored outcomes of writes with an idempotency key. */
+    /** The limits of {@link KeptOutcomes}. */
     private static final long MAX_OUTCOMES = 1_000_000;
 
     private static final long MAX_OUTCOME_BYTES = 256L << 20;
@@ -66,7 +64,7 @@ final class Applier {
         this.database = database;
         this.latest = latest;
         this.published = published;
-        this.outcomes = new KeptOutcomes(database, MAX_OUTCOMES, MAX_OUTCOME_BYTES);
+        this.outcomes = new KeptOutcomes(database, published.level(), MAX_OUTCOMES, MAX_OUTCOME_BYTES);
         this.waiters = new LockWaiters(database);
         this.tokens = new Tokens(database);
         published.publish(tokens.all());
@@ -106,6 +104,11 @@ final class Applier {
     /** See {@link KeptOutcomes#oldestMillis}. */
     long oldestOutcomeMillis() {
         return outcomes.oldestMillis();
+    }
+
+    /** See {@link KeptOutcomes#isOverdue}. */
+    boolean hasOverdueOutcomes(long clusterMillis) {
+        return outcomes.isOverdue(clusterMillis);
     }
 
     /** @throws StoreException when an earlier apply failed, as the state in memory may differ from the stored one */
@@ -216,7 +219,7 @@ final class Applier {
         }
         Outcome outcome = underLock(write, index, pending);
         if (isKept(outcome)) {
-            pending.keep(key.value(), key.digest(), OutcomeCodec.encode(List.of(outcome)));
+            pending.keep(key, outcome);
         }
         return outcome;
     }
@@ -232,7 +235,7 @@ final class Applier {
         if (!Arrays.equals(kept.digest(), key.digest())) {
             return new Outcome.KeyReused(revision);
         }
-        Outcome before = OutcomeCodec.decode(ByteBuffer.wrap(kept.outcome())).get(0);
+        Outcome before = kept.outcome();
         boolean isLost = command instanceof Command.Lock lock
                 && before instanceof Outcome.Locked locked
                 && !pending.locking().isHeld(lock.key(), locked.fencingToken());

@@ -6,6 +6,7 @@ import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.checkpoint.Rebase;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
+import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
@@ -168,7 +169,8 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     /** The token that authorizes the current command; null if it needs no token of the store. */
-    @Nullable TokenVersion token() {
+    @Nullable
+    TokenVersion token() {
         return token;
     }
 
@@ -406,8 +408,8 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return outcomes.find(key, ageClock());
     }
 
-    void keep(byte[] key, byte[] digest, byte[] outcome) {
-        outcomes.keep(batch, key, digest, outcome, ageClock());
+    void keep(IdempotencyKey key, Outcome outcome) {
+        outcomes.keep(batch, key, outcome, ageClock());
     }
 
     /** Deletes some expired idempotency results. At earlier levels only keyed writes do that. */
@@ -440,9 +442,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
      * revision 1, which has no change.
      */
     void raiseLevel(int raised) {
-        if (level < Level.CLUSTER_TIME && raised >= Level.CLUSTER_TIME) {
-            outcomes.followClusterTime(batch, leases.time().millis());
-        }
+        outcomes.raiseLevel(batch, level, raised, leases.time().millis());
         level = raised;
         Meta.putLevel(batch, raised);
         if (raised >= Level.FIRST_REVISION && state.revision() == 0) {

@@ -647,7 +647,7 @@ class GoldenBytesTest {
         List<Proposal> wrong = List.of(
                 new Proposal(-1, new Command.Compact(1)),
                 new Proposal(1, new Command.RaiseLevel(1)),
-                new Proposal(1, new Command.RaiseLevel(11)),
+                new Proposal(1, new Command.RaiseLevel(12)),
                 new Proposal(1, writes(new Command.TakeOver(1, Membership.NONE), put(IN))),
                 new Proposal(1, List.of()),
                 new Proposal(1, writes(put(IN), new Command.Compact(1))),

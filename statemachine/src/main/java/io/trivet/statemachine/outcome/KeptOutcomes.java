@@ -1,253 +1,122 @@
 package io.trivet.statemachine.outcome;
 
-import io.trivet.statemachine.command.ByteReader;
-import io.trivet.statemachine.command.ByteWriter;
+import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
-import io.trivet.statemachine.storage.Meta;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the outcomes of writes with an idempotency key, so that a retry gets the same response. Each has two rows in
- * {@code meta}: one by its key, and one by its sequence number, through which the oldest is evicted first. The apply
- * thread uses it; any thread may ask for the time of the oldest.
+ * Stores the outcomes of writes with an idempotency key, so that a retry is not applied, and gets the same response.
  *
- * <p>Outcomes are kept for a day of the cluster's time. Before {@link Level#CLUSTER_TIME} the store's clock measures
- * that day, and sizes count only the key and the outcome; those rows have another format version.
+ * <p>From {@link Level#LASTING_KEYS} on, no other write can evict a young key. So a key must take little space: a long
+ * outcome is in a second queue, and its key has only the summary that a retry gets once that outcome is evicted.
  *
- * <p>Lookups depend only on the entries, and not on how they are batched: pending outcomes are held in memory here, and
- * an evicted outcome that is still in the database is recognized by its number.
+ * <p>The apply thread uses it; any thread may ask for its times. These are as in {@link OutcomeQueue#find}.
  */
 public final class KeptOutcomes {
-    static final long MAX_AGE_MILLIS = Duration.ofHours(24).toMillis();
+    /** How long a key is kept at least. Clients stop retrying by themselves well before. */
+    private static final long MIN_AGE_MILLIS = Duration.ofMinutes(10).toMillis();
 
     /**
-     * At this age of an outcome the leader proposes its deletion. The extra minute limits that to one entry a minute,
-     * and to none while keyed writes do the deleting.
+     * How long the leader waits before it proposes a deletion that is due. That limits it to one entry a minute, and to
+     * none while keyed writes do the deleting.
      */
-    public static final long OVERDUE_MILLIS =
-            MAX_AGE_MILLIS + Duration.ofMinutes(1).toMillis();
+    private static final long OVERDUE_MILLIS = Duration.ofMinutes(1).toMillis();
 
-    /** One command deletes about this many bytes, because it blocks other writes. */
-    private static final long EXPIRED_BYTES = 256 << 10;
+    /** The longest outcome that is stored with its key. Only those of transactions can be longer. */
+    private static final int SHORT_BYTES = 128;
 
-    /** How many outcomes each new one may evict. More than one, so that their number can shrink again. */
-    private static final int EVICTIONS_PER_WRITE = 4;
-
-    private static final byte[] BOUNDS = {'k', 'e', 'p', 't'};
-    private static final byte BY_KEY = 1;
-    private static final byte BY_NUMBER = 2;
-    private static final int VERSION = 2;
-    private static final int BY_STORE_CLOCK = 1;
+    private final OutcomeQueue keys;
+    private final OutcomeQueue longOutcomes;
+    private boolean areKeysLasting;
 
     /**
-     * The overhead of an outcome's two rows: their fields and RocksDB's own. The key, which both rows hold, the digest
-     * and the outcome come on top.
-     */
-    private static final int ROWS_BYTES = 80;
-
-    /**
-     * A stored outcome.
+     * The result of an earlier write.
      *
-     * @param millis when it was stored
-     * @param digest the digest of the request, to detect a different request with the same key
-     * @param outcome the encoded outcome
+     * @param digest the digest of its request
      */
-    public record Kept(long number, long millis, byte[] digest, byte[] outcome) {}
-
-    private record KeptRow(long millis, long bytes, byte[] key) {}
-
-    /** The cluster's time at which {@link #followClusterTime} was called; negative before. */
-    private long since = -1;
-
-    private final Database database;
-    private final long maxCount;
-    private final long maxBytes;
-    private final Map<ByteBuffer, Kept> unwritten = new HashMap<>();
-    private final Map<Long, KeptRow> unwrittenPlaces = new HashMap<>();
-    private long first;
-    private long next;
-    private long bytes;
-    private volatile long oldestMillis;
-    private boolean hasChanged;
+    public record Kept(byte[] digest, Outcome outcome) {}
 
     /**
-     * @param maxCount the maximum number of outcomes
-     * @param maxBytes the maximum size of their rows, excluding what RocksDB has yet to compact
+     * @param level the cluster's level
+     * @param maxCount the maximum number of outcomes in each queue
+     * @param maxBytes the maximum size of each queue
      */
-    public KeptOutcomes(Database database, long maxCount, long maxBytes) {
-        this.database = database;
-        this.maxCount = maxCount;
-        this.maxBytes = maxBytes;
-        byte[] row = database.get(Family.META, BOUNDS);
-        if (row != null) {
-            ByteReader in = new ByteReader(row, "the bounds of kept outcomes");
-            int version = in.version(VERSION);
-            first = in.counter();
-            next = in.counter();
-            bytes = in.counter();
-            since = version == BY_STORE_CLOCK ? -1 : in.counter();
-            in.end();
+    public KeptOutcomes(Database database, int level, long maxCount, long maxBytes) {
+        this.keys = new OutcomeQueue(database, OutcomeQueue.Rows.KEYS, maxCount, maxBytes);
+        this.longOutcomes = new OutcomeQueue(database, OutcomeQueue.Rows.LONG_OUTCOMES, maxCount, maxBytes);
+        follow(level);
+    }
+
+    /** Follows the cluster to a higher level, at this time of the cluster. */
+    public void raiseLevel(Batch batch, int from, int to, long now) {
+        if (from < Level.CLUSTER_TIME && to >= Level.CLUSTER_TIME) {
+            keys.followClusterTime(batch, now);
         }
-        findOldest();
+        if (from < Level.LASTING_KEYS && to >= Level.LASTING_KEYS) {
+            longOutcomes.followClusterTime(batch, now);
+        }
+        follow(to);
     }
 
-    /**
-     * Switches to the cluster's time for measuring ages. The existing outcomes stay for another day: the store's clock
-     * may have been wrong, and no write may be applied twice.
-     */
-    public void followClusterTime(Batch batch, long now) {
-        since = now;
-        unwritten.replaceAll((key, kept) -> new Kept(kept.number(), now, kept.digest(), kept.outcome()));
-        unwrittenPlaces.replaceAll((number, place) -> new KeptRow(now, place.bytes(), place.key()));
-        putBounds(batch);
+    private void follow(int level) {
+        areKeysLasting = level >= Level.LASTING_KEYS;
+        keys.protectFor(areKeysLasting ? MIN_AGE_MILLIS : 0);
     }
 
-    /**
-     * The outcome of a key, null when none is kept.
-     *
-     * @param now the cluster's time, or the store's clock before {@link #followClusterTime}; likewise in {@link #keep}
-     */
+    /** The result of the write that had this key; null if none is kept. */
     public @Nullable Kept find(byte[] key, long now) {
-        Kept kept = unwritten.get(ByteBuffer.wrap(key));
+        OutcomeQueue.Kept kept = keys.find(key, now);
         if (kept == null) {
-            byte[] row = database.get(Family.META, Meta.rowKey(BY_KEY, key));
-            kept = row == null ? null : decode(row);
+            return null;
         }
-        return kept == null || kept.number() < first || now - kept.millis() > MAX_AGE_MILLIS ? null : kept;
+        Outcome outcome = decode(kept);
+        OutcomeQueue.Kept whole = outcome instanceof Outcome.Evicted ? longOutcomes.find(key, now) : null;
+        return new Kept(kept.digest(), whole == null ? outcome : decode(whole));
+    }
+
+    private static Outcome decode(OutcomeQueue.Kept kept) {
+        return OutcomeCodec.decode(ByteBuffer.wrap(kept.outcome())).get(0);
     }
 
     /** Whether a key has an outcome in the database, perhaps one that is too old. Any thread. */
     public static boolean mayHave(Database database, byte[] key) {
-        return database.get(Family.META, Meta.rowKey(BY_KEY, key)) != null;
-    }
-
-    private Kept decode(byte[] row) {
-        ByteReader in = new ByteReader(row, "kept outcome");
-        int version = in.version(VERSION);
-        Kept kept = new Kept(in.counter(), millis(in, version), in.bytes(), in.bytes());
-        in.end();
-        return kept;
-    }
-
-    private long millis(ByteReader in, int version) {
-        long written = in.counter();
-        return version == BY_STORE_CLOCK && since >= 0 ? since : written;
+        return OutcomeQueue.mayHave(database, key);
     }
 
     /** Stores an outcome, and evicts older ones that exceed a limit. */
-    public void keep(Batch batch, byte[] key, byte[] digest, byte[] outcome, long now) {
-        Kept kept = new Kept(next++, now, digest, outcome);
-        int version = since < 0 ? BY_STORE_CLOCK : VERSION;
-        long size = since < 0 ? 0 : (long) ROWS_BYTES + key.length + digest.length;
-        KeptRow place = new KeptRow(now, size + key.length + outcome.length, key);
-        batch.put(
-                Family.META,
-                Meta.rowKey(BY_KEY, key),
-                new ByteWriter(64 + outcome.length)
-                        .unsignedByte(version)
-                        .number(kept.number())
-                        .number(now)
-                        .bytes(digest)
-                        .bytes(outcome)
-                        .toBytes());
-        batch.put(
-                Family.META,
-                Meta.rowKey(BY_NUMBER, kept.number()),
-                new ByteWriter(32 + key.length)
-                        .unsignedByte(version)
-                        .number(now)
-                        .number(place.bytes())
-                        .bytes(key)
-                        .toBytes());
-        unwritten.put(ByteBuffer.wrap(key), kept);
-        unwrittenPlaces.put(kept.number(), place);
-        bytes += place.bytes();
-        // A large outcome may have to evict many small ones.
-        long enough = since < 0 ? Long.MAX_VALUE : bytes - 2 * place.bytes();
-        for (int evicted = 0; (evicted < EVICTIONS_PER_WRITE || bytes > enough) && evictOldest(batch, now); evicted++) {
-            // the condition evicts one per iteration
+    public void keep(Batch batch, IdempotencyKey key, Outcome outcome, long now) {
+        byte[] encoded = OutcomeCodec.encode(List.of(outcome));
+        if (areKeysLasting && encoded.length > SHORT_BYTES && outcome instanceof Outcome.Transacted done) {
+            longOutcomes.keep(batch, key.value(), key.digest(), encoded, now);
+            encoded = OutcomeCodec.encode(List.of(new Outcome.Evicted(done.revision(), done.succeeded())));
         }
-        putBounds(batch);
+        keys.keep(batch, key.value(), key.digest(), encoded, now);
     }
 
-    /** Deletes some of the outcomes that are too old. */
+    /** Deletes some of the outcomes that are due. */
     public void expire(Batch batch, long now) {
-        long oldest = first;
-        long enough = bytes - EXPIRED_BYTES;
-        while (bytes > enough && evictOldest(batch, now)) {
-            // the condition evicts one per iteration
-        }
-        if (first != oldest) {
-            putBounds(batch);
-        }
-    }
-
-    private void putBounds(Batch batch) {
-        hasChanged = true;
-        ByteWriter row = new ByteWriter(64)
-                .unsignedByte(since < 0 ? BY_STORE_CLOCK : VERSION)
-                .number(first)
-                .number(next)
-                .number(bytes);
-        batch.put(Family.META, BOUNDS, (since < 0 ? row : row.number(since)).toBytes());
-    }
-
-    private boolean evictOldest(Batch batch, long now) {
-        KeptRow oldest = first < next ? place(first) : null;
-        if (oldest == null
-                || (next - first <= maxCount && bytes <= maxBytes && now - oldest.millis() <= MAX_AGE_MILLIS)) {
-            return false;
-        }
-        Kept kept = find(oldest.key(), oldest.millis());
-        if (kept != null && kept.number() == first) { // otherwise the key was reused
-            batch.delete(Family.META, Meta.rowKey(BY_KEY, oldest.key()));
-        }
-        batch.delete(Family.META, Meta.rowKey(BY_NUMBER, first));
-        bytes -= oldest.bytes();
-        first++;
-        return true;
-    }
-
-    private @Nullable KeptRow place(long number) {
-        KeptRow place = unwrittenPlaces.get(number);
-        if (place != null) {
-            return place;
-        }
-        byte[] row = database.get(Family.META, Meta.rowKey(BY_NUMBER, number));
-        if (row == null) {
-            return null;
-        }
-        ByteReader in = new ByteReader(row, "place of a kept outcome");
-        int version = in.version(VERSION);
-        place = new KeptRow(millis(in, version), in.counter(), in.bytes());
-        in.end();
-        return place;
+        keys.expire(batch, now);
+        longOutcomes.expire(batch, now);
     }
 
     /** Called once the batch is written to the database. */
     public void written() {
-        if (hasChanged) {
-            hasChanged = false;
-            unwritten.clear();
-            unwrittenPlaces.clear();
-            findOldest();
-        }
+        keys.written();
+        longOutcomes.written();
     }
 
-    private void findOldest() {
-        KeptRow oldest = first < next ? place(first) : null;
-        oldestMillis = oldest == null ? -1 : oldest.millis();
-    }
-
-    /** When the oldest outcome was stored, by the clock of {@link #find}; negative if there is none. Any thread. */
+    /** When the oldest key was stored; negative if there is none. Any thread. */
     public long oldestMillis() {
-        return oldestMillis;
+        return keys.oldestMillis();
+    }
+
+    /** Whether the leader should propose a command that calls {@link #expire}. Any thread. */
+    public boolean isOverdue(long now) {
+        return now - OVERDUE_MILLIS >= Math.min(keys.dueMillis(), longOutcomes.dueMillis());
     }
 }

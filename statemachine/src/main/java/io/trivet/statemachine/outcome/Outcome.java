@@ -62,6 +62,14 @@ public sealed interface Outcome {
      */
     record Replayed(long revision, Outcome before) implements Outcome {}
 
+    /**
+     * What is known of an applied transaction once its results are no longer kept. Only a {@link Replayed} has it.
+     *
+     * @param revision as in {@link Transacted}
+     * @param succeeded whether the {@code then} branch ran
+     */
+    record Evicted(long revision, boolean succeeded) implements Outcome {}
+
     /** A different write has used the same idempotency key, and nothing changed. */
     record KeyReused(long revision) implements Outcome {}
 

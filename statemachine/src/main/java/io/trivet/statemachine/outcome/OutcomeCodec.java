@@ -41,6 +41,7 @@ public final class OutcomeCodec {
     private static final int TOKEN_WRITTEN = 16;
     private static final int CHECKED = 17;
     private static final int MIGRATED = 18;
+    private static final int EVICTED = 19;
 
     /** This outcome never comes from a log entry. The kinds of those that do count up from 1. */
     private static final int OUT_OF_SPACE = 255;
@@ -91,6 +92,8 @@ public final class OutcomeCodec {
                     .count(rejected.operation());
         } else if (outcome instanceof Outcome.Replayed replayed) {
             encode(replayed.before(), out.unsignedByte(REPLAYED).number(replayed.revision()));
+        } else if (outcome instanceof Outcome.Evicted evicted) {
+            out.unsignedByte(EVICTED).number(evicted.revision()).bool(evicted.succeeded());
         } else if (outcome instanceof Outcome.KeyReused reused) {
             out.unsignedByte(KEY_REUSED).number(reused.revision());
         } else if (outcome instanceof Outcome.LevelRaised raised) {
@@ -163,6 +166,7 @@ public final class OutcomeCodec {
                 in.check(!(before instanceof Outcome.Replayed), "a replay of a replay");
                 yield new Outcome.Replayed(revision, before);
             }
+            case EVICTED -> new Outcome.Evicted(in.counter(), in.bool());
             case KEY_REUSED -> new Outcome.KeyReused(in.counter());
             case LEVEL_RAISED -> new Outcome.LevelRaised(in.counter(), in.unsignedByte());
             case LEASED -> new Outcome.Leased(in.counter(), in.counter(), in.text(), ExpiryTime.read(in));

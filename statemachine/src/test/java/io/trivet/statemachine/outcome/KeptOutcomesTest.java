@@ -2,31 +2,37 @@ package io.trivet.statemachine.outcome;
 
 import static io.trivet.testing.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.Rows;
-import io.trivet.statemachine.storage.Cursor;
+import io.trivet.statemachine.command.IdempotencyKey;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.StoreOptions;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KeptOutcomesTest {
-    private static final long HOUR = 3_600_000;
-    private static final long NOW = 100 * HOUR;
+    private static final long MINUTE = 60_000;
+    private static final long DAY = 24 * 60 * MINUTE;
+    private static final long NOW = 1_000;
+    private static final int MAX_COUNT = 50;
     private static final int MAX_BYTES = 10_000;
-    private static final String HOURS_100 = "0000000015752a00";
-    private static final String NUMBER = "0000000000000000";
+    private static final Outcome SHORT = new Outcome.Written(7, true);
+    private static final Outcome LONG =
+            new Outcome.Transacted(7, true, Collections.nCopies(1_000, new OperationResult.Put(true)));
 
     @AutoClose
     private Database database;
@@ -36,117 +42,106 @@ class KeptOutcomesTest {
     @BeforeEach
     void open(@TempDir Path folder) {
         database = Database.create(folder.resolve("store"), new StoreOptions(1 << 20, 1 << 20, 1 << 20));
-        outcomes = new KeptOutcomes(database, 3, MAX_BYTES);
+        outcomes = new KeptOutcomes(database, Level.OLDEST, MAX_COUNT, MAX_BYTES);
+        write(batch -> outcomes.raiseLevel(batch, Level.OLDEST, Level.LASTING_KEYS - 1, NOW));
     }
 
-    /** Writes after each so many, as replicas do it that group entries differently. */
-    private void keep(long now, int together, String... keys) {
+    private void raiseLevel() {
+        write(batch -> outcomes.raiseLevel(batch, Level.LASTING_KEYS - 1, Level.LASTING_KEYS, NOW));
+    }
+
+    private void write(Consumer<Batch> change) {
         try (Batch batch = database.batch()) {
-            for (int i = 0; i < keys.length; i++) {
-                outcomes.keep(batch, bytes(keys[i]), bytes("digest"), bytes("did " + keys[i]), now);
-                if ((i + 1) % together == 0 || i == keys.length - 1) {
-                    database.write(batch);
-                    batch.reset();
-                    outcomes.written();
-                }
-            }
-        }
-    }
-
-    private List<String> known(long now) {
-        List<String> known = new ArrayList<>();
-        for (String key : List.of("a", "b", "c", "d", "e", "f")) {
-            KeptOutcomes.Kept kept = outcomes.find(bytes(key), now);
-            if (kept != null) {
-                known.add(new String(kept.outcome(), StandardCharsets.UTF_8));
-            }
-        }
-        return known;
-    }
-
-    @Test
-    void when_thereAreTooMany_then_theOldestGo_howeverTheyWereWritten() {
-        keep(NOW, 1, "a", "b", "c", "d", "e");
-        assertEquals(List.of("did c", "did d", "did e"), known(NOW));
-        keep(NOW + 1, 5, "f", "a", "b", "c", "d");
-        assertEquals(List.of("did b", "did c", "did d"), known(NOW + 1));
-        outcomes = new KeptOutcomes(database, 3, MAX_BYTES);
-        assertEquals(List.of("did b", "did c", "did d"), known(NOW + 1));
-        assertEquals(NOW + 1, outcomes.oldestMillis());
-    }
-
-    @Test
-    void when_aDayHasPassed_then_theyAreForgotten_andTheirRowsGo() {
-        keep(NOW, 1, "a", "b");
-        assertEquals(List.of("did a", "did b"), known(NOW + 24 * HOUR));
-        assertEquals(List.of(), known(NOW + 24 * HOUR + 1));
-        keep(NOW + 25 * HOUR, 1, "a");
-        assertEquals(List.of("did a"), known(NOW + 26 * HOUR));
-        assertNull(outcomes.find(bytes("b"), NOW));
-        assertEquals(NOW + 25 * HOUR, outcomes.oldestMillis());
-    }
-
-    /** With all that they take, however much longer the next one is. */
-    @Test
-    void when_theyTakeTooMuch_then_theOldestGo() {
-        outcomes = new KeptOutcomes(database, 1_000, MAX_BYTES);
-        try (Batch batch = database.batch()) {
-            outcomes.followClusterTime(batch, NOW);
-            for (int i = 0; i < 100; i++) {
-                outcomes.keep(batch, bytes("key " + i), new byte[32], bytes("did it"), NOW);
-            }
+            change.accept(batch);
             database.write(batch);
             outcomes.written();
         }
-        assertTrue(size() > MAX_BYTES / 2 && size() < MAX_BYTES, size() + " bytes");
-        keep(NOW, 1, "a", "b".repeat(2_000), "c");
-        assertTrue(size() > MAX_BYTES / 2 && size() < MAX_BYTES, size() + " bytes");
-        assertEquals(List.of("did a", "did c"), known(NOW));
     }
 
-    private long size() {
-        long size = 0;
-        try (Cursor rows = database.rows(Family.META, new byte[0], null)) {
-            for (; rows.hasRow(); rows.next()) {
-                size += rows.key().length + rows.value().length;
-            }
+    private void keep(String key, Outcome outcome, long now) {
+        write(batch -> outcomes.keep(batch, new IdempotencyKey(bytes(key), bytes("d")), outcome, now));
+    }
+
+    private void keepOthers(int count, Outcome outcome, long now) {
+        for (int i = 0; i < count; i++) {
+            keep(now + "-" + i, outcome, now);
         }
-        return size;
+    }
+
+    private Outcome find(String key, long now) {
+        KeptOutcomes.Kept kept = outcomes.find(bytes(key), now);
+        return kept == null ? null : kept.outcome();
     }
 
     @Test
-    void when_theyAreStored_then_bytesAreGolden() {
-        assertEquals(
-                Map.of(
-                        "01" + "61",
-                        "01" + NUMBER + HOURS_100 + "00000006" + "646967657374" + "00000005" + "6469642061",
-                        "02" + NUMBER,
-                        "01" + HOURS_100 + "0000000000000006" + "00000001" + "61",
-                        "6b657074",
-                        "01" + NUMBER + "0000000000000001" + "0000000000000006"),
-                rows(() -> keep(NOW, 1, "a")));
-        assertEquals(
-                Map.of(
-                        "01" + "62",
-                        "02" + "0000000000000001" + HOURS_100 + "00000006" + "646967657374" + "00000005" + "6469642062",
-                        "02" + "0000000000000001",
-                        "02" + HOURS_100 + "000000000000005d" + "00000001" + "62",
-                        "6b657074",
-                        "02" + NUMBER + "0000000000000002" + "0000000000000063" + HOURS_100),
-                rows(() -> {
-                    try (Batch batch = database.batch()) {
-                        outcomes.followClusterTime(batch, NOW);
-                    }
-                    keep(NOW, 1, "b");
-                }));
+    void when_longOutcomesFillTheSpace_then_onlyLongOutcomesGo_andTheirKeysStay() {
+        raiseLevel();
+        keep("short", SHORT, NOW);
+        keep("long", LONG, NOW);
+        assertEquals(LONG, find("long", NOW));
+
+        keepOthers(20, LONG, NOW + DAY / 2);
+
+        assertEquals(SHORT, find("short", NOW + DAY / 2));
+        assertEquals(new Outcome.Evicted(7, true), find("long", NOW + DAY / 2));
     }
 
-    /** What is there afterwards and was not before. */
-    private Map<String, String> rows(Runnable change) {
-        Map<String, String> before = Rows.of(database).get(Family.META);
-        change.run();
-        Map<String, String> after = Rows.of(database).get(Family.META);
-        after.entrySet().removeAll(before.entrySet());
-        return after;
+    @Test
+    void when_thereAreTooManyKeys_then_noneGoesInItsFirstTenMinutes_alsoAfterARestart() {
+        keep("mine", LONG, NOW);
+        raiseLevel();
+        keepOthers(10 * MAX_COUNT, SHORT, NOW + 1);
+        outcomes = new KeptOutcomes(database, Level.LASTING_KEYS, MAX_COUNT, MAX_BYTES);
+        keepOthers(1, SHORT, NOW + 10 * MINUTE - 1);
+        assertEquals(LONG, find("mine", NOW + 10 * MINUTE - 1));
+
+        keepOthers(1, SHORT, NOW + 10 * MINUTE);
+        assertNull(find("mine", NOW + 10 * MINUTE));
+    }
+
+    @Test
+    void when_aBurstIsOver_then_theLeaderShrinksTheKeysToTheirLimit() {
+        raiseLevel();
+        keepOthers(10 * MAX_COUNT, SHORT, NOW);
+        assertFalse(outcomes.isOverdue(NOW + 11 * MINUTE - 1));
+        assertTrue(outcomes.isOverdue(NOW + 11 * MINUTE));
+
+        write(batch -> outcomes.expire(batch, NOW + 11 * MINUTE));
+
+        assertFalse(outcomes.isOverdue(NOW + DAY));
+        assertEquals(2 * MAX_COUNT + 2, Rows.of(database).get(Family.META).size());
+    }
+
+    @Test
+    void when_aDayHasPassed_then_theRowsOfALongOutcomeGoToo() {
+        raiseLevel();
+        Set<String> bounds = Rows.of(database).get(Family.META).keySet();
+        keep("long", LONG, NOW);
+        assertTrue(outcomes.isOverdue(NOW + 2 * DAY));
+        write(batch -> outcomes.expire(batch, NOW + 2 * DAY));
+        assertEquals(bounds, Rows.of(database).get(Family.META).keySet());
+    }
+
+    @Test
+    void when_aMemberMayBeOlder_then_keysGoAsTheyDoThere() {
+        keep("mine", SHORT, NOW);
+        keepOthers(20, LONG, NOW);
+        assertNull(find("mine", NOW));
+    }
+
+    @Test
+    void when_aLongOutcomeIsStored_then_bytesAreGolden() {
+        raiseLevel();
+        keep("a", LONG, NOW);
+        String zero = "0000000000000000";
+        String now = "00000000000003e8";
+        String head = "02" + zero + now + "00000001" + "64";
+        String whole = Rows.hex(OutcomeCodec.encode(List.of(LONG)));
+        String size = "%016x".formatted(whole.length() / 2 + 83);
+        Map<String, String> rows = Rows.of(database).get(Family.META);
+        assertEquals(head + "0000000b" + "01" + "13" + "0000000000000007" + "01", rows.get("01" + "61"));
+        assertEquals(head + "%08x".formatted(whole.length() / 2) + whole, rows.get("0d" + "61"));
+        assertEquals("02" + now + size + "00000001" + "61", rows.get("0e" + zero));
+        assertEquals("02" + zero + "0000000000000001" + size + now, rows.get(Rows.hex(bytes("kept-long"))));
     }
 }

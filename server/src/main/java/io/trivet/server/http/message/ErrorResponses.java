@@ -67,6 +67,19 @@ public final class ErrorResponses {
                 headers);
     }
 
+    /** The error for the retry of an applied write, whose results are no longer kept. */
+    static ProblemException responseEvicted(Outcome.Evicted evicted, Map<String, String> headers) {
+        return new ProblemException(
+                new Problem(
+                        410,
+                        "response_evicted",
+                        "The write was applied, and its response is gone",
+                        "the first request with this Idempotency-Key was applied at revision " + evicted.revision()
+                                + ", but its results are no longer kept; do not send it again with another key"),
+                headers,
+                Json.object().put("outcome", "applied").put("succeeded", evicted.succeeded()));
+    }
+
     public static ProblemException leaseNotFound() {
         return exception(
                 404,
@@ -326,7 +339,7 @@ public final class ErrorResponses {
         } else if (problem.status() == 401) {
             headers.put("WWW-Authenticate", "Bearer");
         }
-        if (write) {
+        if (write && !body.has("outcome")) {
             body.put("outcome", problem.status() == 504 || problem.status() == 500 ? "unknown" : "not_applied");
         }
         return new Response(problem.status(), headers, MEDIA_TYPE, Json.line(body));

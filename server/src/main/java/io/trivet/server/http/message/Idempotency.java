@@ -53,12 +53,14 @@ public final class Idempotency {
      * Returns the outcome of a write, or that of its first attempt if it was replayed.
      *
      * @param headers receives {@code Kv-Revision}, and {@code Idempotency-Replayed} for a replay
-     * @throws ProblemException when the write could not be applied
+     * @throws ProblemException when the write could not be applied, or its response is no longer kept
      */
     public static Outcome requireDone(Outcome result, Map<String, String> headers) {
         Outcome outcome = unwrapped(result, headers);
         if (outcome instanceof Outcome.KeyReused) {
             throw ErrorResponses.keyReused(headers);
+        } else if (outcome instanceof Outcome.Evicted evicted) {
+            throw ErrorResponses.responseEvicted(evicted, headers);
         }
         return ErrorResponses.requirePossible(outcome, headers);
     }
