@@ -3,7 +3,7 @@
 import { difference, isSame } from './difference.js'
 import { button, element, number, time } from './dom.js'
 import { historyOf } from './history.js'
-import { failure } from './notice.js'
+import { ask, failure } from './notice.js'
 import { put } from './records.js'
 
 const FASTER = { title: 'Nothing was written', message: 'Another client was faster. This is the difference now' }
@@ -16,7 +16,7 @@ function heading(record, at) {
 
 /**
  * @param compared `key`, `from`, and `to` unless the newer record is the present one
- * @param news what has become of a restore
+ * @param news what has become of a restore. Another one then takes a confirmation
  */
 export function comparison(compared, older, newer, news) {
   const { key, from, to } = compared
@@ -31,6 +31,7 @@ export function comparison(compared, older, newer, news) {
     historyOf(key, compared))
 
   async function restore({ target }) {
+    if (news && !await ask(`Restore revision ${number(older.revision)}?`, 'It overwrites the other client’s change.', 'Restore')) return
     target.disabled = true
     try {
       const { revision, conflict } = await put(key, newer?.revision ?? 0, older.bytes(), older.type, isTimed && 'keep')

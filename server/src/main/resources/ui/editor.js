@@ -3,11 +3,11 @@
 import { fromBytes, fromText, toText, utf8 } from './bytes.js'
 import { difference } from './difference.js'
 import { button, element, nameOf, number } from './dom.js'
-import { failure } from './notice.js'
+import { ask, failure } from './notice.js'
 import { put } from './records.js'
 import { field, valueField } from './value-field.js'
 
-const drafts = new Map() // what was typed and not saved, by key, should the user look at something else meanwhile
+const drafts = new Map() // by key: unsaved `text`, and the `base` record, which is all that Save may replace
 
 addEventListener('beforeunload', event => drafts.size && event.preventDefault())
 
@@ -17,30 +17,34 @@ addEventListener('beforeunload', event => drafts.size && event.preventDefault())
  * @param done called with the key once it is written
  */
 export function editor({ key, folder, current, done, cancel }) {
-  let seen = current
-  const value = valueField(current, drafts.get(key), typed => drafts.set(key, typed))
-  const name = element('input', { id: 'name', required: true, spellcheck: 'false', autocomplete: 'off', oninput: forget })
+  const { base, text } = drafts.get(key) ?? { base: current }
+  const value = valueField(base, text, typed => drafts.set(key, { base, text: typed }))
+  const name = element('input', { id: 'name', required: true, spellcheck: 'false', autocomplete: 'off', oninput: () => trouble.replaceChildren() })
   name.value = toText(folder) ?? ''
-  const type = element('input', { id: 'type', spellcheck: 'false', autocomplete: 'off' })
-  type.value = current?.type ?? 'text/plain; charset=utf-8'
   const ttl = element('input', { id: 'ttl', placeholder: 'never, or 30s, 10m, 24h', pattern: '[0-9]+(ms|s|m|h)', autocomplete: 'off' })
   const save = element('button', { class: 'primary' }, 'Save')
   const trouble = element('div')
 
-  async function submit(event) {
+  function submit(event) {
     event.preventDefault()
+    write(key ?? fromText(name.value), base)
+  }
+
+  /** @param seen the record that may be replaced; null for none */
+  async function write(written, seen) {
+    if (save.disabled) return // Ctrl+Enter submits all the same
     save.disabled = true
     trouble.replaceChildren()
     try {
-      const written = key ?? fromText(name.value)
-      const time = seen?.ttl || seen?.lease ? 'keep' : ttl.value
-      const mine = await value.read()
-      const { conflict } = await put(written, seen?.revision ?? 0, mine, type.value, time)
+      const time = ttl.value || (seen?.ttl || seen?.lease ? 'keep' : '')
+      const { content, type } = await value.read()
+      const { conflict } = await put(written, seen?.revision ?? 0, content, type, time)
       if (conflict === undefined) {
         drafts.delete(key)
         done(written)
       } else {
-        showConflict(conflict, typeof mine === 'string' ? utf8(mine) : mine)
+        const bytes = typeof content === 'string' ? utf8(content) : content
+        showConflict(conflict, { key: written, text: toText(fromBytes(bytes)), bytes: () => bytes, type })
       }
     } catch (problem) {
       trouble.replaceChildren(failure(problem))
@@ -49,23 +53,22 @@ export function editor({ key, folder, current, done, cancel }) {
     }
   }
 
-  /** Shows both versions. What the user has seen now may be replaced. */
-  function showConflict(theirs, bytes) {
-    const mine = { key: key ?? '', text: toText(fromBytes(bytes)), bytes: () => bytes, type: type.value }
-    seen = theirs
-    save.textContent = theirs ? 'Replace it with mine' : 'Create it again'
+  /** Shows both versions. Overruling takes a confirmation, as a repeated tap can hit a new button. */
+  function showConflict(theirs, mine) {
+    async function overrule() {
+      const agreed = theirs
+        ? ask(`Replace revision ${number(theirs.revision)}?`, 'Their change is overwritten with yours.', 'Replace')
+        : ask('Create this key again?', ttl.value ? `It expires after ${ttl.value}.` : 'It will not expire.', 'Create')
+      if (await agreed) write(mine.key, theirs)
+    }
     trouble.replaceChildren(element('div', { class: 'notice failure', role: 'alert' },
       element('strong', null, key === undefined ? 'There is such a key already' : 'Somebody else has changed this meanwhile'),
       element('p', null, 'Nothing was saved. Yours is below.', !theirs && ' It was deleted.'),
-      button(theirs ? 'Keep theirs' : 'Leave it deleted', stop)),
+      element('div', { class: 'buttons' },
+        button(theirs ? 'Keep theirs' : 'Leave it deleted', stop),
+        button(theirs ? 'Replace it with mine' : 'Create it again', overrule, { class: 'danger' }))),
     theirs ? difference([theirs, mine], [`Theirs, revision ${number(theirs.revision)}`, 'Yours']) : '')
-  }
-
-  /** Another key is another record. */
-  function forget() {
-    seen = null
-    save.textContent = 'Save'
-    trouble.replaceChildren()
+    trouble.firstChild.scrollIntoView({ block: 'nearest' })
   }
 
   function stop() {
@@ -85,7 +88,7 @@ export function editor({ key, folder, current, done, cancel }) {
   key === undefined && field('Key', name),
   value.value,
   value.hint,
-  element('div', { class: 'fields' }, value.file, field('Type', type), !current && field('Ends after', ttl)),
+  element('div', { class: 'fields' }, value.file, value.type, !base && field('Ends after', ttl)),
   element('div', { class: 'buttons' }, save, button('Cancel', stop), value.indent, element('span', { class: 'hint' }, 'Ctrl+Enter saves')))
 
   return { element: form, focus: () => (key === undefined ? name.focus() : value.focus()) }

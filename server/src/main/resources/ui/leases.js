@@ -7,9 +7,11 @@ import { ask, failure, loading } from './notice.js'
 import { link, linkToKey } from './route.js'
 
 const MOST = 500
+const GROWN = { title: 'The lease was not ended', message: 'It has new keys. Check them and try again' }
 
 export function leasesView() {
   const content = element('div', null, loading())
+  const refusal = element('div')
   let open // the id of the one whose keys are shown
   let asked = 0
   let failed
@@ -56,9 +58,16 @@ export function leasesView() {
   }
 
   async function end(lease) {
-    const count = listFromJson(lease, 'keys').length
+    const seen = new Set(listFromJson(lease, 'keys'))
+    const count = seen.size
     if (!await ask('End this lease?', `Its ${count} ${count === 1 ? 'key is' : 'keys are'} deleted at once, and locks among them released.`, 'End it')) return
     try {
+      // The API has no conditional revocation.
+      if (listFromJson(await get(`v1/leases/${lease.id}`), 'keys').some(key => !seen.has(key))) {
+        refusal.replaceChildren(failure(GROWN))
+        refusal.scrollIntoView()
+        return
+      }
       await write('DELETE', `v1/leases/${lease.id}`)
       location.hash = '#leases'
     } catch (problem) {
@@ -71,8 +80,9 @@ export function leasesView() {
       element('h1', null, 'Leases'),
       element('p', { class: 'hint' }, 'A lease is a time that many keys share: they are deleted when it ends. ',
         'The view ', element('a', { href: '#locks' }, 'Locks'), ' shows which of them are locks, and who waits.'),
-      content),
+      refusal, content),
     navigate(parameters) {
+      refusal.replaceChildren()
       open = /^[0-9a-f]+$/.test(parameters.id) ? parameters.id : undefined
       load()
     },

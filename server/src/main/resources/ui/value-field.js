@@ -1,7 +1,9 @@
-// The fields for a value: text to type, or a file to take.
+// The fields for a value: text to type, or a file to take, and its content type.
 
 import { button, element, size } from './dom.js'
 import { formatJson } from './json.js'
+
+const TEXT = 'text/plain; charset=utf-8'
 
 const looksLikeJson = text => /^\s*[[{]/.test(text)
 
@@ -18,6 +20,8 @@ export function valueField(content, draft, onText) {
   const lineEnd = original.includes('\r\n') ? '\r\n' : '\n' // a text area has the second alone
   const area = element('textarea', { id: 'value', rows: '14', spellcheck: 'false', oninput: changed })
   const file = element('input', { type: 'file', id: 'file', onchange: changed })
+  const type = element('input', { id: 'type', spellcheck: 'false', autocomplete: 'off', oninput: () => (isTypeEntered = true) })
+  let isTypeEntered = false
   const hint = element('p', { class: 'hint', role: 'status' })
   const indent = button('Indent', () => {
     area.value = formatJson(area.value) ?? area.value
@@ -27,6 +31,7 @@ export function valueField(content, draft, onText) {
   area.value = original
   if (text() !== original) hint.textContent = 'It has several kinds of line ends. Saving makes them alike.'
   if (draft !== undefined) area.value = draft
+  suggestType()
 
   function text() {
     return area.value.replaceAll('\n', lineEnd)
@@ -37,6 +42,15 @@ export function valueField(content, draft, onText) {
     area.disabled = chosen !== undefined
     hint.textContent = chosen ? `The file's ${size(chosen.size)} become the value.` : jsonMistake()
     if (!chosen) onText(area.value)
+    suggestType()
+  }
+
+  /** The content type follows the value, until the user enters one. */
+  function suggestType() {
+    if (isTypeEntered) return
+    const [chosen] = file.files
+    if (chosen) type.value = chosen.type || 'application/octet-stream'
+    else type.value = content && (isText || !area.value) ? content.type : TEXT
   }
 
   function jsonMistake() {
@@ -54,12 +68,13 @@ export function valueField(content, draft, onText) {
     hint,
     indent,
     file: field('or a file', file),
+    type: field('Type', type),
     focus: () => area.focus(),
-    /** Text or bytes. */
+    /** The `content`, which is text or bytes, and its `type`. */
     async read() {
       const [chosen] = file.files
-      if (chosen) return new Uint8Array(await chosen.arrayBuffer())
-      return isText || area.value ? text() : content.bytes()
+      if (chosen) return { type: type.value, content: new Uint8Array(await chosen.arrayBuffer()) }
+      return { type: type.value, content: isText || area.value ? text() : content.bytes() }
     },
   }
 }

@@ -39,12 +39,13 @@ final class Browser implements AutoCloseable {
     // How a WebDriver calls keys.
     static final String TAB = "\uE004";
     static final String ENTER = "\uE007";
+    static final String CONTROL = "\uE009";
     static final String HOME = "\uE011";
     static final String LEFT = "\uE012";
     static final String RIGHT = "\uE014";
 
     /** In pixels of CSS. */
-    private enum Screen {
+    enum Screen {
         DESK(1280, 800, 1, "light"),
         DARK(1280, 800, 1, "dark"),
         ZOOMED(640, 400, 2, "light"),
@@ -139,8 +140,39 @@ final class Browser implements AutoCloseable {
 
     /** Replaces what a field holds. */
     void type(String label, String text) {
-        String path = "//*[@id=//label[normalize-space()=\"" + label + "\"]/@for]";
+        String path = field(label);
         while (!act(path, "clear", Map.of()) || !act(path, "value", Map.of("text", text))) {}
+    }
+
+    /** Types into a field, or gives it the path of a file. {@link #CONTROL} stays pressed for the rest of the text. */
+    void send(String label, String text) {
+        while (!act(field(label), "value", Map.of("text", text))) {}
+    }
+
+    private static String field(String label) {
+        return "//*[@id=//label[normalize-space()=\"" + label + "\"]/@for]";
+    }
+
+    /** Clicks where the last {@link #tap} was on the screen, whatever is there by now. */
+    void tapAgain() {
+        List<Map<String, Object>> actions =
+                List.of(Map.of("type", "pointerDown", "button", 0), Map.of("type", "pointerUp", "button", 0));
+        post(
+                session + "/actions",
+                Map.of("actions", List.of(Map.of("type", "pointer", "id", "mouse", "actions", actions))));
+    }
+
+    /** Moves the pointer to a button, clicks, and leaves it there. */
+    void tap(String text) {
+        Map<String, String> button = Map.of(ELEMENT, find("//button[normalize-space()=\"" + text + "\"]"));
+        post(
+                session + "/execute/sync",
+                Map.of("script", "arguments[0].scrollIntoView({block: 'center'})", "args", List.of(button)));
+        Map<String, Object> move = Map.of("type", "pointerMove", "origin", button, "x", 0, "y", 0);
+        post(
+                session + "/actions",
+                Map.of("actions", List.of(Map.of("type", "pointer", "id", "mouse", "actions", List.of(move)))));
+        tapAgain();
     }
 
     /** Presses keys, one after the other, wherever the focus is. */
@@ -173,7 +205,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    private void use(Screen screen) {
+    void use(Screen screen) {
         devTools(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of(

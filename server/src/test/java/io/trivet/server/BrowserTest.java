@@ -74,23 +74,6 @@ class BrowserTest {
     }
 
     @Test
-    void when_somebodyElseWasFaster_then_bothVersionsAreShown() {
-        put("limits", "theirs=1");
-        browser.open(node.uri("/ui/#keys?key=limits"));
-        browser.click("Edit");
-        browser.type("Value", "mine=1");
-        put("limits", "theirs=2");
-        browser.click("Save");
-        browser.see("Somebody else has changed this meanwhile");
-        browser.see("theirs=2");
-        assertEquals("mine=1", browser.run("return document.querySelector('textarea').value"));
-        assertEquals("theirs=2", get("limits"));
-        browser.click("Replace it with mine");
-        browser.see("mine=1");
-        assertEquals("mine=1", get("limits"));
-    }
-
-    @Test
     void when_revisionIsRestored_then_itReplacesOnlyWhatWasSeen() throws Exception {
         String first = "\uFEFFhost=db1\r\n" + "equal\r\n".repeat(9) + "<img src=x>\r\n";
         put("undo", first);
@@ -110,6 +93,7 @@ class BrowserTest {
         browser.see("1 +faster");
         assertEquals("faster", get("undo"));
         browser.press(Browser.TAB, Browser.ENTER);
+        browser.click("Restore");
         browser.see("The value is restored.");
         assertEquals(first, get("undo"));
     }
