@@ -141,7 +141,7 @@ class ApiDescriptionTest {
             CODE.matcher(line.group(2)).results().forEach(code -> codes.add(code.group(1)));
         }
         Map<Integer, Set<String>> described = new TreeMap<>();
-        for (JsonNode status : ApiDescription.DOCUMENT.at("/components/schemas/Problem/oneOf")) {
+        for (JsonNode status : ApiDescription.DOCUMENT.at("/components/schemas/Problem/dependentSchemas/code/oneOf")) {
             Set<String> codes = new TreeSet<>();
             status.at("/properties/code/enum").forEach(code -> codes.add(code.textValue()));
             described.put(status.at("/properties/status/const").intValue(), codes);
