@@ -21,6 +21,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code openapi.json} is OpenAPI, and describes all calls and no others. {@link ApiDescription} compares the answers. */
 class ApiDescriptionTest {
@@ -121,6 +123,19 @@ class ApiDescriptionTest {
         for (int i = 0; node.isArray() && i < node.size(); i++) {
             addMistakes(place + "/" + i, node.get(i), mistakes);
         }
+    }
+
+    /** Generators take an integer without a format for 32 bits, and a takeover raises the revision by a billion. */
+    @ParameterizedTest
+    @ValueSource(strings = {"revision", "mod_revision", "create_revision", "token", "Kv-Revision", "Kv-Min-Revision"})
+    void when_anIntegerIsARevision_then_itHas64Bits(String name) {
+        assertEquals(
+                Set.of("int64"),
+                ApiDescription.DOCUMENT.findValues(name).stream()
+                        .map(field -> field.has("schema") ? field.get("schema") : field)
+                        .filter(schema -> schema.path("type").asText().equals("integer"))
+                        .map(schema -> schema.path("format").asText())
+                        .collect(Collectors.toSet()));
     }
 
     @Test
