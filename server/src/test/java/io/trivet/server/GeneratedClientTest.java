@@ -23,7 +23,7 @@ class GeneratedClientTest {
     private static final String ADDRESS = "127.0.0.1:8001";
     private static final String TOKEN = "a-secret-of-32-characters-or-more";
 
-    /** Where .ci/install puts a Python with the client's packages. */
+    /** Where {@code .ci/install python} puts a Python with the client's packages. */
     private static final String PYTHON = "/opt/trivet-python/bin";
 
     /** In the store's order. */
