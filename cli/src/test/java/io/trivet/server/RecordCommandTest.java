@@ -198,7 +198,8 @@ class RecordCommandTest {
         out("put", "list/a/2\n", "two\tlines\n");
         out("put", "list/b", "x".repeat(200), "--ttl", "1h");
         assertEquals("list/a/1\tone\nlist/a/2\\n\ttwo\\tlines\\n\n", out("list", "list/a/"));
-        assertEquals("list/a/1\nlist/a/2\n\nlist/b\n", out("list", "list/", "--keys"));
+        Run lines = run("list", "list/", "--keys").fails(2, "list/a/2\\n has a newline; use -0");
+        assertEquals("list/a/1\n", lines.out());
         assertEquals("list/b\0list/a/2\n\0", out("list", "list/", "-0", "--reverse", "--limit", "2"));
         assertEquals(
                 "list/\n  a/\n    1  one\n    2\\n  two\\tlines\\n\n  b  " + "x".repeat(200) + "\n",

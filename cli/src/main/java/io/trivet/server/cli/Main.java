@@ -80,8 +80,8 @@ public final class Main extends CommandGroup {
         Terminal terminal = Terminal.ofProcess();
         int code = run(
                 terminal,
-                new PrintWriter(terminal.out(), true, Charset.defaultCharset()),
-                new PrintWriter(System.err, true, Charset.defaultCharset()),
+                terminal.locale().writer(terminal.out()),
+                terminal.locale().writer(System.err),
                 arguments);
         if (code == ExitCode.NEGATIVE.code()) {
             Launcher.confirmExitCode();
@@ -113,10 +113,11 @@ public final class Main extends CommandGroup {
         commandLine.setParameterExceptionHandler((mistake, given) -> explain(mistake));
         commandLine.setExecutionStrategy(parsed -> {
             HelpRequest.check(parsed);
-            Decoding.check(parsed);
+            Decoding.check(parsed, terminal.locale());
             return new CommandLine.RunLast().execute(parsed);
         });
         commandLine.setPosixClusteredShortOptionsAllowed(false); // or a key -hosts would parse as -h
+        commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.registerConverter(Path.class, Decoding::path);
         if (!terminal.isInteractive()) { // picocli would look at descriptor 1
             commandLine.setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF));

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
@@ -19,7 +21,15 @@ import picocli.CommandLine.TypeConversionException;
  * replaces invalid bytes with U+FFFD, so a command would use a different key, value or file.
  */
 public final class Decoding {
+    /** The way on where the locale's charset is in the way. */
+    public static final String UTF_8_ADVICE = "set LC_ALL=C.UTF-8 for all commands that pass it on";
+
     private static final char REPLACEMENT = '\uFFFD';
+
+    /** The labels of the parameters that are keys, and of those that are values. */
+    private static final Set<String> KEY_LABELS = Set.of("KEY", "PREFIX", "NAME");
+
+    private static final Set<String> VALUE_LABELS = Set.of("VALUE", "JSON", "TEXT");
 
     /** The variables that commands read, by the option that overrides them. */
     private static final Map<String, List<String>> VARIABLES = Map.of(
@@ -36,7 +46,7 @@ public final class Decoding {
     private Decoding() {}
 
     /** Checks the arguments, also those from an {@code @FILE}, and the variables of the command that they name. */
-    public static void check(ParseResult parsed) {
+    public static void check(ParseResult parsed, LocaleCharset locale) {
         List<CommandLine> commands = parsed.asCommandLineList();
         CommandLine command = commands.get(commands.size() - 1);
         List<String> arguments = parsed.expandedArgs();
@@ -44,6 +54,11 @@ public final class Decoding {
             if (isChanged(arguments.get(i), "cmdline")) { // not quoted, as it may be a secret
                 String advice = command.getCommandName().equals("put") ? "; pass a binary value as - or @FILE" : "";
                 throw new ParameterException(command, invalid("argument " + (i + 1)) + advice);
+            }
+        }
+        for (ArgSpec argument : command.getParseResult().matchedArgs()) {
+            for (String text : argument.originalStringValues()) {
+                checkRecordText(command, argument.paramLabel(), text, locale);
             }
         }
         for (Map.Entry<String, List<String>> option : VARIABLES.entrySet()) {
@@ -54,6 +69,18 @@ public final class Decoding {
                     throw new ParameterException(command, invalid("the variable " + variable));
                 }
             }
+        }
+    }
+
+    /** Keys and values are converted to UTF-8. File names and a lock's command are not: they keep their bytes. */
+    private static void checkRecordText(CommandLine command, String label, String text, LocaleCharset locale) {
+        boolean isKey = KEY_LABELS.contains(label);
+        boolean isValue = VALUE_LABELS.contains(label) && !text.startsWith("@");
+        String where = locale.charset() + ", the charset of the locale; " + UTF_8_ADVICE;
+        if ((isKey || isValue) && locale.looksLikeUtf8(text)) {
+            throw new ParameterException(command, label + " seems to be in UTF-8, and not in " + where);
+        } else if (isKey && locale.hasEscape(text)) {
+            throw new ParameterException(command, label + " has an escape for a character that is not in " + where);
         }
     }
 
@@ -73,7 +100,7 @@ public final class Decoding {
         return what + " is not valid " + charset() + ", the charset of the locale; convert it, or set LC_ALL";
     }
 
-    private static Charset charset() {
+    static Charset charset() {
         return Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
     }
 

@@ -1,10 +1,10 @@
 package io.trivet.server.cli.records;
 
 import io.trivet.client.KeyValue;
-import io.trivet.client.Keys;
 import io.trivet.client.Range;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.process.Decoding;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.text.Text;
 import java.io.IOException;
@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code trivet list}. */
@@ -21,7 +22,8 @@ import picocli.CommandLine.Parameters;
         name = "list",
         description = {
             "Lists keys in order, one per line, each followed by a tab and its value.",
-            "Special characters are escaped as \\n, \\t, \\\\ or \\x1b. On a terminal, long values are truncated."
+            "Special characters are escaped as \\n, \\t, \\\\ or \\x1b. On a terminal, long values are truncated.",
+            "To pass keys to other commands, use --keys or -0."
         })
 final class ListCommand extends RecordCommand {
     private static final int PAGE = 1000;
@@ -107,12 +109,27 @@ final class ListCommand extends RecordCommand {
                 .limit(limit);
     }
 
+    /** A program takes each line for a key. So a key that it would read as another one ends the list. */
     private void write(String key, char end) throws IOException {
         if (terminal.isInteractive()) {
             terminal.println(Text.line(key));
-        } else {
-            terminal.out().write(Keys.bytes(key));
-            terminal.out().write(end);
+            return;
         }
+        byte[] bytes = terminal.locale().encodeKey(key);
+        if (bytes == null) {
+            throw incomplete(
+                    key,
+                    "cannot be written in " + terminal.locale().charset() + ", the charset of the locale; "
+                            + Decoding.UTF_8_ADVICE);
+        } else if (key.indexOf(end) >= 0) {
+            throw incomplete(key, end == '\n' ? "has a newline; use -0 or --json" : "has a NUL; use --json");
+        }
+        terminal.out().write(bytes);
+        terminal.out().write(end);
+    }
+
+    private ParameterException incomplete(String key, String why) throws IOException {
+        terminal.out().flush(); // or the last line could be the start of a key
+        return misuse("the list is incomplete: the key " + Text.line(key) + " " + why);
     }
 }

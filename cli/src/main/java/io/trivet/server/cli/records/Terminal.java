@@ -2,6 +2,7 @@ package io.trivet.server.cli.records;
 
 import io.trivet.client.Keys;
 import io.trivet.server.cli.process.Launcher;
+import io.trivet.server.cli.process.LocaleCharset;
 import io.trivet.server.cli.process.StandardOutput;
 import io.trivet.server.text.Text;
 import java.io.BufferedOutputStream;
@@ -16,9 +17,15 @@ import java.nio.charset.StandardCharsets;
  *
  * @param out buffered; must be flushed to be seen
  * @param isInteractive whether the output goes to a terminal, and not to a program or file
+ * @param locale the charset of text
  */
-public record Terminal(InputStream in, OutputStream out, boolean isInteractive) {
+public record Terminal(InputStream in, OutputStream out, boolean isInteractive, LocaleCharset locale) {
     private static final int MAX_WIDTH = 100;
+
+    /** Streams whose text is in UTF-8. */
+    public Terminal(InputStream in, OutputStream out, boolean isInteractive) {
+        this(in, out, isInteractive, LocaleCharset.UTF_8);
+    }
 
     /**
      * The streams of this process. {@code bin/trivet} reports whether there is a terminal, because Java cannot detect
@@ -28,17 +35,20 @@ public record Terminal(InputStream in, OutputStream out, boolean isInteractive) 
         return new Terminal(
                 System.in,
                 new BufferedOutputStream(new StandardOutput(new FileOutputStream(Launcher.output()))),
-                Boolean.getBoolean("trivet.terminal"));
+                Boolean.getBoolean("trivet.terminal"),
+                LocaleCharset.ofProcess());
     }
 
     public void println(String line) throws IOException {
-        out.write(line.getBytes(StandardCharsets.UTF_8));
+        out.write(locale.encode(line));
         out.write('\n');
     }
 
-    /** Writes a line of JSON. Control characters are escaped on a terminal; other output is unchanged. */
+    /** Writes a line of JSON. Control characters are escaped on a terminal; other output is UTF-8 in any locale (RFC 8259). */
     public void printJson(Object json) throws IOException {
-        println(isInteractive ? Text.json(json.toString()) : json.toString());
+        String line = json.toString();
+        out.write(isInteractive ? locale.encode(Text.json(line)) : line.getBytes(StandardCharsets.UTF_8));
+        out.write('\n');
     }
 
     /** Writes a value. Control characters are escaped on a terminal; other output gets the raw bytes. */
@@ -48,7 +58,7 @@ public record Terminal(InputStream in, OutputStream out, boolean isInteractive) 
             return;
         }
         String text = Text.visible(Keys.of(value), "\n\t");
-        out.write(text.getBytes(StandardCharsets.UTF_8));
+        out.write(locale.encode(text));
         if (!text.endsWith("\n")) {
             out.write('\n');
         }
