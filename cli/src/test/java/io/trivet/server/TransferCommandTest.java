@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.client.KeyValue;
 import io.trivet.client.Lease;
 import io.trivet.client.Range;
@@ -21,6 +23,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -116,7 +120,8 @@ class TransferCommandTest {
 
         String[] move = {"--strip", "from/", "--prefix", "to/"};
         assertEquals(
-                "dry run: 3 new, 0 changed, 0 the same", imported(file, "--strip", "from/", "--prefix", "to/", "-n"));
+                "new\tto/a\\n\u00e9\nnew\tto/b\nnew\tto/c\ndry run: 3 new, 0 changed, 0 the same",
+                imported(file, "--strip", "from/", "--prefix", "to/", "-n"));
         assertEquals(0, client.count(Range.prefix("to/")));
         assertEquals("3 new, 0 changed, 0 the same", imported(file, move));
         assertEquals("Grüße\n", get("to/a\n\u00e9").text());
@@ -248,51 +253,169 @@ class TransferCommandTest {
         assertEquals("primary=db1", get(prefix + "config/db").text());
     }
 
-    /** Whatever is wrong, a file is read to its end before anything is written. */
+    /** Whatever is wrong, a file is read to its end before anything is written. YmFkLzE= is bad/1. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            value = {
-                "{\"key\":\"bad/1\",\"value\":\"\"}  | is truncated, after 1 record: an export has a last line",
-                "{\"key\":\"bad/1\",\"value\":\"\"}\\n{\"key\":\"ba  | is truncated, after 1 record",
-                "{\"key\":\"bad/1\",\"value\":\"\"}\\n{\"end\":true,\"count\":2}  | , line 2: there should be 2 records",
-                "{\"key\":\"bad/1\",\"value\":\"\"}\\n\\n{\"key\":\"bad/2\"}  | , line 3 (bad/2): there is no value",
-                "{\"key\":\"bad/1\",\"value\":\"\"}\\n{\"key\":\"bad/2\",\"value\":7}  | , line 2 (bad/2): value is no text",
-                "{\"key\":\"bad/1\",\"value\":\"\"}\\nx\u009b2J  | , line 2: this is no JSON: Unrecognized token 'x\\u009b2J'",
-                "{\"key\":\"bad/1\",\"value\":\"\"}\\nkey=value  | , line 2: this is no JSON",
-                "[{\"key\":\"bad/1\",\"flags\":0,\"value\":\"\"}  | is truncated, after 1 record",
-                "[{\"key\":\"bad/1\",\"flags\":0,\"value\":\"%\"}]  | , record 1 (bad/1): value is no base64",
-                "[{\"key\":\"bad/1\",\"value\":\"text\"}]  | (bad/1): there are no flags",
-                "{\"header\":{},\"kvs\":[{\"key\":\"YmFkLzE=\",\"value\":\"\"}],\"more\":true} | has only the first records",
-                "{\"header\":{},\"more\":true,\"kvs\":[{\"key\":\"YmFkLzE=\",\"value\":\"\"}]} | has only the first records",
-                "trivet-backup 1 | trivet restore makes a cluster of it",
-                "{\"header\":{},\"kvs\":[{\"key\":\"YmFkLzE=\"}]}  | has no values, as etcdctl writes it with --keys-only",
-                "{\"items\":[]}  | is neither an export of Trivet nor",
-                "key,value  | is neither an export of Trivet nor",
-                "`\"text\"`  | is neither an export of Trivet nor",
-                "` `  | is empty"
-            })
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {"key":"bad/1","value":""}                                 | line 1: the file is truncated, after 1 record: an export has a last line
+            {"key":"bad/1","value":""}\\n{"key":"ba                     | line 2: the file is truncated, after 1 record
+            {"key":"bad/1","value":""}\\n{"key":"bad/2",                | line 2: the file is truncated, after 1 record
+            {"key":"bad/1","value":""}\\n{"end":true,"count":2}         | line 2: there should be 2 records
+            {"header":{},"kvs":[{"key":"YmFkLzE=","value":""}],"more":true} | line 1: the list has only the first records
+            {"header":{},"more":true,"kvs":[{"key":"YmFkLzE=","value":""}]} | line 1: the list has only the first records
+            """)
+    void when_aFileIsIncomplete_then_nothingIsWritten(String text, String why) throws Exception {
+        assertRefused(text, why);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {"key":"bad/1","value":""}\\n\\n{"key":"bad/2"}              | line 3 (bad/2): there is no value
+            {"key":"bad/1","value":""}\\n{"key":"bad/2","value":7}      | line 2 (bad/2): value is no text
+            {"key":"bad/1","value":""}\\nx\u009b2J                      | line 2: this is no JSON: Unrecognized token 'x\\u009b2J'
+            {"key":"bad/1","value":""}\\nkey=value                      | line 2: this is no JSON
+            {"key":"bad/1","value":"a","value":"b"}                    | line 1 (bad/1): value is there twice
+            {"key":"bad/1","value":"a","value_base64":"Yg=="}          | line 1 (bad/1): there is both value and value_base64
+            {"key":"bad/1","value":"","content_type":"a\\u0000"}        | line 1 (bad/1): content_type
+            {"key":"bad/1","value":"","ttl":"soon"}                    | line 1 (bad/1): the ttl
+            [{"key":"bad/1","flags":0,"value":""}                      | line 1: the file is truncated, after 1 record
+            [\\n{"key":"bad/1","flags":0,"value":"%"}]                  | line 2, record 1 (bad/1): value is no base64
+            [{"key":"bad/1","flags":0,"value":"some text"}]            | (bad/1): value is no base64
+            [{"key":"bad/1","flags":0}]                                | (bad/1): there is no value
+            {"header":{},"kvs":[{"key":"YmFkLzE="}]}                   | line 1, record 1 (YmFkLzE=): no record has a value
+            {"kvs":[{"key":"YmFkLzE=","value":"YQ=="}]}\\n{"kvs":[{"key":"YmFkLzI="}]} | line 2, record 2 (YmFkLzI=): no record has a value
+            trivet-backup 1                                            | trivet restore makes a cluster of it
+            key,value                                                  | line 1: this is no JSON
+            "text"                                                     | line 1: this is no record
+            ["bad/1"]                                                  | line 1, record 1: this is no record
+            {"items":[{"key":"bad/1","value":""}]}                     | line 1: there is no key, and no list of records
+            {"header":{},"responses":[{"kvs":[{"key":"YmFkLzE="}]}]}   | line 1: there is no key, and no list of records
+            {"header":{},"count":5}                                    | line 1: there is no key, and no list of records
+            {"header":{}}                                              | has no records
+            []                                                         | has no records
+            ` `                                                        | has no records
+            """)
     void when_aFileCannotBeImported_then_oneSentenceSaysWhyAndNothingIsWritten(String text, String why)
             throws Exception {
+        assertRefused(text, why);
+        assertRefused(text, why, "--partial");
+    }
+
+    private static void assertRefused(String text, String why, String... options) throws Exception {
+        long revision = client.list(Range.all()).revision();
         Path file = file(text.replace("\\n", "\n"));
-        Run refused = run("import", file.toString()).fails(8);
+        List<String> arguments = new ArrayList<>(List.of("import", file.toString()));
+        arguments.addAll(List.of(options));
+        Run refused = run(arguments.toArray(String[]::new)).fails(8, why);
         assertTrue(refused.err().startsWith("trivet: " + file), refused.err());
-        assertTrue(refused.err().contains(why), refused.err());
         assertTrue(refused.err().endsWith("Nothing is written\n"), refused.err());
-        assertEquals(0, client.count(Range.prefix("bad/")));
+        assertEquals(revision, client.list(Range.all()).revision());
+    }
+
+    /** What jq makes of the files of etcd, Consul and Trivet. Each has the record k = blue. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            etcd   | {"key":"aw==","create_revision":2,"mod_revision":2,"version":1,"value":"Ymx1ZQ=="}
+            etcd   | {"key":"aw==","mod_revision":2,"value":"Ymx1ZQ=="}{"end":true,"count":1}
+            etcd   | {"key":"aw==","value":"Ymx1ZQ=="}
+            etcd   | {"key":"aw==","value":"Ymx1ZQ=="}{"end":true,"count":7}
+            etcd   | [{"key":"aw==","mod_revision":2,"value":"Ymx1ZQ=="}]
+            etcd   | [{"key":"aw==","value":"Ymx1ZQ=="}]
+            etcd   | {"key":"ZW1wdHk=","value":null}{"key":"aw==","value":"Ymx1ZQ=="}
+            consul | {"key":"k","flags":0,"value":"Ymx1ZQ=="}
+            consul | {"LockIndex":0,"Key":"k","Flags":0,"Value":"Ymx1ZQ=="}
+            consul | {"key":"k","value":"Ymx1ZQ=="}
+            trivet | {"key":"k","value":"blue"}
+            trivet | {"key":"k","mod_revision":2,"value":"blue"}
+            trivet | [{"key":"k","value":"blue"}]
+            """)
+    void when_aFileDoesNotShowItsFormat_then_theUserMustSayIt(String format, String text) throws Exception {
+        assertRefused(text, "--format " + format);
+        assertRefused(text, "--format " + format, "--partial");
+        client.delete("said/k");
+        imported(text, "--format", format, "--partial", "--prefix", "said/");
+        assertEquals("blue", get("said/k").text());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[{\"key\":\"k\",\"value\":\"Ymx1ZQ==\"},{\"key\":\"bytes\",\"value\":\"AP8N\"}]",
+                "[{\"Key\":\"k\",\"Value\":\"Ymx1\\nZQ==\"},{\"Key\":\"folder/\",\"Value\":null}]",
+                "[{\"key\":\"k\",\"value\":\"blue\",\"content_type\":\"text/plain\"}]",
+                "{\"key\":\"k\",\"value\":\"blue\"}{\"end\":true,\"count\":1}",
+                "{\"header\":{}}{\"kvs\":[{\"key\":\"aw==\",\"value\":\"Ymx1ZQ==\"}]}"
+            })
+    void when_aFileShowsItsFormat_then_noOptionIsNeeded(String text) {
+        client.delete("shown/k");
+        imported(text, "--prefix", "shown/");
+        assertEquals("blue", get("shown/k").text());
     }
 
     @Test
-    void when_aStreamIsCutOff_then_itIsToldWhatWasWritten() {
-        StringBuilder lines = new StringBuilder();
-        for (int i = 0; i < 1500; i++) {
-            lines.append("{\"key\":\"stream/").append(i).append("\",\"value\":\"\"}\n");
-        }
-        byte[] cut = lines.toString().getBytes(StandardCharsets.UTF_8);
-        run(cut, "import", "-").fails(8, "is truncated, after 1500 records", "Until then: 1000 new");
-        assertEquals(1000, client.count(Range.prefix("stream/")));
-        assertEquals("500 new, 0 changed, 1000 the same", imported(lines.toString(), "--partial"));
+    void when_theOptionContradictsTheFile_then_nothingIsWritten() throws Exception {
+        assertRefused(ETCD, "has the format etcd", "--format", "trivet");
+        assertRefused(
+                "{\"key\":\"k\",\"value\":\"blue\",\"content_type\":\"\"}",
+                "has the format trivet",
+                "--format",
+                "consul");
+        assertRefused("{\"key\":\"aw==\"}", "no record has a value", "--format", "etcd");
+    }
+
+    @Test
+    void when_anExportIsEmpty_then_soIsItsImport() {
+        assertEquals("0 new, 0 changed, 0 the same", imported(export("nothing/")));
+    }
+
+    /** The last flags are those of a lock, as jq 1.6 prints them. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"Session\":\"adf4238a-882b-9ddc-4a9d-5b6758e4159e\"",
+                "\"LockIndex\":1",
+                "\"flags\":3304740253564472344",
+                "\"flags\":16210313421097356768",
+                "\"flags\":3304740253564472300"
+            })
+    void when_consulHasALock_then_itIsFreeHere(String mark) {
+        String file = "[{\"key\":\"consul-lock\",\"value\":\"bWU=\"," + mark + "}]";
+        assertEquals("0 new, 0 changed, 0 the same, 1 left out", imported(file));
+        assertFalse(client.get("consul-lock").isPresent());
+    }
+
+    @Test
+    void when_aPipeHasAnErrorAfterTheFirstBatch_then_nothingIsWritten(@TempDir Path temporary) {
+        String lines = IntStream.range(0, 1500)
+                .mapToObj(i -> "{\"key\":\"stream/" + i + "\",\"value\":\"a value\"}\n")
+                .collect(Collectors.joining());
+        byte[] cut = lines.getBytes(StandardCharsets.UTF_8);
+        run(cut, "import", "-", "--tmp", temporary.toString())
+                .fails(8, "line 1500: the file is truncated, after 1500 records", "Nothing is written");
+        run(cut, "import", "-", "--partial", "--tmp", temporary + "/missing").fails(6, "--tmp");
+        assertEquals(0, client.count(Range.prefix("stream/")));
+        assertEquals("1500 new, 0 changed, 0 the same", imported(lines, "--partial", "--tmp", temporary.toString()));
+        assertArrayEquals(new String[0], temporary.toFile().list());
+    }
+
+    @Test
+    void when_itIsADryRun_then_theKeysThatDifferAreNamed() throws Exception {
+        client.put("dry/same", "1");
+        client.put("dry/other", "2");
+        String file = """
+                {"key":"dry/lock","value":"1","lock":true}
+                {"key":"dry/new","value":"1"}
+                {"key":"dry/other","value":"1"}
+                {"key":"dry/same","value":"1"}
+                {"end":true,"count":4}
+                """;
+        assertEquals(
+                "left out\tdry/lock\nnew\tdry/new\nchanged\tdry/other\ndry run: 1 new, 1 changed, 1 the same, 1 left out",
+                imported(file, "--dry-run"));
+        JsonNode json = new ObjectMapper().readTree(imported(file, "--dry-run", "--json", "--if-absent"));
+        assertEquals(List.of("dry/lock", "dry/new", "dry/other"), json.findValuesAsText("key"));
+        assertEquals(List.of("left_out", "new", "kept"), json.findValuesAsText("outcome"));
+        assertEquals(1, json.get("same").asInt());
+        assertEquals("2", get("dry/other").text());
     }
 
     @Test
@@ -302,7 +425,7 @@ class TransferCommandTest {
                 + large + "\"},{\"key\":\"size/3\",\"flags\":0,\"value\":\"\"}]";
         byte[] bytes = file.getBytes(StandardCharsets.UTF_8);
         Run tried = run(bytes, "import", "-", "--dry-run");
-        assertTrue(tried.err().startsWith("trivet: size/2: its value has more than 1 MiB"), tried.err());
+        assertTrue(tried.err().startsWith("trivet: size/2: its value has more than 1.5 MiB"), tried.err());
 
         Run ended = run(bytes, "import", "-", "--json").fails(9);
         assertTrue(ended.err().startsWith("trivet: size/2: it is refused"), ended.err());

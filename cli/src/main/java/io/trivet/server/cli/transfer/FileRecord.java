@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param key in the form that {@link io.trivet.client.Keys} uses
  * @param contentType null if the file has none
  * @param ttl the remaining TTL when the file was written; null if the record does not expire
- * @param hasLease whether it was attached to a lease in the source cluster
+ * @param hasOwner whether it is a lock, or was attached to a lease or session in the source cluster
  * @param isLock whether the file marks it as a lock, as exports do from 0.8.0 on
  * @param hasFlags whether it has Consul's flags, which Trivet cannot store
  */
@@ -18,11 +18,11 @@ record FileRecord(
         byte[] value,
         @Nullable String contentType,
         @Nullable Duration ttl,
-        boolean hasLease,
+        boolean hasOwner,
         boolean isLock,
         boolean hasFlags) {
 
     FileRecord withKey(String newKey) {
-        return new FileRecord(newKey, value, contentType, ttl, hasLease, isLock, hasFlags);
+        return new FileRecord(newKey, value, contentType, ttl, hasOwner, isLock, hasFlags);
     }
 }

@@ -4,8 +4,10 @@ import io.trivet.client.Keys;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.server.backup.FileKind;
+import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.records.RecordCommand;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.server.cli.transfer.ImportReport.Outcome;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.text.Text;
 import io.trivet.statemachine.disk.Disk;
@@ -14,7 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,6 +26,7 @@ import picocli.CommandLine.Parameters;
         name = "import",
         description = {
             "Imports records from the output of export, consul kv export, or etcdctl get --prefix \"\" -w json.",
+            "All input is checked before the first write. Existing values are overwritten, unless you add --if-absent.",
             "Unchanged records are skipped, and keys that are not in the file are kept. So it is safe to "
                     + "retry, even after an interruption."
         })
@@ -34,7 +37,7 @@ public final class ImportCommand extends RecordCommand {
     private static final int BUFFER_BYTES = 1 << 16;
 
     /** The largest value that nodes accept with the default {@code limits.max_value}. */
-    private static final int USUAL_VALUE_BYTES = 1 << 20;
+    private static final int USUAL_VALUE_BYTES = 1536 << 10;
 
     @Parameters(paramLabel = "FILE", description = "the file, or - for standard input")
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -42,7 +45,7 @@ public final class ImportCommand extends RecordCommand {
 
     @Option(
             names = {"-n", "--dry-run"},
-            description = "print what would be written, without writing")
+            description = "print the keys that would be written or skipped, without writing")
     private boolean isDryRun;
 
     @Option(names = "--if-absent", description = "import only keys that do not exist yet")
@@ -62,10 +65,25 @@ public final class ImportCommand extends RecordCommand {
     @Option(names = "--partial", description = "accept an incomplete file, such as an export filtered with grep")
     private boolean isPartial;
 
-    @Option(names = "--json", description = "print the summary as JSON")
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            description = "for a file that does not show its format: trivet (keys and values are text), consul (values"
+                    + " are in base64) or etcd (both are)")
+    private @Nullable Format format;
+
+    @Option(
+            names = "--tmp",
+            paramLabel = "DIR",
+            defaultValue = "${env:TMPDIR}",
+            description = "where piped input is kept while it is checked; by default TMPDIR or /tmp")
+    private @Nullable Path temporary;
+
+    @Option(names = "--json", description = "print the result as JSON")
     private boolean isJson;
 
-    private final Tally tally = new Tally();
+    private long total;
+    private long done;
     private long named;
     private long flagged;
     private long withTtl;
@@ -78,53 +96,56 @@ public final class ImportCommand extends RecordCommand {
     @Override
     protected ExitCode run(TrivetClient client) throws IOException {
         Progress progress = new Progress(err(), terminal.isInteractive());
-        try {
-            // A regular file is read twice, so that nothing is written if it has an error.
-            long total = isStream() ? 0 : read(progress, 0, record -> {});
-            Importer importer = new Importer(client, onlyAbsent, isDryRun, tally, (record, refusal) -> {
-                progress.clear();
-                name(record, "it is refused: " + refusal.getMessage());
-            });
-            read(progress, total, record -> {
-                marksLocks |= record.isLock();
-                if (record.hasLease() || record.isLock() || (skipsTtl && record.ttl() != null)) {
-                    tally.leftOut++;
-                    return;
-                }
-                withTtl += record.ttl() != null ? 1 : 0;
-                flagged += record.hasFlags() ? 1 : 0;
-                if (isDryRun && record.value().length > USUAL_VALUE_BYTES) {
-                    progress.clear();
-                    name(record, "its value has more than 1 MiB, which nodes refuse unless limits.max_value allows it");
-                }
-                importer.add(record);
-            });
-            importer.flush();
+        ImportReport report = new ImportReport(terminal, isDryRun, isJson, progress);
+        try (ImportInput input = open()) {
+            read(input.first(), (record, source) -> progress.show(++total, 0));
+            write(input.again(), client, report, progress);
         } catch (BadFileException e) {
-            progress.clear();
-            warn(e.getMessage() + ". " + soFar());
+            progress.clear(); // a file may have been overwritten since its check
+            warn(e.getMessage() + (report.hasWritten() ? ". Until then: " + report.summary() : ". Nothing is written"));
             return ExitCode.BACKUP;
         } catch (TrivetException e) {
             progress.clear();
-            if (tally.added + tally.changed > 0 && !isDryRun) {
-                warn("the import is not complete: " + tally + ". Run it again to go on");
+            if (report.hasWritten()) {
+                warn("the import is not complete: " + report.summary() + ". Run it again to go on");
             }
             throw e;
         }
         progress.clear();
-        return report();
+        return finish(report);
     }
 
-    private String soFar() {
-        return isDryRun || tally.added + tally.changed == 0 ? "Nothing is written" : "Until then: " + tally;
+    private void write(InputStream checked, TrivetClient client, ImportReport report, Progress progress)
+            throws IOException, BadFileException {
+        Importer importer = new Importer(client, onlyAbsent, isDryRun, report, (record, refusal) -> {
+            progress.clear();
+            name(record, "it is refused: " + refusal.getMessage());
+        });
+        read(checked, (record, source) -> {
+            progress.show(++done, total);
+            marksLocks |= record.isLock();
+            if (record.hasOwner() || (skipsTtl && record.ttl() != null)) {
+                report.add(record, Outcome.LEFT_OUT);
+                return;
+            }
+            withTtl += record.ttl() != null ? 1 : 0;
+            flagged += record.hasFlags() ? 1 : 0;
+            if (isDryRun && record.value().length > USUAL_VALUE_BYTES) {
+                progress.clear();
+                name(record, "its value has more than 1.5 MiB, which nodes refuse unless limits.max_value allows it");
+            }
+            importer.add(record);
+        });
+        importer.flush();
     }
 
-    private ExitCode report() throws IOException {
+    private ExitCode finish(ImportReport report) throws IOException {
         if (named > MAX_NAMED) {
             warn("the same goes for " + (named - MAX_NAMED) + " more");
         }
-        if (tally.leftOut > 0) {
-            warn("left out, as they are locks or have a lease" + (skipsTtl ? " or a TTL: " : ": ") + tally.leftOut);
+        if (report.count(Outcome.LEFT_OUT) > 0) {
+            warn("left out, as they are locks or have a lease" + (skipsTtl ? " or a TTL: " : ": ")
+                    + report.count(Outcome.LEFT_OUT) + (isDryRun ? "" : "; --dry-run names them"));
         }
         if (withTtl > 0 && !marksLocks) {
             warn("records with a TTL: " + withTtl
@@ -134,8 +155,8 @@ public final class ImportCommand extends RecordCommand {
         if (flagged > 0) {
             warn("without their flags, for which there is no place here: " + flagged);
         }
-        ExitCode code = decide(tally.refused > 0 ? ExitCode.CLUSTER : ExitCode.OK);
-        terminal.println(isJson ? tally.json(isDryRun) : (isDryRun ? "dry run: " : "") + tally);
+        ExitCode code = decide(report.count(Outcome.REFUSED) > 0 ? ExitCode.CLUSTER : ExitCode.OK);
+        report.finish();
         return code;
     }
 
@@ -145,42 +166,39 @@ public final class ImportCommand extends RecordCommand {
         }
     }
 
-    private boolean isStream() {
-        return file.equals("-") || !Files.isRegularFile(Path.of(file));
-    }
-
-    private InputStream open() {
-        if (file.equals("-")) {
-            return terminal.in();
-        }
-        try {
-            if (Files.isDirectory(Path.of(file))) {
-                throw misuse(file + " is a directory");
-            }
-            return Files.newInputStream(Path.of(file));
-        } catch (IOException e) {
-            throw misuse("cannot read " + file + ": " + Disk.reason(e));
-        }
-    }
-
-    /** Passes each record of the file to a consumer, and returns their number. */
-    private long read(Progress progress, long total, Consumer<FileRecord> step) throws IOException, BadFileException {
-        long count = 0;
-        try (InputStream in = new BufferedInputStream(open(), BUFFER_BYTES)) {
-            String name = file.equals("-") ? "standard input" : file;
-            requireNoBackup(in, name);
-            RecordParser parser = new RecordParser(in, name, isPartial);
-            for (FileRecord record = parser.next(); record != null; record = parser.next()) {
-                String newKey = newKey(record.key());
-                if (newKey.isEmpty() && record.value().length > 0) {
-                    throw new BadFileException("--strip leaves nothing of the key " + Text.line(record.key()));
-                } else if (!newKey.isEmpty()) { // Consul has empty records for folders, also for the one to strip
-                    step.accept(record.withKey(newKey));
-                    progress.show(++count, total);
+    private ImportInput open() throws IOException {
+        InputStream pipe = terminal.in();
+        if (!file.equals("-")) {
+            Path path = Path.of(file);
+            try {
+                if (Files.isDirectory(path)) {
+                    throw misuse(file + " is a directory");
+                } else if (Files.isRegularFile(path)) {
+                    return ImportInput.ofFile(path);
                 }
+                pipe = Files.newInputStream(path);
+            } catch (IOException e) {
+                throw misuse("cannot read " + file + ": " + Disk.reason(e));
             }
         }
-        return count;
+        Path directory = Endpoints.given(temporary);
+        return ImportInput.ofPipe(pipe, directory == null ? Path.of(System.getProperty("java.io.tmpdir")) : directory);
+    }
+
+    /** Passes each record of the input to a receiver, with its new key. */
+    private void read(InputStream input, RecordParser.Receiver receiver) throws IOException, BadFileException {
+        InputStream in = new BufferedInputStream(input, BUFFER_BYTES);
+        String name = file.equals("-") ? "standard input" : file;
+        requireNoBackup(in, name);
+        RecordParser.Receiver renaming = (record, source) -> {
+            String newKey = newKey(record.key(), source);
+            if (!newKey.isEmpty()) {
+                receiver.accept(record.withKey(newKey), source);
+            } else if (record.value().length > 0) { // Consul has empty records for folders, also for the one to strip
+                throw source.wrong("--strip leaves nothing of the key");
+            }
+        };
+        new RecordParser(in, name, format, isPartial, renaming).read();
     }
 
     private void requireNoBackup(InputStream in, String name) throws IOException, BadFileException {
@@ -196,14 +214,13 @@ public final class ImportCommand extends RecordCommand {
         }
     }
 
-    private String newKey(String key) throws BadFileException {
+    private String newKey(String key, FileObject source) throws BadFileException {
         if (!key.startsWith(strip)) {
-            throw new BadFileException("the key " + Text.line(key) + " does not begin with " + Text.line(strip));
+            throw source.wrong("the key " + Text.line(key) + " does not begin with " + Text.line(strip));
         }
         String newKey = prefix + key.substring(strip.length());
-        if (Keys.bytes(newKey).length > RecordParser.MAX_KEY_BYTES) {
-            throw new BadFileException("with the prefix, the key " + Text.line(newKey) + " has more than "
-                    + RecordParser.MAX_KEY_BYTES + " bytes");
+        if (Keys.bytes(newKey).length > FileObject.MAX_KEY_BYTES) {
+            throw source.wrong("with the prefix, the key has more than " + FileObject.MAX_KEY_BYTES + " bytes");
         }
         return newKey;
     }

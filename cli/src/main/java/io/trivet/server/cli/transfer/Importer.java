@@ -10,7 +10,9 @@ import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.client.WriteOptions;
 import io.trivet.server.cli.records.RecordCommand;
+import io.trivet.server.cli.transfer.ImportReport.Outcome;
 import io.trivet.server.http.message.Json;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,7 +38,7 @@ final class Importer {
     private final TrivetClient client;
     private final boolean onlyAbsent;
     private final boolean isDryRun;
-    private final Tally tally;
+    private final ImportReport report;
     private final BiConsumer<FileRecord, TrivetException> refusals;
 
     private final List<FileRecord> batch = new ArrayList<>();
@@ -51,17 +53,17 @@ final class Importer {
             TrivetClient client,
             boolean onlyAbsent,
             boolean isDryRun,
-            Tally tally,
+            ImportReport report,
             BiConsumer<FileRecord, TrivetException> refusals) {
         this.client = client;
         this.onlyAbsent = onlyAbsent;
         this.isDryRun = isDryRun;
-        this.tally = tally;
+        this.report = report;
         this.refusals = refusals;
     }
 
     /** Adds a record to the batch, after flushing the batch if the record does not fit or repeats a key. */
-    void add(FileRecord record) {
+    void add(FileRecord record) throws IOException {
         int size = record.key().length() + record.value().length;
         int maxRecords = onlyAbsent ? MAX_OPERATIONS / 2 : MAX_OPERATIONS;
         if (batch.size() == maxRecords || bytes + size > MAX_BYTES || keys.contains(record.key())) {
@@ -73,7 +75,7 @@ final class Importer {
     }
 
     /** Writes the current batch. */
-    void flush() {
+    void flush() throws IOException {
         if (!batch.isEmpty()) {
             write(batch);
         }
@@ -86,7 +88,7 @@ final class Importer {
      * Writes a batch. A rejected batch is split in half recursively, until the records that the cluster rejects are
      * isolated.
      */
-    private void write(List<FileRecord> records) {
+    private void write(List<FileRecord> records) throws IOException {
         try {
             while (!tryToWrite(records)) {
                 // another client has written one of the keys meanwhile: compare again
@@ -96,7 +98,7 @@ final class Importer {
             if (!isTooMuch) {
                 throw e;
             } else if (records.size() == 1) {
-                tally.refused++;
+                report.add(records.get(0), Outcome.REFUSED);
                 refusals.accept(records.get(0), e);
             } else {
                 int half = records.size() / 2;
@@ -107,35 +109,33 @@ final class Importer {
     }
 
     /** Returns false if nothing was written, because keys that were absent now exist. */
-    private boolean tryToWrite(List<FileRecord> records) {
+    private boolean tryToWrite(List<FileRecord> records) throws IOException {
         List<Optional<KeyValue>> present = read(records);
+        List<Outcome> outcomes = new ArrayList<>();
         List<FileRecord> different = new ArrayList<>();
-        int added = 0;
-        int changed = 0;
-        int kept = 0;
         for (int i = 0; i < records.size(); i++) {
-            FileRecord record = records.get(i);
-            Optional<KeyValue> current = present.get(i);
-            if (current.isEmpty()) {
-                added++;
-                different.add(record);
-            } else if (!isSame(record, current.get())) {
-                if (onlyAbsent) {
-                    kept++;
-                } else {
-                    changed++;
-                    different.add(record);
-                }
+            Outcome outcome = outcome(records.get(i), present.get(i));
+            outcomes.add(outcome);
+            if (outcome == Outcome.NEW || outcome == Outcome.CHANGED) {
+                different.add(records.get(i));
             }
         }
         if (!isDryRun && !different.isEmpty() && !put(different)) {
             return false;
         }
-        tally.added += added;
-        tally.changed += changed;
-        tally.kept += kept;
-        tally.same += records.size() - added - changed - kept;
+        for (int i = 0; i < records.size(); i++) {
+            report.add(records.get(i), outcomes.get(i));
+        }
         return true;
+    }
+
+    private Outcome outcome(FileRecord record, Optional<KeyValue> current) {
+        if (current.isEmpty()) {
+            return Outcome.NEW;
+        } else if (isSame(record, current.get())) {
+            return Outcome.SAME;
+        }
+        return onlyAbsent ? Outcome.KEPT : Outcome.CHANGED;
     }
 
     /** Compares only whether there is a TTL, because the remaining time changes. */
