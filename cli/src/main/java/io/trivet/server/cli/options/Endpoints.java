@@ -2,6 +2,7 @@ package io.trivet.server.cli.options;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetClientBuilder;
+import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.http.Call;
 import io.trivet.client.http.CallResult;
@@ -10,6 +11,7 @@ import io.trivet.server.auth.TokenFile;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.text.NodeUrl;
+import io.trivet.server.text.Text;
 import io.trivet.server.tls.KeyMaterial;
 import io.trivet.server.tls.TlsException;
 import io.trivet.statemachine.disk.Disk;
@@ -33,7 +35,7 @@ import picocli.CommandLine.Spec;
 /** The nodes that a command connects to. It tries them in order until one responds. */
 public final class Endpoints {
     private static final String VARIABLE = "TRIVET_ENDPOINT";
-    static final String DEFAULT = "127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003,127.0.0.1:8080";
+    private static final String DEFAULT = "127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003,127.0.0.1:8080";
 
     private static final Duration ELECTION = Duration.ofSeconds(30);
 
@@ -50,13 +52,16 @@ public final class Endpoints {
     private final String defaults;
     private volatile boolean isNoticeDue = true;
 
+    /** The default ports that belong to one cluster; null until they are needed. */
+    private @Nullable List<URI> found;
+
     @Option(
             names = "--endpoint",
             paramLabel = "HOST:PORT",
             description = {
                 "a node to connect to, with https:// for TLS; may be repeated",
                 "The default is the members in --config, or else the nodes in the environment variable " + VARIABLE
-                        + " (separated by commas or spaces), or else the members in a package's /etc/trivet/trivet.yaml, or else 127.0.0.1 on ports 8001 to 8003 and 8080."
+                        + " (separated by commas or spaces), or else the members in a package's /etc/trivet/trivet.yaml, or else the one cluster on 127.0.0.1, ports 8001 to 8003 and 8080."
             })
     private List<String> given = List.of();
 
@@ -126,7 +131,7 @@ public final class Endpoints {
     /**
      * The nodes to try, in order; at least one.
      *
-     * @throws CommandLine.ParameterException when one is not the address of a node
+     * @throws CommandLine.ParameterException when one is not the address of a node, or the default ports have several clusters
      * @throws ConfigException when the configuration cannot be read
      */
     public List<URI> all() throws ConfigException {
@@ -142,13 +147,40 @@ public final class Endpoints {
             noticeOtherNode(members);
             return members;
         }
-        return parse("the default", defaults);
+        List<URI> running = onDefaultPorts();
+        return running.isEmpty() ? parse("the default", defaults) : running; // so that the failure names them all
+    }
+
+    /**
+     * For a command that waits for its nodes: whatever starts on the default ports later need not be one cluster.
+     *
+     * @throws TrivetException when the default ports are the endpoints, and nothing listens there
+     */
+    public void requireKnownCluster() {
+        if (!areGiven()
+                && variable == null
+                && !installed.isConfigured()
+                && onDefaultPorts().isEmpty()) {
+            throw new TrivetException(
+                    "no node responds at " + defaults + "; start the cluster first, or name it with --endpoint");
+        }
+    }
+
+    private synchronized List<URI> onDefaultPorts() {
+        if (found == null) {
+            try {
+                found = DefaultNodes.among(parse("the default", defaults), token());
+            } catch (DefaultNodes.AmbiguousException e) {
+                throw new CommandLine.ParameterException(spec.commandLine(), Text.line(String.valueOf(e.getMessage())));
+            }
+        }
+        return found;
     }
 
     /** Prints once which cluster is used, if the user may have meant another. */
     private void noticeOtherNode(List<URI> members) {
         if (isNoticeDue) {
-            omitNotice();
+            isNoticeDue = false;
             OtherNode.find(parse("the default", defaults), members)
                     .ifPresent(other -> warn("using the installed cluster at " + members.get(0) + " ("
                             + installed.file() + "), not the node at " + other.getAuthority()
@@ -156,9 +188,10 @@ public final class Endpoints {
         }
     }
 
-    /** Suppresses the notice of which cluster is used. */
-    public void omitNotice() {
+    /** Leaves the default ports alone, for a command that sends no request. */
+    public synchronized void omitSearch() {
         isNoticeDue = false;
+        found = List.of();
     }
 
     private boolean areOfInstalledNode() {

@@ -61,7 +61,7 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
     @Override
     public final Integer call() throws BackupException, ConfigException {
         if (!usesCluster()) {
-            endpoints.omitNotice();
+            endpoints.omitSearch();
         }
         try (TrivetClient client = endpoints.connect(timeout)) {
             result = run(client);

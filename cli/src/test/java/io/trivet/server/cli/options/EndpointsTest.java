@@ -32,6 +32,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParameterException;
 
 class EndpointsTest {
+    private static final String DEFAULT = "127.0.0.1:" + FreePorts.one();
+
     @TempDir
     private Path folder;
 
@@ -41,7 +43,7 @@ class EndpointsTest {
         private final Endpoints endpoints;
 
         Asking(String variable) {
-            endpoints = new Endpoints(variable, null, Endpoints.DEFAULT);
+            endpoints = new Endpoints(variable, null, DEFAULT);
         }
     }
 
@@ -124,8 +126,8 @@ class EndpointsTest {
                 endpoints("v:1", "--config", config, "--endpoint", "c:1", "--endpoint", "d:1"));
         assertEquals(List.of("http://a:2", "http://[::1]:2"), endpoints("v:1", "--config", config));
         assertEquals(List.of("http://v:1", "http://w:1", "http://x:1"), endpoints(" v:1, w:1\thttp://x:1 "));
-        assertEquals(4, endpoints("").size());
-        assertEquals("http://127.0.0.1:8001", endpoints(null).get(0));
+        assertEquals(List.of("http://" + DEFAULT), endpoints(""));
+        assertEquals(List.of("http://" + DEFAULT), endpoints(null));
     }
 
     @Test
