@@ -240,6 +240,24 @@ class SessionCommandTest {
     }
 
     @Test
+    void when_aLocksCommandWouldLoseAnArgument_then_itIsNotRun() {
+        run("lock", "words/a", "true", "--timeout", "5s").fails(2, "may be meant for it");
+        run("lock", "words/a", "true", "--", "file").fails(2, "may be meant for it");
+        run("lock", "words/a", "--timeout", "5s", "true", "file").succeeds();
+        run("lock", "words/a", "--", "true", "--timeout", "--").succeeds();
+    }
+
+    @Test
+    void when_theEditorSavesAnotherCharset_then_nothingIsWritten() throws Exception {
+        put("latin/a", "cafe");
+        Run refused = run("edit", "latin/a", "--editor", "printf 'caf\\351' >").fails(1, "has not saved UTF-8");
+        assertEquals("cafe", run("get", "latin/a").out());
+        Path draft = Path.of(refused.err().strip().replaceAll("(?s).* ", ""));
+        Files.delete(draft);
+        Files.delete(draft.getParent());
+    }
+
+    @Test
     void when_aValueIsEdited_then_onlyThatIsChanged() throws Exception {
         run("put", "edit/a.yaml", "port: 1", "--ttl", "1h", "--content-type", "application/yaml")
                 .succeeds();

@@ -61,6 +61,9 @@ final class EditCommand extends RecordCommand {
             } else if (isDone) {
                 warn("nothing is written: the value is as it was");
                 return ExitCode.OK;
+            } else if (!Keys.isText(Keys.of(after))) {
+                warn("nothing is written: the editor has not saved UTF-8");
+                return ExitCode.NEGATIVE;
             }
             isDone = write(client, record, after);
             return isDone ? ExitCode.OK : ExitCode.NEGATIVE;

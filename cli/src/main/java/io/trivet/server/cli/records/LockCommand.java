@@ -89,6 +89,10 @@ final class LockCommand extends RecordCommand {
 
     @Override
     protected ExitCode run(TrivetClient client) throws Exception {
+        List<String> words = spec.commandLine().getParseResult().originalArgs();
+        if (!words.subList(words.size() - command.size(), words.size()).equals(command)) {
+            throw misuse("an option after the command may be meant for it; put those of lock first, and then --");
+        }
         Optional<Lock> lock =
                 wait == null ? Optional.of(client.lock(name, this::choose)) : client.tryLock(name, wait, this::choose);
         if (lock.isEmpty()) {
