@@ -151,6 +151,31 @@ class ShellScriptIT {
         assertEnds(0, " e9 0a\n", "EDITOR=$'\\xe9' trivet lock l -- printenv EDITOR | od -An -tx1");
     }
 
+    @ParameterizedTest
+    @CsvSource({"de_DE, ISO-8859-1, k\\xe4se, käse", "zh_CN, GBK, \\xb6\\xab\\xbe\\xa9, 东京"})
+    void when_theLocaleIsNotUtf8_then_aListedKeyCanBeDeleted(
+            String language, String charset, String typed, String key) {
+        assertEnds(
+                0,
+                "CHARSET/KEY\n{\"deleted\":1}\n".replace("CHARSET", charset).replace("KEY", key),
+                """
+                localedef -i LANGUAGE -f CHARSET "$PWD/CHARSET" || exit
+                other() { env LOCPATH="$PWD" LC_ALL=CHARSET trivet "$@"; }
+                other put CHARSET/$'TYPED' v && trivet list CHARSET/ --keys || exit
+                other delete "$(other list CHARSET/ --keys)" --json
+                """.replace("LANGUAGE", language).replace("CHARSET", charset).replace("TYPED", typed));
+    }
+
+    @Test
+    void when_aPipeIsLargerThanTheHeap_then_itIsCheckedAllTheSame() {
+        Tool tool = assertEnds(8, "", """
+                yes "{\\"key\\":\\"piped\\",\\"value\\":\\"$(printf %1000s)\\"}" | head -200000 |
+                  TRIVET_JAVA_OPTS='-Xms32m -Xmx32m' trivet import -
+                """);
+        assertTrue(tool.messages().contains("after 200000 records"), tool::toString);
+        assertEnds(1, "", "trivet get piped");
+    }
+
     /** The value is larger than a pipe's buffer, so the JVM runs once it is written. The JVM holds the other pipe until it exits. */
     @ParameterizedTest
     @CsvSource({"TERM, 143", "INT, 130", "HUP, 129", "KILL, 137"})
