@@ -10,13 +10,9 @@ import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.server.text.Text;
 import io.trivet.statemachine.changes.KeyChange;
-import java.nio.charset.Charset;
-import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.Locale;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -85,7 +81,6 @@ final class ChangesCommand extends ReplayCommand {
 
     private final class Lines implements ChangeLog.Output {
         private final byte[] start = Keys.bytes(prefix);
-        private final CharsetEncoder locale = Charset.defaultCharset().newEncoder();
 
         /** The revision of the first printed line, or 0 until there is one. */
         private long first;
@@ -110,24 +105,9 @@ final class ChangesCommand extends ReplayCommand {
                 RecordJson.put(json, "key", key);
                 out().print(new String(Json.asciiLine(json), StandardCharsets.US_ASCII));
             } else {
-                out().print(Points.text(time) + "\t" + change.revision() + "\t" + type + "\t"
-                        + printable(Text.line(Keys.of(key))) + "\n");
+                out().print(Points.text(time) + "\t" + change.revision() + "\t" + type + "\t" + Text.line(Keys.of(key))
+                        + "\n");
             }
-        }
-
-        /**
-         * Escapes the characters that the locale's charset cannot encode, which would otherwise be printed as question
-         * marks.
-         */
-        private String printable(String text) {
-            if (locale.canEncode(text)) {
-                return text;
-            }
-            return text.chars()
-                    .mapToObj(unit -> locale.canEncode((char) unit)
-                            ? Character.toString(unit)
-                            : String.format(Locale.ROOT, "\\u%04x", unit))
-                    .collect(Collectors.joining());
         }
 
         @Override

@@ -83,6 +83,7 @@ final class RunCommand extends ClusterCommand {
         }
         Bucket bucket = target.create();
         Archiver.requireAccess(bucket);
+        endpoints.requireKnownCluster();
         Path parent = Endpoints.given(temporary);
         WorkDirectory work = WorkDirectory.create(parent == null ? WorkDirectory.defaultParent() : parent);
         Archiver archiver = new Archiver(members, bucket, work, policy);
