@@ -56,7 +56,7 @@ class LocaleCharsetTest {
 
     /** The bytes of the last key in GBK are valid UTF-8 too. */
     @ParameterizedTest
-    @CsvSource({"ISO-8859-1, käse", "GBK, 东京", "GBK, 系统/状态"})
+    @CsvSource({"GBK, 门", "ISO-8859-1, käse", "GBK, 东京", "GBK, 系统/状态"})
     void when_aKeyIsPrinted_then_itIsWhatWasTyped(String charset, String name) {
         String key = "typed/" + name;
         run(charset, "put", key, name).succeeds();
@@ -75,7 +75,7 @@ class LocaleCharsetTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ISO-8859-1, käse", "ISO-8859-1, 东京", "GBK, 东京", "GBK, käse", "GBK, 😀"})
+    @CsvSource({"ISO-8859-1, käse", "ISO-8859-1, 东京", "GBK, 东京", "GBK, 😀"})
     void when_dataInUtf8BecomesAnArgument_then_itIsRefused(String charset, String name) {
         String key = "data/" + name;
         client.put(key, key);

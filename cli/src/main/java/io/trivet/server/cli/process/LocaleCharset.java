@@ -59,15 +59,13 @@ public record LocaleCharset(Charset charset) {
 
     /**
      * Whether an argument's bytes are more likely UTF-8, as {@code get} and jq print it in any locale. In GBK, common words happen
-     * to be valid UTF-8 too. But they then have as many characters, and not those of Western Europe.
+     * to be valid UTF-8 too. But they then have as many characters.
      */
     boolean looksLikeUtf8(String argument) {
         String other = Keys.of(argument.getBytes(charset));
         return has(argument)
                 && Keys.isText(other)
-                && !other.equals(argument)
-                && (other.codePointCount(0, other.length()) < argument.length()
-                        || other.chars().allMatch(character -> character <= 0xFF));
+                && other.codePointCount(0, other.length()) < argument.length();
     }
 
     /** An encoder alone cannot tell: some map two characters to the same bytes. */
