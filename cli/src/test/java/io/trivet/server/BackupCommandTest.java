@@ -499,13 +499,15 @@ class BackupCommandTest {
 
     @Test
     @Tag("gate:backup")
-    void when_aNodeHasNotCaughtUpSinceItsStart_then_itGivesNoSnapshotForEtcd() throws Exception {
+    void when_aNodeHasNoQuorum_then_itGivesNoSnapshotForEtcd() throws Exception {
         String snapshot = "/v3/maintenance/snapshot";
         try (TestCluster cluster = new TestCluster(folder)) {
             cluster.stop(1);
             cluster.stop(2);
             Poll.until(() -> cluster.ask(0, "GET", "/readyz", "").text().contains("no leader is known"));
-            assertEquals(200, cluster.ask(0, "POST", snapshot, "{}").status());
+            var refused = cluster.ask(0, "POST", snapshot, "{}");
+            assertEquals(503, refused.status());
+            assertTrue(refused.text().contains("trivet snapshot save --stale"), refused.text());
 
             cluster.stop(0);
             cluster.start(0);

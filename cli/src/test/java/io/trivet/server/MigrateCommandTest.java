@@ -277,6 +277,36 @@ class MigrateCommandTest {
     }
 
     @Test
+    void when_etcdWouldRestoreASnapshotWithAuthenticationOff_then_itIsRefusedUntilRootHasAPassword() throws Exception {
+        Path backup = folder.resolve("backup");
+        call(node, "auth/user/add", "{'name':'root','password':'r'}");
+        call(node, "auth/user/grant", "{'user':'root','role':'root'}");
+        call(node, "auth/enable", "{}");
+        node.restartWith("auth.root_token=secret");
+        node.awaitReady();
+        String[] root = {"Authorization", "Bearer secret"};
+        trivet(
+                        "snapshot",
+                        "save",
+                        backup.toString(),
+                        "--endpoint=127.0.0.1:" + node.port(),
+                        "--token-file=" + Files.writeString(folder.resolve("token"), "secret"))
+                .succeeds();
+        node.close();
+        trivet("restore", backup.toString(), "--config=" + node.configFile(), "--move-aside", "--drop-tokens")
+                .succeeds();
+        node.start();
+        node.awaitReady();
+
+        HttpResponse<String> refused = node.send("POST", "/v3/maintenance/snapshot", "{}", root);
+        assertEquals(400, refused.statusCode());
+        assertTrue(refused.body().contains("etcdctl user add root"), refused.body());
+        call(node, "auth/user/add", "{'name':'root','password':'r'}", root);
+        call(node, "auth/user/grant", "{'user':'root','role':'root'}", root);
+        assertEquals(200, node.status("POST", "/v3/maintenance/snapshot", "{}", root));
+    }
+
+    @Test
     void when_aSnapshotOfEtcdIsRestored_then_itsRecordsAreThereAndAWatchBeginsAtOnce() throws Exception {
         call(etcd, "auth/user/add", "{'name':'ann','password':'a'}");
         etcd.send("PUT", "/v1/kv/" + "k".repeat(32 << 10), "long");

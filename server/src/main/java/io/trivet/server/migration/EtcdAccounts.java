@@ -106,7 +106,12 @@ public final class EtcdAccounts {
                 .toList();
     }
 
-    /** Converts Trivet's accounts for etcd, sorted by name. Authentication is off if root would lose its password. */
+    /** Whether authentication is on, but cannot be in etcd: there is no user root, or it would lose its password. */
+    public static boolean losesAuthentication(Accounts all) {
+        return all.isOn() && (!all.hasRoot() || losingPassword(stored(all)).contains(Role.ROOT));
+    }
+
+    /** Converts Trivet's accounts for etcd, sorted by name. */
     static StoredAccounts stored(Accounts all) {
         StoredAccounts.Builder stored = StoredAccounts.newBuilder();
         all.users()
@@ -121,10 +126,7 @@ public final class EtcdAccounts {
                 .map(EtcdAccounts::stored)
                 .sorted(byName(StoredRole::getName))
                 .forEach(stored::addRoles);
-        return stored.setEnabled(all.isOn()
-                        && all.hasRoot()
-                        && !losingPassword(stored.build()).contains(Role.ROOT))
-                .build();
+        return stored.setEnabled(all.isOn()).build();
     }
 
     private static <T> Comparator<T> byName(Function<T, ByteString> name) {

@@ -19,13 +19,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A store as a snapshot that etcd restores: an {@link EtcdFile} that is compacted to its revision. Not thread-safe. */
 public final class EtcdSnapshot {
-    private static final Logger LOG = LoggerFactory.getLogger(EtcdSnapshot.class);
-
     private final RecordsByRevision store;
     private final StoredAccounts accounts;
     private final long accountsRevision;
@@ -35,11 +31,10 @@ public final class EtcdSnapshot {
     public EtcdSnapshot(RecordsByRevision store) throws IOException {
         this.store = store;
         Accounts all = store.accounts();
-        this.accounts = EtcdAccounts.stored(all);
-        if (all.isOn() && !accounts.getEnabled()) {
-            LOG.warn(
-                    "authentication is off in a snapshot for etcd, as etcd cannot use the password of root; set it again");
+        if (EtcdAccounts.losesAuthentication(all)) {
+            throw new IOException("etcd would restore the snapshot with authentication off");
         }
+        this.accounts = EtcdAccounts.stored(all);
         this.accountsRevision = all.revision();
         this.layout = BoltWriter.measure(this::buckets);
     }

@@ -269,11 +269,6 @@ public final class ClusterService {
         return stopping ? new Health(false, "not ready: shutting down") : new Health(true, "ready");
     }
 
-    /** Whether this node has served since its start, and knows no leader now. */
-    public boolean hasLostLeader() {
-        return log.staleness() != null && cluster.leader() == null;
-    }
-
     /** Healthy unless this node's data is known to be corrupt, or to differ from the other replicas. */
     public Health integrity() {
         return own().isSuspect()

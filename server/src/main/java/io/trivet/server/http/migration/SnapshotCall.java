@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.trivet.etcd.SnapshotRequest;
 import io.trivet.etcd.SnapshotResponse;
 import io.trivet.server.auth.Authorization;
+import io.trivet.server.failure.Failure;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.answer.BackupResponse;
@@ -18,10 +19,12 @@ import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
+import io.trivet.server.migration.EtcdAccounts;
 import io.trivet.server.migration.EtcdSnapshot;
 import io.trivet.server.service.BackupService;
-import io.trivet.server.service.ClusterService;
+import io.trivet.server.service.BackupService.Backup;
 import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.server.service.TokenService;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -29,25 +32,29 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * {@code Maintenance/Snapshot}: a backup that etcd can restore. As in etcd, a node that has lost its quorum sends what
- * it has. A node that is catching up does not, as its store may be empty.
+ * {@code Maintenance/Snapshot}: a backup that etcd can restore. Unlike in etcd, it needs a quorum: the call has no way
+ * to ask for stale data, or to tell the client that it got some.
  */
 public final class SnapshotCall {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotCall.class);
     private static final int BLOB_BYTES = 128 << 10;
+    private static final GrpcStatus NO_LEADER = new GrpcStatus(
+            GrpcStatus.Code.UNAVAILABLE,
+            "this node has no leader, so it may lack writes; ask another node, or save what it has with trivet snapshot save --stale");
+    private static final GrpcStatus NO_ROOT = new GrpcStatus(
+            GrpcStatus.Code.FAILED_PRECONDITION,
+            "etcd would restore this snapshot with authentication off, as it cannot use the user root; run etcdctl user add root"
+                    + " and user grant-role root root, or user passwd root if the user exists");
 
     private final BackupService backups;
-    private final ClusterService cluster;
+    private final TokenService tokens;
     private final ResponseLimits limits;
 
     /** @param idleTimeout how long a client may read nothing */
     public SnapshotCall(Services services, Duration idleTimeout) {
         this.backups = services.backups();
-        this.cluster = services.cluster();
+        this.tokens = services.tokens();
         this.limits = new ResponseLimits(services.scheduler(), idleTimeout);
     }
 
@@ -62,14 +69,12 @@ public final class SnapshotCall {
 
     private CompletableFuture<Response> snapshot(
             Request request, String mediaType, Function<Message, byte[]> encoding) {
-        ClusterService.Health health = cluster.readiness();
-        boolean isStale = !health.ok() && cluster.hasLostLeader();
-        if (isStale) {
-            LOG.warn("a snapshot for etcd may lack the latest writes, as this node is {}", health.reason());
-        }
         Authorization authorization = request.authorization();
-        return backups.begin(isStale ? Consistency.STALE : Consistency.LINEARIZABLE, request.timeout())
+        return backups.begin(Consistency.LINEARIZABLE, request.timeout())
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Failure.causeOf(failure) == Failure.Cause.NO_LEADER ? NO_LEADER.exception() : failure))
                 .thenApply(backup -> BackupResponse.allowed(backup, authorization))
+                .thenApply(this::requireAuthenticationKept)
                 .thenApply(backup -> new Response(200, Map.of(), mediaType, new Body.Pushed(exchange -> {
                     if (mediaType.equals(GrpcMessages.MEDIA_TYPE)) {
                         GrpcMessages.endWith(exchange, GrpcStatus.OK);
@@ -81,6 +86,15 @@ public final class SnapshotCall {
                             authorization,
                             limits);
                 })));
+    }
+
+    /** Refuses while the response has not begun. {@link EtcdSnapshot} could only abort it. */
+    private Backup requireAuthenticationKept(Backup backup) {
+        if (EtcdAccounts.losesAuthentication(tokens.known())) {
+            backup.close();
+            throw NO_ROOT.exception();
+        }
+        return backup;
     }
 
     private static void write(EtcdSnapshot snapshot, OutputStream out, Function<Message, byte[]> encoding)
