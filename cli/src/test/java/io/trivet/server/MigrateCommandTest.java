@@ -20,6 +20,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MigrateCommandTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String ALL = "{'key':'AA==','range_end':'AA=='}";
+    private static final String ALL_STALE = ALL.replace("}", ",'serializable':true}");
 
     @TempDir
     private Path folder;
@@ -61,7 +63,7 @@ class MigrateCommandTest {
     }
 
     private static String content(TestNode node) {
-        JsonNode all = call(node, "kv/range", ALL);
+        JsonNode all = call(node, "kv/range", ALL_STALE);
         return all.at("/header/revision") + " " + all.path("kvs");
     }
 
@@ -86,6 +88,28 @@ class MigrateCommandTest {
         Poll.until(() -> content(etcd).equals(content(node)));
     }
 
+    /** The copy may lack keys, or etcd's newest writes. */
+    private void requireOnlyStaleReads() {
+        for (HttpResponse<String> refused : List.of(
+                node.send("GET", "/get?key=2", null),
+                node.send("GET", "/v1/kv/2", null),
+                node.send("GET", "/v1/kv/missing?wait=1s", null),
+                node.send("GET", "/v1/kv?prefix=2", null),
+                node.send("GET", "/v1/kv?count_only=true", null),
+                node.send("GET", "/v1/kv", null, "Accept", "application/x-ndjson"),
+                node.send("GET", "/v1/locks", null),
+                node.send("POST", "/v1/txn", "{\"compare\":[{\"key\":\"2\",\"exists\":true}]}"),
+                node.send("POST", "/v3/kv/range", "{\"key\":\"Mg==\"}"),
+                node.send("POST", "/v3/kv/range", ALL.replace('\'', '"')),
+                node.send("POST", "/v3/kv/txn", "{\"success\":[{\"request_range\":{\"key\":\"Mg==\"}}]}"))) {
+            assertTrue(
+                    refused.statusCode() == 503 && refused.body().contains("migrate --finish"),
+                    refused + " " + refused.body());
+        }
+        assertEquals(200, node.status("GET", "/v1/kv?consistency=stale", null));
+        assertEquals(200, node.status("GET", "/readyz", null));
+    }
+
     @Test
     void when_aMigrationIsFollowedAndFinished_then_theClusterGoesOnWhereEtcdWas() throws Exception {
         CompletableFuture<Run> following = CompletableFuture.supplyAsync(this::migrate, OwnThread::run);
@@ -95,6 +119,7 @@ class MigrateCommandTest {
         node.awaitReady();
         etcd.send("PUT", "/v1/kv/2", "later");
         awaitEqual();
+        requireOnlyStaleReads();
         HttpResponse<String> refused = node.send("PUT", "/v1/kv/2", "x");
         assertTrue(refused.statusCode() == 503 && refused.body().contains("\"migrating\""), refused.body());
 
@@ -159,7 +184,7 @@ class MigrateCommandTest {
     void when_aWatchResumesAfterAnAbort_then_bothApisReportItAsCompacted() throws Exception {
         CompletableFuture<Run> following = CompletableFuture.supplyAsync(this::migrate, OwnThread::run);
         awaitEqual();
-        long next = call(node, "kv/range", ALL).at("/header/revision").asLong() + 1;
+        long next = call(node, "kv/range", ALL_STALE).at("/header/revision").asLong() + 1;
         migrate("--abort").succeeds();
         etcd.send("PUT", "/v1/kv/2", "later");
         following.get(1, TimeUnit.MINUTES);
@@ -221,6 +246,7 @@ class MigrateCommandTest {
         requireRefusal("the value of the key 'large' has 70000 bytes, and limits.max_value allows 65536", finish());
         assertEquals(503, node.send("PUT", "/v1/kv/own", "x").statusCode());
 
+        requireOnlyStaleReads();
         assertEquals(503, node.send("GET", "/v1/snapshot", null).statusCode());
         Run saved = trivet("snapshot", "save", folder.resolve("part").toString(), "--data-dir=" + node.crashImage());
         assertTrue(saved.code() != 0 && saved.err().contains("only a part of etcd's keys"), saved::toString);

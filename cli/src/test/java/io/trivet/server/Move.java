@@ -129,7 +129,7 @@ final class Move implements AutoCloseable {
     }
 
     private static String content(TestNode node) {
-        JsonNode all = call(node, "kv/range", "{'key':'AA==','range_end':'AA==','keys_only':true}");
+        JsonNode all = call(node, "kv/range", "{'key':'AA==','range_end':'AA==','keys_only':true,'serializable':true}");
         return all.at("/header/revision") + " " + all.path("kvs");
     }
 

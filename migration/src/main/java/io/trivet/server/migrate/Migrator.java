@@ -50,10 +50,14 @@ public final class Migrator implements AutoCloseable {
         screen.say("the copy is deleted, and the cluster takes writes");
     }
 
-    /** @param cutover null to follow etcd until another command finishes or aborts the migration */
-    public void migrate(Peer from, @Nullable Cutover cutover) throws CallException, InterruptedException {
+    /**
+     * @param skipsV2 whether etcd may have keys of the v2 API, which are not copied
+     * @param cutover null to follow etcd until another command finishes or aborts the migration
+     */
+    public void migrate(Peer from, boolean skipsV2, @Nullable Cutover cutover)
+            throws CallException, InterruptedException {
         try (Connection connection = new Connection(from)) {
-            Reads etcd = new Reads(connection, Pages.ETCD_KEYS);
+            Reads etcd = new Reads(connection);
             if (isFinished(from, etcd, cutover != null)) {
                 return;
             }

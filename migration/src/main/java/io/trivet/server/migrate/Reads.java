@@ -41,14 +41,24 @@ final class Reads {
     static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private final Connection connection;
+    private final Pages.Source ranges;
     private final Pages pages;
     private long clusterId;
     private long member;
     private long newest;
 
-    /** @param maxKeys the maximum number of keys in one request */
-    Reads(Connection connection, int maxKeys) {
+    /** Reads etcd. */
+    Reads(Connection connection) {
+        this(connection, request -> send(connection, request), Pages.ETCD_KEYS);
+    }
+
+    /**
+     * @param ranges sends a range request over the connection
+     * @param maxKeys the maximum number of keys in one request
+     */
+    Reads(Connection connection, Pages.Source ranges, int maxKeys) {
         this.connection = connection;
+        this.ranges = ranges;
         this.pages = new Pages(this::rangeOfPage, maxKeys);
     }
 
@@ -133,9 +143,13 @@ final class Reads {
         }
     }
 
+    static RangeResponse send(Connection connection, RangeRequest.Builder request)
+            throws CallException, InterruptedException {
+        return connection.call("etcdserverpb.KV/Range", request.build(), RangeResponse.getDefaultInstance());
+    }
+
     private RangeResponse range(RangeRequest.Builder request) throws CallException, InterruptedException {
-        RangeResponse response =
-                connection.call("etcdserverpb.KV/Range", request.build(), RangeResponse.getDefaultInstance());
+        RangeResponse response = ranges.range(request);
         if (clusterId != 0 && clusterId != response.getHeader().getClusterId()) {
             throw CallException.refused(
                     connection.node() + " belongs to another cluster than the node that was asked before");

@@ -4,6 +4,9 @@ import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.MigrationResponse;
 import io.trivet.etcd.MigrationStatus;
 import io.trivet.etcd.MigrationStatusRequest;
+import io.trivet.etcd.RangeRequest;
+import io.trivet.etcd.RangeResponse;
+import java.net.URI;
 
 /** The cluster that a migration copies into. */
 final class Target {
@@ -12,11 +15,25 @@ final class Target {
 
     Target(Connection connection) {
         this.connection = connection;
-        this.reads = new Reads(connection, Pages.CLUSTER_KEYS);
+        this.reads = new Reads(connection, this::range, Pages.CLUSTER_KEYS);
     }
 
     Reads reads() {
         return reads;
+    }
+
+    /**
+     * During a migration the cluster serves only serializable ranges. One that follows a {@link #status} on the same node
+     * is linearizable too, as the status waits for the read index.
+     */
+    private RangeResponse range(RangeRequest.Builder request) throws CallException, InterruptedException {
+        if (request.getSerializable()) {
+            return Reads.send(connection, request);
+        }
+        status();
+        URI fresh = connection.node();
+        RangeResponse response = Reads.send(connection, request.clone().setSerializable(true));
+        return connection.node().equals(fresh) ? response : range(request);
     }
 
     MigrationStatus status() throws CallException, InterruptedException {

@@ -33,7 +33,8 @@ final class Witness implements AutoCloseable {
      * Returns a member other than the one that sent the last response, or null if there is none. Warns if no other
      * member responds.
      */
-    @Nullable Reads find() throws CallException, InterruptedException {
+    @Nullable
+    Reads find() throws CallException, InterruptedException {
         if (hasGivenUp || (reads != null && reads.member() != etcd.member())) {
             return reads;
         }
@@ -90,7 +91,7 @@ final class Witness implements AutoCloseable {
     private Reads connect(URI node) throws CallException, InterruptedException {
         Connection opened = new Connection(new Peer(peer.name(), List.of(node), peer.tls(), "", peer.login()));
         connection = opened;
-        Reads other = new Reads(opened, Pages.ETCD_KEYS);
+        Reads other = new Reads(opened);
         opened.setTimeout(PROBE_TIMEOUT);
         other.revision();
         opened.setTimeout(Connection.TIMEOUT);

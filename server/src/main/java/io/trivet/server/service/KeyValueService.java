@@ -238,13 +238,33 @@ public final class KeyValueService {
      */
     <T> CompletableFuture<T> whenFresh(
             ReadOptions options, Executor thread, Executor reader, long budget, Supplier<T> read) {
-        return afterBarrier(options, thread, reader, deadline -> large.run(budget, deadline, read));
+        return afterBarrier(options, thread, reader, deadline -> {
+            requireNoMigration(options.consistency());
+            return large.run(budget, deadline, read);
+        });
     }
 
     /** Runs a read of records once the store is fresh enough. The read has a deadline of its own. */
     <T> CompletableFuture<T> whenFresh(
             ReadOptions options, Executor thread, Executor reader, Function<LargeReads, CompletableFuture<T>> read) {
-        return afterBarrier(options, thread, reader, deadline -> read.apply(large));
+        return afterBarrier(options, thread, reader, deadline -> {
+            requireNoMigration(options.consistency());
+            return read.apply(large);
+        });
+    }
+
+    /**
+     * Refuses a linearizable read of records during a migration. etcd takes the writes then, and the copy may lack any
+     * of them, or whole keys. Must be called after the barrier.
+     *
+     * @throws FailureException {@link Cause#MIGRATING}
+     */
+    public void requireNoMigration(Consistency consistency) {
+        if (consistency == Consistency.LINEARIZABLE && store.migration() != null) {
+            throw FailureException.unavailable(
+                    Cause.MIGRATING,
+                    "this cluster serves only stale reads while it copies etcd; trivet migrate --finish or --abort ends that");
+        }
     }
 
     private <T> CompletableFuture<T> afterBarrier(
@@ -358,6 +378,7 @@ public final class KeyValueService {
             TimedRequest.waited(thread, Wait.BARRIER, scheduler.nanoTime() - begun);
             return CompletableFuture.failedFuture(Threads.unwrap(failure));
         }
+        requireNoMigration(options.consistency());
         if (options.consistency() == Consistency.LINEARIZABLE) {
             TimedRequest.waited(thread, Wait.BARRIER, metrics.barrier(begun));
         }

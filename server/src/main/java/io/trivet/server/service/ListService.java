@@ -89,6 +89,7 @@ public final class ListService implements AutoCloseable {
         Deadline deadline = options.deadline(scheduler).latest();
         return keys.whenFresh(options, thread, locks, () -> {
                     checkDeadline(deadline);
+                    keys.requireNoMigration(options.consistency());
                     Duration staleness = staleness(options);
                     return new KvLocks(keys.view(view -> view.locks(query)), staleness, keys.clusterMillis());
                 })

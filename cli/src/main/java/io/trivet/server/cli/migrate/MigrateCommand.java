@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
         name = "migrate",
         description = {
             "Copies a running etcd into an empty cluster, and replicates its changes until you stop the "
-                    + "command. Records keep their revisions, versions and leases. Meanwhile the cluster is read-only.",
+                    + "command. Records keep their revisions, versions and leases. Meanwhile the cluster serves only stale reads.",
             "Then stop the programs that write to etcd, run it with --finish, and start them with the cluster's addresses.",
             "It never writes to etcd. After an interruption, run it again."
         })

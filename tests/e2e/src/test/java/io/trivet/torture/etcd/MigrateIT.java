@@ -78,7 +78,7 @@ class MigrateIT {
         String content = Etcd.content(etcd.address());
         Poll.until("the cluster equals etcd", () -> {
             assertTrue(migrate.isAlive(), this::log);
-            return Etcd.content(node).equals(content);
+            return Etcd.content(node, "--consistency=s").equals(content);
         });
     }
 
