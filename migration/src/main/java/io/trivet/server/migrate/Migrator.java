@@ -61,6 +61,9 @@ public final class Migrator implements AutoCloseable {
             if (isFinished(from, etcd, cutover != null)) {
                 return;
             }
+            if (!skipsV2) {
+                V2Keys.requireNone(etcd.node(), from.tls());
+            }
             LeaseCopy leases = new LeaseCopy(etcd, target, screen);
             try (Mirror mirror = new Mirror(etcd, target, leases, screen);
                     Witness witness = new Witness(from, etcd, screen)) {

@@ -55,6 +55,9 @@ public final class MigrateCommand extends ClusterCommand {
     @Option(names = "--skip-users", description = "with --finish: omits etcd's users and roles")
     private boolean skipsUsers;
 
+    @Option(names = "--skip-v2", description = "migrates although etcd has keys of the v2 API, which are not copied")
+    private boolean skipsV2;
+
     @Option(
             names = "--tmp",
             paramLabel = "DIR",
@@ -79,7 +82,7 @@ public final class MigrateCommand extends ClusterCommand {
                 migrator.abort();
             } else {
                 Cutover cutover = finishes ? new Cutover(quietTime, skipsUsers ? null : temporary) : null;
-                migrator.migrate(source.peer(endpoints), cutover);
+                migrator.migrate(source.peer(endpoints), skipsV2, cutover);
             }
         } catch (CallException e) {
             throw new ClusterException(String.valueOf(e.getMessage()));

@@ -2,6 +2,7 @@ package io.trivet.torture.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.junit.TrivetCluster;
 import io.trivet.testing.Poll;
@@ -179,6 +180,26 @@ class MigrateIT {
         try (TrivetCluster cluster = InProcess.cluster(1).start()) {
             String nodes = cluster.endpoints()[0];
             finish(nodes);
+            assertEquals(Etcd.content(etcd.address()), Etcd.content(URI.create(nodes)));
+        }
+    }
+
+    @Test
+    void when_etcdHasKeysOfTheV2Api_then_theyAreLeftBehindOnlyOnRequest() throws Exception {
+        etcd.kill9();
+        etcd.launch().environment().put("ETCD_ENABLE_V2", "true");
+        etcd = etcd.again();
+        Tool written = Tool.of("curl", "-sf", "-XPUT", etcd.address() + "/v2/keys/service/leader", "-d", "value=db1");
+        assumeTrue(written.exitCode() == 0, "etcd 3.6 has no v2 API");
+        etcdctl("put", "k", "v");
+        try (TrivetCluster cluster = InProcess.cluster(1).start()) {
+            String nodes = cluster.endpoints()[0];
+            Tool refused = Tool.of("bin/trivet", "migrate", "--from", etcd.address(), "--endpoint", nodes, "--finish");
+            assertEquals(9, refused.exitCode(), refused::toString);
+            assertTrue(refused.toString().contains("v2 API, such as /service"), refused::toString);
+
+            Tool.of("bin/trivet", "migrate", "--from", etcd.address(), "--endpoint", nodes, "--finish", "--skip-v2")
+                    .checked();
             assertEquals(Etcd.content(etcd.address()), Etcd.content(URI.create(nodes)));
         }
     }
