@@ -462,6 +462,35 @@ class HttpContractTest {
     }
 
     @Test
+    void when_aWriteHasAKvHeaderThatDoesNotExist_then_itDoesNothing() throws Exception {
+        for (String name : List.of("Kv-Tll", "kv-lok", "Kv-Revision", "Kv-Version")) {
+            assertProblem(400, "unsupported_header", send("PUT", key, "x", name, "1"));
+        }
+        assertEquals(404, send("GET", key, null).statusCode());
+        assertEquals(
+                201, send("PUT", key, "x", "Kv-Min-Revision", "1", "Kvass", "1").statusCode());
+    }
+
+    @Test
+    void when_aWriteOfEtcdsApiHasAHeaderOfOurs_then_itDoesNothing() throws Exception {
+        String put = "{\"key\":\"dW5mZW5jZWQ=\"}";
+        for (String name : List.of("Kv-Lock", "Kv-Ttl", "Idempotency-Key", "If-Match")) {
+            HttpResponse<byte[]> refused = send("POST", "/v3/kv/put", put, name, "1");
+            assertEquals(400, refused.statusCode(), name);
+            assertTrue(new String(refused.body(), StandardCharsets.UTF_8).contains("does not accept"));
+        }
+        assertEquals(404, send("GET", "/v1/kv/unfenced", null).statusCode());
+    }
+
+    @Test
+    void when_aDeletionOfARangeHasABody_then_nothingIsDeleted() throws Exception {
+        send("PUT", key, "x");
+        String range = "/v1/kv?prefix=" + key.substring("/v1/kv/".length());
+        assertProblem(400, "invalid_parameter", send("DELETE", range, "limit=1"));
+        assertEquals("1", header(send("DELETE", range, ""), "Kv-Deleted"));
+    }
+
+    @Test
     void when_methodOrPathIsWrong_then_405Or404() throws Exception {
         HttpResponse<byte[]> wrong = send("PATCH", key, "x");
         assertProblem(405, "method_not_allowed", wrong);

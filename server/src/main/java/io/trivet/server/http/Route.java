@@ -5,6 +5,7 @@ import io.trivet.server.http.message.Endpoint;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.message.Request;
+import io.undertow.util.HttpString;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,18 @@ record Route(
         return new Route(methods, path, rule, parameters, limit, headers, write, endpoint);
     }
 
+    /** Returns a copy that refuses a body, which it would otherwise ignore. */
+    Route refusingBody() {
+        return new Route(methods, path, rule, parameters, maxBody, headers, write, request -> {
+            if (request.body().length > 0) {
+                throw ErrorResponses.badRequest(
+                        "invalid_parameter",
+                        request.method() + " " + path + " has no body; parameters go into the query, as with curl -G");
+            }
+            return endpoint.handle(request);
+        });
+    }
+
     Route headers(WriteHeader... accepted) {
         return new Route(methods, path, rule, parameters, maxBody, Set.of(accepted), write, endpoint);
     }
@@ -86,14 +99,13 @@ record Route(
         if (headers == null) {
             return;
         }
-        for (WriteHeader header : WriteHeader.values()) {
-            for (String name : header.names()) {
-                if (!headers.contains(header) && request.header(name) != null) {
-                    throw ErrorResponses.badRequest(
-                            "unsupported_header",
-                            request.method() + " " + path.replace(KEY, "…") + " does not accept " + name + ": "
-                                    + header.hint());
-                }
+        for (HttpString name : request.headerNames()) {
+            WriteHeader header = WriteHeader.of(name);
+            if (header != null && !headers.contains(header)) {
+                throw ErrorResponses.badRequest(
+                        "unsupported_header",
+                        request.method() + " " + path.replace(KEY, "…") + " does not accept " + name + ": "
+                                + header.hint());
             }
         }
         String encoding = request.header("Content-Encoding");

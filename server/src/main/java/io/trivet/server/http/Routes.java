@@ -160,6 +160,7 @@ final class Routes {
                 read(LIST, Rule.IN_HANDLER, list::get).query(HOW_TO_LIST),
                 write("DELETE", LIST, Rule.IN_HANDLER, transaction::deleteRange)
                         .query(WHAT_TO_DELETE)
+                        .refusingBody() // ignoring limit=10 there would delete the whole range
                         .headers(LOCK, IDEMPOTENCY_KEY),
                 write("POST", TRANSACTION, Rule.IN_HANDLER, transaction::transact)
                         .headers(LOCK, IDEMPOTENCY_KEY)
@@ -223,11 +224,9 @@ final class Routes {
     private static Route route(EtcdMethod method) {
         Route call = method.isWrite()
                 ? write("POST", method.path(), method.rule(), method.endpoint())
-                : action("POST", method.path(), method.rule(), method.endpoint());
-        return (method.isWebSocket() ? call.overWebSocket() : call)
-                .query()
-                .ignoringHeaders() // as etcd does
-                .body(BodyLimit.of(method.maxBody()));
+                : action("POST", method.path(), method.rule(), method.endpoint())
+                        .ignoringHeaders();
+        return (method.isWebSocket() ? call.overWebSocket() : call).query().body(BodyLimit.of(method.maxBody()));
     }
 
     /**

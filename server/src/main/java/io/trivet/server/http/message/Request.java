@@ -186,6 +186,10 @@ public final class Request {
         return type;
     }
 
+    public Iterable<HttpString> headerNames() {
+        return exchange.getRequestHeaders().getHeaderNames();
+    }
+
     /** The value of a header; if it is sent several times, as lists may be, the values joined. */
     public @Nullable String header(String name) {
         HeaderValues values = exchange.getRequestHeaders().get(new HttpString(name));
