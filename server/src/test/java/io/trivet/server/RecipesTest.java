@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,8 +46,56 @@ class RecipesTest {
     @MethodSource("sections")
     void when_aRecipeIsPasted_then_itDoesWhatThePageSays(String section, @TempDir Path home) throws Exception {
         Path output = home.resolve("output");
-        ProcessBuilder bash = new ProcessBuilder("bash", "-c", blocks(section, "sh"))
-                .directory(home.toFile())
+        int code = run(blocks(section, "sh"), node, output);
+        assertEquals(blocks(section, "text").strip(), read(output).strip());
+        assertEquals(0, code);
+    }
+
+    @Test
+    void when_theFencedWriteFails_then_theJobFails(@TempDir Path home) throws Exception {
+        try (TestNode own = TestNode.ready(home.resolve("node"))) {
+            assertEquals(1, runFailing("A lock around a job", "Kv-Lock", own, home));
+        }
+    }
+
+    @Test
+    void when_aCandidateDoesNotGetTheLock_then_itAsksAgain(@TempDir Path home) throws Exception {
+        try (TestNode own = TestNode.ready(home.resolve("node"))) {
+            assertEquals(0, runFailing("Leader election", "/v1/locks/", own, home));
+            assertEquals("10.0.0.7:80", read(home.resolve("output")));
+        }
+    }
+
+    @Test
+    void when_aServerGetsNoLease_then_itRegistersNothing(@TempDir Path home) throws Exception {
+        try (TestNode own = TestNode.ready(home.resolve("node"))) {
+            assertEquals(1, runFailing("Service discovery", "/v1/leases", own, home));
+            assertEquals(404, own.status("GET", "/v1/kv/services/web/a", null));
+        }
+    }
+
+    @Test
+    void when_aWorkerCannotReadItsJob_then_theJobStays(@TempDir Path home) throws Exception {
+        try (TestNode own = TestNode.ready(home.resolve("node"))) {
+            runFailing("A work queue", "/v1/kv/mails/0", own, home);
+            String jobs = own.send("GET", "/v1/kv?prefix=mails/", null).body();
+            assertTrue(jobs.contains("to ann") && !jobs.contains("to bob"), jobs);
+        }
+    }
+
+    /** Runs a recipe in which the first curl with these words in its arguments cannot connect. */
+    private static int runFailing(String title, String words, TestNode node, Path home) throws Exception {
+        String curl = "curl() { [[ $* = *'%s'* ]] && mkdir failed 2> /dev/null && return 7; command curl \"$@\"; }\n"
+                .replace("%s", words);
+        String section =
+                sections().filter(text -> text.startsWith(title)).findFirst().orElseThrow();
+        return run(curl + blocks(section, "sh"), node, home.resolve("output"));
+    }
+
+    /** Runs a script in the directory of its output, and returns its exit code. */
+    private static int run(String script, TestNode node, Path output) throws Exception {
+        ProcessBuilder bash = new ProcessBuilder("bash", "-c", script)
+                .directory(output.getParent().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         bash.environment().put("TRIVET", "http://127.0.0.1:" + node.port());
@@ -57,8 +106,7 @@ class RecipesTest {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
-        assertEquals(blocks(section, "text").strip(), read(output).strip());
-        assertEquals(0, process.exitValue());
+        return process.exitValue();
     }
 
     private static String blocks(String section, String language) {
