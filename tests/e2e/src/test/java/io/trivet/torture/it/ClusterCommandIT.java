@@ -55,6 +55,20 @@ class ClusterCommandIT {
 
     @Test
     @Tag("release:tools")
+    void when_theClusterHasBeenUsed_then_aStartWritesNothing() throws IOException {
+        checkout = Checkout.withServer(root);
+        assertSays(0, "{\"message\":\"world\"}", cluster("start"));
+        String hello = "http://127.0.0.1:" + checkout.ports().get(5) + "/v1/kv/hello";
+        Tool.of("curl", "-sf", "-X", "DELETE", hello).checked();
+        cluster("stop", "node1").checked();
+
+        assertSays(0, "all nodes are ready", cluster("start"));
+
+        assertSays(0, "key_not_found", Tool.of("curl", "-s", hello));
+    }
+
+    @Test
+    @Tag("release:tools")
     void when_aNodeThatWasLeftOutIsReplaced_then_itsDataIsKept() throws IOException {
         checkout = Checkout.withServer(root);
         cluster("start").checked();
