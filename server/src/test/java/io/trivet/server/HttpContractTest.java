@@ -480,6 +480,9 @@ class HttpContractTest {
             assertTrue(new String(refused.body(), StandardCharsets.UTF_8).contains("does not accept"));
         }
         assertEquals(404, send("GET", "/v1/kv/unfenced", null).statusCode());
+        assertEquals(
+                200,
+                send("POST", "/v3/kv/put", put, "Content-Encoding", "UTF-8").statusCode());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.trivet.server.http;
 
 import io.trivet.server.http.access.Rule;
+import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.message.Endpoint;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.ProblemException;
@@ -108,8 +109,9 @@ record Route(
                                 + header.hint());
             }
         }
+        // etcd's API stores no raw body, and etcd ignores this header, in which some clients name a charset.
         String encoding = request.header("Content-Encoding");
-        if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
+        if (encoding != null && !encoding.equalsIgnoreCase("identity") && !EtcdApi.has(path)) {
             throw ErrorResponses.unsupportedEncoding(encoding);
         }
     }
