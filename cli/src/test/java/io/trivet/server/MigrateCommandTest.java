@@ -98,6 +98,7 @@ class MigrateCommandTest {
                 node.send("GET", "/v1/kv?count_only=true", null),
                 node.send("GET", "/v1/kv", null, "Accept", "application/x-ndjson"),
                 node.send("GET", "/v1/locks", null),
+                node.send("GET", "/v1/watch?initial=true&until=now", null),
                 node.send("POST", "/v1/txn", "{\"compare\":[{\"key\":\"2\",\"exists\":true}]}"),
                 node.send("POST", "/v3/kv/range", "{\"key\":\"Mg==\"}"),
                 node.send("POST", "/v3/kv/range", ALL.replace('\'', '"')),

@@ -95,7 +95,12 @@ public final class WatchService implements AutoCloseable {
      */
     public CompletableFuture<Watch> open(WatchRequest request, Watcher watcher, Duration timeout, Executor thread) {
         // The revision is read on the thread that confirms it: a write that the client sends meanwhile comes after it.
-        return keys.whenFresh(ReadOptions.linearizable(timeout), thread, Runnable::run, store::revision)
+        return keys.whenFresh(ReadOptions.linearizable(timeout), thread, Runnable::run, () -> {
+                    if (request.withState()) {
+                        keys.requireNoMigration(ReadOptions.Consistency.LINEARIZABLE);
+                    }
+                    return store.revision();
+                })
                 .thenApplyAsync(newest -> begin(request, newest, new Terms(watcher, leaderTimeout)), thread);
     }
 
