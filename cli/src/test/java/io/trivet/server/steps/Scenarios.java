@@ -285,7 +285,6 @@ final class Scenarios {
             cluster.a.start();
             cluster.b.start();
             cluster.requireRecords(cluster.b);
-            cluster.await("a read", () -> Cluster.read(cluster.a) != null);
         }
 
         /** While it refuses writes, it may have any part of the records. */
@@ -319,6 +318,7 @@ final class Scenarios {
         @Override
         public void act(Cluster cluster) throws Exception {
             start(cluster);
+            cluster.await("a read", () -> Cluster.read(cluster.a) != null);
             cluster.watch();
             migrate(cluster);
         }
