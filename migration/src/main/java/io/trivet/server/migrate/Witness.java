@@ -33,8 +33,7 @@ final class Witness implements AutoCloseable {
      * Returns a member other than the one that sent the last response, or null if there is none. Warns if no other
      * member responds.
      */
-    @Nullable
-    Reads find() throws CallException, InterruptedException {
+    @Nullable Reads find() throws CallException, InterruptedException {
         if (hasGivenUp || (reads != null && reads.member() != etcd.member())) {
             return reads;
         }
