@@ -119,6 +119,9 @@ public final class Level {
     /** A deletion of a range takes one revision, however many records it has. */
     public static final int LARGE_DELETIONS = 11;
 
+    /** The id of a server-sent event names the cluster incarnation, and any member resumes a watch from it. */
+    public static final int EVENT_INCARNATION = 11;
+
     /** The highest level that this build supports. */
     public static final int NEWEST = LASTING_KEYS;
 
