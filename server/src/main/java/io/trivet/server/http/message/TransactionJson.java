@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Transactions in JSON, and their results. */
 public final class TransactionJson {
-    private static final int DEFAULT_LIMIT = 100;
     private static final long MAX_NUMBER = (1L << 53) - 1;
     static final String TEXT = "text/plain; charset=utf-8";
     static final String BYTES = "application/octet-stream";
@@ -162,8 +161,9 @@ public final class TransactionJson {
                 return delete(json);
             case "list":
                 json.requireOnly(Set.of("op", "prefix", "start", "end", "limit", "keys_only", "reverse"));
-                int max = request.limits().maxPageEntries();
-                int limit = (int) json.number("limit", 1, max, Math.min(max, DEFAULT_LIMIT));
+                // A list has no next page. Without a limit it is complete, or the response's size fails the
+                // transaction.
+                int limit = (int) json.number("limit", 1, request.limits().maxPageEntries(), Integer.MAX_VALUE);
                 KeyRange range = range(json);
                 return new Operation.ListRange(
                         range == null ? KeyRange.ALL : range, limit, json.flag("reverse"), !json.flag("keys_only"));
