@@ -163,7 +163,11 @@ public final class ErrorResponses {
                         "The range is too large",
                         "it has more than 100,000 records or 64 MiB of them; delete a part at a time, with limit");
             case ANSWER_TOO_LARGE ->
-                new Problem(413, "answer_too_large", "The answer is too large", "a response has at most 8 MiB");
+                new Problem(
+                        413,
+                        "answer_too_large",
+                        "The answer is too large",
+                        "a response has at most 8 MiB; read less at a time, such as with a list's limit");
             case NOT_A_NUMBER ->
                 new Problem(422, "not_a_number", "The value is no number", which + "adds to a value that is no number");
             case KEY_EXISTS ->
