@@ -27,9 +27,10 @@ export async function* lines(answer, alive = () => {}) {
 /**
  * Watches all keys with a prefix until `signal` is aborted.
  *
- * @param place where to go on: `next` is a revision, or null for now. It moves along, for a watch that takes over
+ * @param place where to go on: `next` is a revision, or null for now, and `incarnation` is that revision's cluster. It moves along, for a
+ *     watch that takes over
  * @param on `changes(list, revision)`, `live(isLive, problem)`, and `gap()` when changes were missed, because the connection was lost for
- *     too long
+ *     too long or the cluster was replaced
  */
 export async function watch(prefix, place, signal, on) {
   let pause = 500
@@ -41,9 +42,10 @@ export async function watch(prefix, place, signal, on) {
     try {
       const from = place.next === null ? '' : `&from=${place.next}`
       const answer = await request('GET', `v1/watch?prefix=${encode(prefix)}${from}`, {
-        headers: { Accept: 'application/x-ndjson' },
+        headers: { Accept: 'application/x-ndjson', ...(from && place.incarnation && { 'Kv-Incarnation': place.incarnation }) },
         signal: connection.signal,
       })
+      place.incarnation = answer.headers.get('Kv-Incarnation') ?? place.incarnation
       on.live(true)
       const alive = () => {
         clearTimeout(silence)

@@ -73,7 +73,7 @@ class IdleTimeoutTest {
                                 node.port(),
                                 "PUT /v1/kv/other HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
                         .header("Kv-Revision");
-                while (!watch.lastId().equals(revision)) {
+                while (!watch.lastRevision().equals(revision)) {
                     assertEquals("", watch.next().data());
                 }
             }

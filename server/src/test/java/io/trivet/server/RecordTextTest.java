@@ -144,7 +144,10 @@ class RecordTextTest {
                 .append(' ')
                 .append(String.join(": ", headers))
                 .append('\n');
-        for (String line : VARYING.matcher(answer).replaceAll("$1\"*\"").split("\n", -1)) {
+        for (String line : VARYING.matcher(answer)
+                .replaceAll("$1\"*\"")
+                .replaceAll("(?m)^(id: \\d+)@\\w+$", "$1")
+                .split("\n", -1)) {
             found.append(line.length() > LONGEST_LINE ? digest(line) : line).append('\n');
         }
     }

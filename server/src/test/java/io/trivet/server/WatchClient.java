@@ -9,7 +9,11 @@ import java.nio.charset.StandardCharsets;
 
 /** Reads a watch as a browser does: an event with an id and without data only moves the id on. */
 final class WatchClient implements AutoCloseable {
-    /** One event; what it does not have is empty. */
+    /**
+     * One event; what it does not have is empty.
+     *
+     * @param id only the revision in its id
+     */
     record Event(String type, String id, String data) {
         @Override
         public String toString() {
@@ -60,7 +64,7 @@ final class WatchClient implements AutoCloseable {
         for (String line = line(); line != null; line = line()) {
             if (line.isEmpty()) {
                 lastId = id.isEmpty() ? lastId : id;
-                return new Event(type, id, data);
+                return new Event(type, revision(id), data);
             } else if (line.startsWith("id: ")) {
                 id = line.substring(4);
             } else if (line.startsWith("event: ")) {
@@ -85,6 +89,15 @@ final class WatchClient implements AutoCloseable {
 
     String lastId() {
         return lastId;
+    }
+
+    /** The revision in {@link #lastId}. */
+    String lastRevision() {
+        return revision(lastId);
+    }
+
+    private static String revision(String id) {
+        return id.split("@", 2)[0];
     }
 
     @Override

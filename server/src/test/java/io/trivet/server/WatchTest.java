@@ -65,7 +65,7 @@ class WatchTest {
                     data.path("changes").toString());
             assertEquals("put a=two", summary(watch));
             assertEquals("delete a", summary(watch));
-            assertEquals(String.valueOf(first + 2), watch.lastId());
+            assertEquals(String.valueOf(first + 2) + "@" + watch.header("Kv-Incarnation"), watch.lastId());
         }
     }
 
@@ -208,6 +208,17 @@ class WatchTest {
         }
     }
 
+    /** A node of the last release refuses an id with an incarnation, and a browser would give up then. */
+    @Test
+    @Tag("gate")
+    void when_olderNodesMayBeMembers_then_idsAreOnlyRevisions(@TempDir Path folder) throws Exception {
+        try (TestNode held = TestNode.ready(folder, "raft.hold_level=true");
+                WatchClient watch = new WatchClient(held.port(), "")) {
+            watch.next();
+            assertEquals(watch.header("Kv-Revision"), watch.lastId());
+        }
+    }
+
     /** As after the restore of an older backup. */
     @Test
     void when_lastIdIsOfAnotherPast_then_theClientBeginsAnew() throws Exception {
@@ -299,10 +310,10 @@ class WatchTest {
             }
             RawHttp.exchange(node.port(), "DELETE /v1/kv?prefix=" + prefix + END + "Connection: close\r\n\r\n");
             List<String> keys = new ArrayList<>();
-            String before = watch.lastId();
+            String before = watch.lastRevision();
             int parts = 0;
             for (boolean more = true; more; parts++) {
-                assertEquals(before, watch.lastId());
+                assertEquals(before, watch.lastRevision());
                 JsonNode part = JSON.readTree(watch.nextData().data());
                 part.path("changes")
                         .forEach(change -> keys.add(change.path("key").asText()));
@@ -311,7 +322,7 @@ class WatchTest {
             assertEquals(30, keys.size());
             assertEquals(keys.stream().sorted().distinct().toList(), keys);
             assertTrue(parts > 1);
-            assertEquals(Long.parseLong(before) + 1, Long.parseLong(watch.lastId()));
+            assertEquals(Long.parseLong(before) + 1, Long.parseLong(watch.lastRevision()));
         }
     }
 

@@ -12,6 +12,7 @@ import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.RequestMemory;
+import io.trivet.server.http.access.IncarnationGuard;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.answer.Responder;
 import io.trivet.server.http.audit.RequestAudit;
@@ -101,6 +102,7 @@ final class Dispatcher implements HttpHandler {
     private volatile String waitsFor = "has not opened its store and log yet";
     private volatile RouteIndex routes;
     private volatile @Nullable ClusterService cluster;
+    private volatile @Nullable IncarnationGuard incarnation;
     private volatile boolean serves;
     private volatile boolean stopping;
 
@@ -142,6 +144,11 @@ final class Dispatcher implements HttpHandler {
     /** From now on, requests that need the store are refused until it has the cluster's data. */
     void awaitDataOf(ClusterService node) {
         cluster = node;
+    }
+
+    /** From now on, calls about data know the cluster incarnation. */
+    void guardWith(IncarnationGuard guard) {
+        incarnation = guard;
     }
 
     /** Starts to serve these routes. Until then nearly every request gets a 503. */
@@ -491,12 +498,22 @@ final class Dispatcher implements HttpHandler {
             }
             Request request = request(exchange, route, path, caller, body);
             route.check(request);
-            return route.endpoint()
-                    .handle(request)
+            return callEndpoint(exchange, route, path, request)
                     .handle((response, failure) -> route.rule().checked(response, failure, caller, route.write()));
         } catch (RuntimeException | Error e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** A watch checks the incarnation itself, as it can begin anew. etcd's API has no such header. */
+    private CompletableFuture<Response> callEndpoint(
+            HttpServerExchange exchange, Route route, String path, Request request) {
+        IncarnationGuard guard = incarnation;
+        if (guard == null || !Routes.isDataPath(path) || EtcdApi.has(path)) {
+            return route.endpoint().handle(request);
+        }
+        guard.label(exchange);
+        return path.equals(Routes.WATCH) ? route.endpoint().handle(request) : guard.call(route.endpoint(), request);
     }
 
     private Request request(HttpServerExchange exchange, Route route, String path, Authorization caller, byte[] body) {

@@ -6,6 +6,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.flow.Pool;
+import io.trivet.server.http.access.IncarnationGuard;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.answer.Responder;
 import io.trivet.server.http.answer.ResponseLimits;
@@ -200,6 +201,7 @@ public final class HttpServer {
         EtcdApi.addTo(etcd, services, authenticator, config);
         routes.addAll(Routes.ofEtcd(services, etcd));
         dispatcher.awaitDataOf(services.cluster());
+        dispatcher.guardWith(new IncarnationGuard(services));
         serve(routes);
         probes = Probes.of(services.cluster());
         probeServer.use(probes);

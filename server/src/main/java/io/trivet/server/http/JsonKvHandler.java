@@ -58,7 +58,7 @@ final class JsonKvHandler {
             throw ErrorResponses.notText(
                     "the value is not UTF-8 and cannot stand in JSON; read it at /v1/kv/{key}", headers);
         }
-        if (conditions.isNotModified(record.modRevision(), headers)) {
+        if (conditions.isNotModified(record, headers)) {
             return Response.empty(304, headers);
         }
         return Response.json(200, headers, Json.object().put("message", value));

@@ -12,6 +12,10 @@ final class EventParser {
     private int column;
     private byte first;
     private long id;
+
+    /** Whether the line has reached the incarnation, which follows the revision in an id. */
+    private boolean isAfterRevision;
+
     private boolean hasBegun;
 
     EventParser(WatchListener listener) {
@@ -38,7 +42,10 @@ final class EventParser {
             return;
         } else if (column == 0) {
             first = next;
-        } else if (first == 'i' && next >= '0' && next <= '9') {
+            isAfterRevision = false;
+        } else if (next == '@') {
+            isAfterRevision = true;
+        } else if (first == 'i' && !isAfterRevision && next >= '0' && next <= '9') {
             id = id * 10 + next - '0';
         }
         column++;

@@ -32,7 +32,7 @@ class EventParserTest {
 
     @Test
     void when_eventsCome_then_thoseWithDataCount() {
-        String stream = "id: 7\n\nid: 8\ndata: {\"id: 9\"}\n\n:\n\nid: 8\n\nid: 12\ndata: {}\n\n";
+        String stream = "id: 7\n\nid: 8\ndata: {\"id: 9\"}\n\n:\n\nid: 8\n\nid: 12@3fa9\ndata: {}\n\n";
         for (int size = 1; size <= stream.length(); size++) {
             heard.clear();
             EventParser parser = new EventParser(listener);

@@ -1,12 +1,24 @@
 package io.trivet.server.http.message;
 
 import io.trivet.statemachine.command.Condition;
+import io.trivet.statemachine.storage.KeyRecord;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The conditions of a read, which apply only if there is a record to send (RFC 9110, section 13.2). */
-public record ReadConditions(@Nullable String header, Condition ifMatch, Condition ifNoneMatch) {
-    private static final ReadConditions NONE = new ReadConditions(null, Condition.ALWAYS, Condition.ALWAYS);
+/**
+ * The conditions of a read, which apply only if there is a record to send (RFC 9110, section 13.2).
+ *
+ * @param modified the {@code Kv-Modified} of the record in {@code If-None-Match}. It tells that record from one with the same revision in
+ *     another cluster incarnation
+ */
+public record ReadConditions(
+        @Nullable String header,
+        Condition ifMatch,
+        Condition ifNoneMatch,
+        @Nullable Instant modified) {
+    private static final ReadConditions NONE = new ReadConditions(null, Condition.ALWAYS, Condition.ALWAYS, null);
 
     /** @throws ProblemException 400 when a header is malformed */
     public static ReadConditions of(Request request) {
@@ -14,7 +26,17 @@ public record ReadConditions(@Nullable String header, Condition ifMatch, Conditi
         return new ReadConditions(
                 ifMatch,
                 EntityTags.condition(ifMatch, null),
-                EntityTags.condition(null, request.header("If-None-Match")));
+                EntityTags.condition(null, request.header("If-None-Match")),
+                modified(request.singleHeader("Kv-Modified")));
+    }
+
+    private static @Nullable Instant modified(@Nullable String text) {
+        try {
+            return text == null ? null : Instant.parse(text);
+        } catch (DateTimeParseException e) {
+            throw ErrorResponses.badRequest(
+                    "invalid_header", "Kv-Modified must be the time that a read has returned in that header");
+        }
     }
 
     /** Like {@link #of}, but ignores the conditions when a header is malformed. */
@@ -29,12 +51,12 @@ public record ReadConditions(@Nullable String header, Condition ifMatch, Conditi
     /**
      * Whether a long poll keeps waiting: the response would be 304 or, without {@code If-None-Match}, 404.
      *
-     * @param modRevision the record's mod revision; 0 when there is no record
+     * @param record null when there is none
      */
-    public boolean isHeldBack(long modRevision) {
-        return modRevision == 0
+    public boolean isHeldBack(@Nullable KeyRecord record) {
+        return record == null
                 ? ifNoneMatch.equals(Condition.ALWAYS)
-                : ifMatch.holds(modRevision) && !ifNoneMatch.holds(modRevision);
+                : ifMatch.holds(record.modRevision()) && isKnown(record);
     }
 
     /**
@@ -43,10 +65,15 @@ public record ReadConditions(@Nullable String header, Condition ifMatch, Conditi
      * @param headers the headers of the response
      * @throws ProblemException 412 when {@code If-Match} does not hold
      */
-    public boolean isNotModified(long modRevision, Map<String, String> headers) {
-        if (!ifMatch.holds(modRevision)) {
+    public boolean isNotModified(KeyRecord record, Map<String, String> headers) {
+        if (!ifMatch.holds(record.modRevision())) {
             throw ErrorResponses.preconditionFailed(EntityTags.refusal(header), headers);
         }
-        return !ifNoneMatch.holds(modRevision);
+        return isKnown(record);
+    }
+
+    private boolean isKnown(KeyRecord record) {
+        return !ifNoneMatch.holds(record.modRevision())
+                && (modified == null || modified.equals(Instant.ofEpochMilli(record.modifiedMillis())));
     }
 }

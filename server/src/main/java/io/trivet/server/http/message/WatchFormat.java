@@ -17,9 +17,10 @@ import java.util.List;
  * @param events whether to write server-sent events
  * @param previous whether each change includes the previous record
  * @param values whether records include their values
+ * @param ids makes the ids of server-sent events
  * @param keys supplies the cluster's time, from which remaining TTLs are computed
  */
-public record WatchFormat(boolean events, boolean previous, boolean values, KeyValueService keys) {
+public record WatchFormat(boolean events, boolean previous, boolean values, EventIds ids, KeyValueService keys) {
     private static final long NO_ID = -1;
 
     /** The maximum size of a message, unless a single change is larger. */
@@ -90,7 +91,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, KeyV
 
     /** The message that says that there were no other changes up to this revision. */
     public byte[] progress(long revision) {
-        return events ? text("id: " + revision + "\n\n") : changes(revision, List.of(), false);
+        return events ? text("id: " + ids.of(revision) + "\n\n") : changes(revision, List.of(), false);
     }
 
     /** The keep-alive message that is sent while the initial state is incomplete. */
@@ -140,7 +141,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, KeyV
         ByteArrayOutputStream out = new ByteArrayOutputStream(middle.length + 128);
         if (events) {
             out.writeBytes(text((event.isEmpty() ? "" : "event: " + event + "\n")
-                    + (id == NO_ID ? "" : "id: " + id + "\n")
+                    + (id == NO_ID ? "" : "id: " + ids.of(id) + "\n")
                     + "data: "));
         }
         out.writeBytes(text(begin));

@@ -59,15 +59,11 @@ public final class KvHandler {
                 : waits.read(
                         request.key(),
                         options,
-                        found -> conditions.isHeldBack(modRevision(found)),
+                        found -> conditions.isHeldBack(found.record()),
                         wait,
                         request.waitingClient(),
                         request.executor());
         return read.thenApply(found -> got(found, conditions));
-    }
-
-    private static long modRevision(KvRead read) {
-        return read.record() == null ? 0 : read.record().modRevision();
     }
 
     private static Response got(KvRead read, ReadConditions conditions) {
@@ -76,7 +72,7 @@ public final class KvHandler {
         if (record == null) {
             throw ErrorResponses.keyNotFound(headers);
         }
-        if (conditions.isNotModified(record.modRevision(), headers)) {
+        if (conditions.isNotModified(record, headers)) {
             return Response.empty(304, headers);
         }
         headers.putAll(AS_DATA);

@@ -1,14 +1,17 @@
 package io.trivet.server.http.v1;
 
 import io.trivet.server.auth.Authorization;
+import io.trivet.server.http.access.IncarnationGuard;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorResponses;
+import io.trivet.server.http.message.EventIds;
 import io.trivet.server.http.message.Parameters;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.WatchFormat;
+import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.watch.WatchRequest;
 import io.trivet.server.service.watch.WatchRequest.Start;
@@ -27,8 +30,10 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/watch}: streams changes as they happen. */
@@ -44,12 +49,16 @@ public final class WatchHandler {
 
     private final WatchService watches;
     private final KeyValueService keys;
+    private final ClusterService cluster;
+    private final EventIds ids;
     private final ResponseLimits limits;
     private final Duration progressInterval;
 
     public WatchHandler(Services services, ResponseLimits limits) {
         this.watches = services.watches();
         this.keys = services.keys();
+        this.cluster = services.cluster();
+        this.ids = new EventIds(cluster);
         this.limits = limits;
         Duration half = limits.idleTimeout().dividedBy(2);
         this.progressInterval = half.compareTo(MAX_PROGRESS_INTERVAL) < 0 ? half : MAX_PROGRESS_INTERVAL;
@@ -59,10 +68,16 @@ public final class WatchHandler {
         Parameters parameters = request.parameters();
         boolean lines = ListHandler.acceptsLines(request);
         WatchFormat format = new WatchFormat(
-                !lines, ListHandler.flag(parameters, "previous"), !ListHandler.flag(parameters, "keys_only"), keys);
+                !lines,
+                ListHandler.flag(parameters, "previous"),
+                !ListHandler.flag(parameters, "keys_only"),
+                ids,
+                keys);
         long limit = ListHandler.limit(parameters, Long.MAX_VALUE, Long.MAX_VALUE);
         WatchRequest asked = new WatchRequest(
                 keys(request), start(request), revision(request), isWithState(parameters), until(parameters));
+        // Without an id, a browser would repeat its "from", to whichever cluster responds then.
+        boolean beginsWithId = !lines && asked.start() == Start.AT;
         Watcher watcher = new Watcher(request.authorization()::isCurrent, request.ownsConnection());
         return watches.open(asked, watcher, request.timeout(), request.executor())
                 .thenApply(watch -> new Response(
@@ -70,7 +85,11 @@ public final class WatchHandler {
                         Map.of("Kv-Revision", String.valueOf(watch.revision()), "X-Accel-Buffering", "no"),
                         lines ? ListHandler.LINES : EVENTS,
                         new Body.Pushed(exchange -> WatchStream.start(
-                                exchange, watch, new WatchMessages(watch, format, limit), limits, progressInterval))));
+                                exchange,
+                                watch,
+                                new WatchMessages(watch, format, limit, beginsWithId),
+                                limits,
+                                progressInterval))));
     }
 
     private static WatchedKeys keys(Request request) {
@@ -102,11 +121,13 @@ public final class WatchHandler {
      * Where a watch starts. {@code Last-Event-ID} takes precedence, as a browser repeats the whole request when it
      * reconnects.
      */
-    private static Start start(Request request) {
+    private Start start(Request request) {
         String from = request.parameters().text("from");
         if (from != null && isWithState(request.parameters())) {
             throw ErrorResponses.badRequest(
                     "conflicting_parameters", "initial begins with what there is now; it does not go with from");
+        } else if (isForeign(request)) {
+            return Start.FOREIGN;
         } else if (lastId(request) != null) {
             return Start.BEHIND;
         } else if (from == null) {
@@ -115,16 +136,29 @@ public final class WatchHandler {
         return from.equals("oldest") ? Start.OLDEST : Start.AT;
     }
 
-    private static @Nullable String lastId(Request request) {
-        String id = request.singleHeader("Last-Event-ID");
-        return id == null || id.isBlank() ? null : id.strip();
+    /** Whether the request names another cluster incarnation, in its last id or in {@code Kv-Incarnation}. */
+    private boolean isForeign(Request request) {
+        EventIds.Id id = lastId(request);
+        return Stream.of(id == null ? null : id.incarnation(), request.singleHeader(IncarnationGuard.HEADER))
+                .anyMatch(named ->
+                        named != null && !named.equals(cluster.incarnation().id()));
     }
 
-    private static long revision(Request request) {
+    private static EventIds.@Nullable Id lastId(Request request) {
+        String id = request.singleHeader("Last-Event-ID");
+        return id == null || id.isBlank() ? null : EventIds.parse(id.strip());
+    }
+
+    private long revision(Request request) {
         return switch (start(request)) {
-            case NOW, OLDEST -> 0;
+            case NOW, OLDEST, FOREIGN -> 0;
             case AT, AT_ANY -> number("from", "oldest", request.parameters().text("from"), 1);
-            case BEHIND -> number("Last-Event-ID", null, lastId(request), 0);
+            case BEHIND ->
+                number(
+                        "Last-Event-ID",
+                        null,
+                        Objects.requireNonNull(lastId(request)).revision(),
+                        0);
         };
     }
 

@@ -26,14 +26,21 @@ final class WatchMessages {
     /** The revision of which the client has a part, without an id; 0 when there is none. */
     private long unfinished;
 
+    /** Whether the next message is the id of the watch's position. */
+    private boolean owesId;
+
     private boolean ended;
 
-    /** @param limit the number of revisions after which the watch stops */
-    WatchMessages(Watch watch, WatchFormat format, long limit) {
+    /**
+     * @param limit the number of revisions after which the watch stops
+     * @param beginsWithId whether the first message is the id of the watch's position
+     */
+    WatchMessages(Watch watch, WatchFormat format, long limit, boolean beginsWithId) {
         this.watch = watch;
         this.format = format;
         this.limit = limit;
         this.lastId = watch.reached();
+        this.owesId = beginsWithId;
     }
 
     /** Whether there are no further messages. */
@@ -47,6 +54,10 @@ final class WatchMessages {
      * @param ready as in {@link Watch#poll}
      */
     byte @Nullable [] next(Runnable ready, Watch.Gate gate) {
+        if (owesId) {
+            owesId = false;
+            return format.progress(lastId);
+        }
         try {
             Message message = watch.poll(ready, gate);
             return message == null ? rest() : of(message);

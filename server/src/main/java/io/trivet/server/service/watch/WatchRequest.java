@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param start where to begin
  * @param revision the first revision, or the last one that the client knows; 0 if {@code start} needs none
  * @param withState whether to send the existing records first: if the watch starts now, or the changes after the
- *     client's last known revision are compacted
+ *     client's last known revision are compacted or of another incarnation
  * @param until the last revision; {@link #NOW} for the newest when the watch begins
  * @param resumption null if any compaction of its next revision fails the watch
  */
@@ -58,6 +58,8 @@ public record WatchRequest(
         /** At a given revision, which may be far in the future. */
         AT_ANY,
         /** After the last revision that the client knows. */
-        BEHIND
+        BEHIND,
+        /** After a revision of another cluster incarnation, which says nothing about this one's. */
+        FOREIGN
     }
 }

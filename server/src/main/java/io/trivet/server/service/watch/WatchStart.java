@@ -17,19 +17,25 @@ record WatchStart(long newest, long first, boolean withState, boolean isReset, l
 
     /**
      * @param firstChange the first revision at which the watch may begin
-     * @throws FailureException when the first revision is compacted or in the future
+     * @throws FailureException when the first revision is compacted, in the future, or of another incarnation
      */
     static WatchStart of(WatchRequest request, long newest, long compacted, long firstChange) {
         long until = request.until() == WatchRequest.NOW ? newest : request.until();
         long first = switch (request.start()) {
-            case NOW -> newest + 1;
+            case NOW, FOREIGN -> newest + 1;
             case OLDEST -> compacted + 1;
             case AT, AT_ANY -> request.revision();
             case BEHIND -> request.revision() + 1;
         };
         boolean isUnknown = request.start() == Start.BEHIND && first > newest + 1;
-        if (request.withState() && (isUnknown || first < firstChange)) {
+        boolean isForeign = request.start() == Start.FOREIGN;
+        if (request.withState() && (isForeign || isUnknown || first < firstChange)) {
             return new WatchStart(newest, newest + 1, true, true, until);
+        } else if (isForeign) {
+            throw new FailureException(
+                    new Failure.Compacted(
+                            compacted,
+                            "the cluster was restored, taken over or replaced, so the watch cannot resume; read the records again"));
         } else if (isUnknown) {
             throw new FailureException(new Failure.Compacted(
                     compacted,

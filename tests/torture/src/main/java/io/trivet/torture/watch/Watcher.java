@@ -119,7 +119,7 @@ public final class Watcher implements Runnable {
                 return false;
             }
             read(stream, uri, maxMessages);
-            return stream.revision() >= 0 && !lastId.isEmpty() && Long.parseLong(lastId) >= stream.revision();
+            return stream.revision() >= 0 && !lastId.isEmpty() && position >= stream.revision();
         } catch (IOException e) {
             Poll.pause(PAUSE_AFTER_FAILURE);
             return false;
@@ -158,7 +158,7 @@ public final class Watcher implements Runnable {
                     expired.clear();
                 }
                 lastId = message.id();
-                position = Long.parseLong(lastId);
+                position = Long.parseLong(lastId.split("@", 2)[0]);
             }
         }
     }
