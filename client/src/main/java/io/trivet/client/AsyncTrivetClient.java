@@ -27,6 +27,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -132,6 +133,9 @@ public final class AsyncTrivetClient {
         Call call = new Call(Kind.READ, "GET", RECORDS + "/" + Json.path(key), chosen.timeoutOr(timeout));
         chosen.addTo(call);
         KeyValue known = chosen.known();
+        if (known != null && !Arrays.equals(Keys.bytes(known.key()), Keys.bytes(key))) {
+            throw new IllegalArgumentException("the known record is that of " + known.key() + ", not of " + key);
+        }
         return exchange(call, response -> {
             if (response.status() == 304) {
                 return Optional.ofNullable(known);
@@ -259,11 +263,17 @@ public final class AsyncTrivetClient {
     }
 
     private <T> CompletableFuture<T> list(
-            Range range, Consumer<ListOptions> options, BiFunction<JsonNode, Integer, T> parser) {
+            Range range, Consumer<ListOptions> options, BiFunction<JsonNode, String, T> parser) {
         ListOptions chosen = filled(new ListOptions(), options);
         Call call = rangeRead(RECORDS, range, chosen);
         int limit = chosen.limit();
-        return exchange(call, response -> parser.apply(Json.body(ok(response)), limit));
+        return readPage(call, limit, parser);
+    }
+
+    /** {@link Page#next} is {@code LIMIT:INCARNATION:CURSOR}. The parser receives what precedes the cursor. */
+    private <T> CompletableFuture<T> readPage(Call call, int limit, BiFunction<JsonNode, String, T> parser) {
+        return exchange(
+                call, response -> parser.apply(Json.body(ok(response)), limit + ":" + response.incarnation() + ":"));
     }
 
     private Call rangeRead(String path, Range range, ReadOptions<?> options) {
@@ -282,35 +292,33 @@ public final class AsyncTrivetClient {
         return next(page, AsyncTrivetClient::pageWithLocks);
     }
 
-    private <T> CompletableFuture<T> next(Page page, BiFunction<JsonNode, Integer, T> parser) {
+    private <T> CompletableFuture<T> next(Page page, BiFunction<JsonNode, String, T> parser) {
         if (page.next() == null) {
             throw new IllegalArgumentException("this is the last page");
         }
-        String[] next = page.next().split(":", 2);
+        String[] next = page.next().split(":", 3);
         int limit = Integer.parseInt(next[0]);
-        Call call = reading(RECORDS).query("cursor", next[1]);
-        return exchange(
-                limit == 0 ? call : call.query("limit", next[0]),
-                response -> parser.apply(Json.body(ok(response)), limit));
+        Call call = reading(RECORDS).query("cursor", next[2]).boundTo(next[1], "compacted");
+        return readPage(limit == 0 ? call : call.query("limit", next[0]), limit, parser);
     }
 
-    private static Page.WithLocks pageWithLocks(JsonNode json, int limit) {
+    private static Page.WithLocks pageWithLocks(JsonNode json, String beforeCursor) {
         Set<String> locks = new HashSet<>();
         for (JsonNode item : json.path("items")) {
             if (item.path("lock").asBoolean()) {
                 locks.add(Json.key(item, "key"));
             }
         }
-        return new Page.WithLocks(page(json, limit), locks);
+        return new Page.WithLocks(page(json, beforeCursor), locks);
     }
 
-    private static Page page(JsonNode json, int limit) {
+    private static Page page(JsonNode json, String beforeCursor) {
         String cursor = json.path("cursor").textValue();
         return new Page(
                 json.path("revision").asLong(),
                 Json.records(json.path("items")),
                 Json.keys(json, "prefixes"),
-                cursor == null ? null : limit + ":" + cursor);
+                cursor == null ? null : beforeCursor + cursor);
     }
 
     public CompletableFuture<Long> count(Range range) {

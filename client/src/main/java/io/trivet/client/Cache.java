@@ -20,9 +20,9 @@ import java.util.concurrent.Future;
  * config.awaitRevision(client.put("config/db", "db2")); // now get() returns this write, or a later one
  * }</pre>
  *
- * <p><b>It always shows the range as it was at one revision.</b> A transaction's changes appear together. After a compaction or a restore
- * it reloads the range, and shows the old records until the new ones are complete. It then needs memory for both. Two calls of {@link #get}
- * may see different revisions: read related keys from one {@link #snapshot}.
+ * <p><b>It always shows the range as it was at one revision.</b> A transaction's changes appear together. It reloads the range
+ * after a compaction, and when the cluster was restored, taken over or replaced. It then shows the old records until the new ones are
+ * complete, and needs memory for both. Two calls of {@link #get} may see different revisions: read related keys from one {@link #snapshot}.
  *
  * <p><b>Its reads may be stale.</b> During an outage it keeps its records, and keeps trying to reconnect. {@link #staleness} bounds their
  * age.
@@ -35,7 +35,7 @@ public final class Cache implements AutoCloseable {
     public enum State {
         /** The staleness is within {@link CacheOptions#staleAfter}. */
         CURRENT,
-        /** The staleness is above that. The cache still serves its records, and tries to catch up. */
+        /** The staleness is above that, or the records are a former cluster's. The cache still serves them, and tries to catch up. */
         STALE,
         /** The cache or its client is closed. It still serves its last records. */
         CLOSED
@@ -58,7 +58,7 @@ public final class Cache implements AutoCloseable {
     private final Transport transport;
     private final Range range;
     private final Duration staleAfter;
-    private final CachedRecords records = new CachedRecords();
+    private final CachedRecords records;
     private final CacheFeed feed;
     private final Reporter<State> reporter;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
@@ -76,6 +76,7 @@ public final class Cache implements AutoCloseable {
         this.range = Objects.requireNonNull(range, "range");
         this.staleAfter = options.staleAfter();
         this.freshNanos = transport.nanoTime();
+        this.records = new CachedRecords(transport::incarnation);
         this.feed = new CacheFeed(recipes, range, records, options.changeListener(), new FeedObserver());
         this.reporter = new Reporter<>("the cache of", range, options, transport.callbacks(), this::state);
     }
@@ -118,8 +119,16 @@ public final class Cache implements AutoCloseable {
         }
     }
 
-    /** Returns a key's record. It is empty if the key has none, or is outside the range. */
+    /**
+     * Returns a key's record, or empty if it has none.
+     *
+     * @throws IllegalArgumentException if the key is outside the cache's range
+     */
     public Optional<KeyValue> get(String key) {
+        if (!range.contains(key)) {
+            throw new IllegalArgumentException(
+                    key + " is outside the cache of " + range + "; pass the whole key, or read it with the client");
+        }
         return records.get(key);
     }
 
@@ -148,7 +157,7 @@ public final class Cache implements AutoCloseable {
         if (closed.isDone() || transport.isClosed()) {
             return State.CLOSED;
         }
-        return staleness().compareTo(staleAfter) < 0 ? State.CURRENT : State.STALE;
+        return staleness().compareTo(staleAfter) < 0 && !records.areOfFormerCluster() ? State.CURRENT : State.STALE;
     }
 
     /**
@@ -204,13 +213,14 @@ public final class Cache implements AutoCloseable {
     }
 
     /**
-     * Reads the cluster's revision. A linearizable read is never below a revision that was known before it, unless
-     * another cluster has the addresses now.
+     * Reads the cluster's revision. A linearizable read is never below a revision that was known before it, unless another
+     * cluster has the addresses now. That is the only sign of it if the nodes name no incarnation.
      */
     private CompletableFuture<Long> clusterRevision() {
+        String incarnation = records.incarnation();
         long known = records.revision();
         return recipes.client.list(range, o -> o.limit(1).keysOnly()).thenApply(page -> {
-            if (page.revision() < known) {
+            if (page.revision() < known && (incarnation.isEmpty() || incarnation.equals(transport.incarnation()))) {
                 feed.reload();
                 throw new TrivetException("the cluster went back from revision " + known + " to " + page.revision()
                         + ", so the cache reloads");
@@ -234,6 +244,7 @@ public final class Cache implements AutoCloseable {
         long asked = transport.nanoTime();
         clusterRevision().whenComplete((revision, failure) -> {
             scheduleCheck();
+            refresh();
             if (failure != null) {
                 failed(failure);
                 return;

@@ -56,7 +56,7 @@ final class CacheFeed {
     }
 
     void start() {
-        Subscription first = new Subscription(CachedRecords.NONE);
+        Subscription first = new Subscription(CachedRecords.NONE, "");
         current.set(first);
         first.open();
     }
@@ -81,7 +81,7 @@ final class CacheFeed {
     }
 
     private void replace(Subscription old, long resumesAfter) {
-        Subscription next = new Subscription(resumesAfter);
+        Subscription next = new Subscription(resumesAfter, records.incarnation());
         if (current.compareAndSet(old, next)) {
             old.closed.complete(null);
             next.open();
@@ -100,17 +100,28 @@ final class CacheFeed {
         final CompletableFuture<Void> closed = new CompletableFuture<>();
         final long resumesAfter;
         volatile boolean isLoading;
+        private final String resumesIn;
+
+        /** Completes just after the watch has opened, which may be after its first event has come. */
+        private final CompletableFuture<Watch> opened = new CompletableFuture<>();
+
         private final long askedNanos = recipes.transport.nanoTime();
         private NavigableMap<byte[], KeyValue> loading = CachedRecords.newMap();
 
         /** @param resumesAfter {@link CachedRecords#NONE} to begin with all records */
-        Subscription(long resumesAfter) {
+        Subscription(long resumesAfter, String resumesIn) {
+            this.resumesIn = resumesIn;
             this.resumesAfter = resumesAfter;
             this.isLoading = resumesAfter == CachedRecords.NONE;
         }
 
         void open() {
-            watch(o -> (isLoading ? o.initial() : o.from(resumesAfter + 1)).progress(), this::accept, closed)
+            watch(o -> (isLoading ? o.initial() : o.from(resumesAfter + 1, resumesIn)).progress(), this::accept, closed)
+                    .thenCompose(watch -> {
+                        CompletableFuture<Void> ended = watch.ended();
+                        opened.complete(watch);
+                        return ended;
+                    })
                     .exceptionally(failure -> {
                         if (!closed.isDone()) {
                             observer.watchFailed(failure);
@@ -132,14 +143,18 @@ final class CacheFeed {
                     }
                     case STATE -> event.changes().forEach(this::load);
                     case SYNCED -> {
-                        List<Change> differences = records.replace(loading, event.revision());
+                        List<Change> differences = records.replace(loading, event.revision(), incarnation());
                         isLoading = false;
                         changed(event.revision(), differences);
                         observer.loaded(askedNanos);
                     }
-                    case CHANGE -> changed(event.revision(), records.apply(event));
+                    case CHANGE -> changed(event.revision(), records.apply(event, incarnation()));
                 }
             }
+        }
+
+        private String incarnation() {
+            return opened.join().incarnation();
         }
 
         private void load(Change change) {
@@ -164,6 +179,9 @@ final class CacheFeed {
      */
     CompletableFuture<Void> reach(long revision, Duration delay) {
         CompletableFuture<Void> reached = records.reaching(revision);
+        if (records.areOfFormerCluster()) {
+            reload();
+        }
         if (!reached.isDone()) {
             Future<?> timer = recipes.transport.after(delay, () -> probe(revision, reached));
             reached.whenComplete((done, failure) -> timer.cancel(false));
@@ -177,6 +195,7 @@ final class CacheFeed {
      * that watch fails, the first one still gets there.
      */
     private void probe(long revision, CompletableFuture<Void> reached) {
+        String incarnation = records.incarnation();
         long from = records.revision();
         if (from == CachedRecords.NONE || from >= revision) {
             return;
@@ -188,7 +207,7 @@ final class CacheFeed {
             }
             if (event.revision() >= revision) {
                 CompletableFuture<Void> applied = records.reaching(lastChange.get());
-                applied.thenRun(() -> advance(revision));
+                applied.thenRun(() -> advance(revision, incarnation));
                 if (!applied.isDone()) {
                     long stalledAt = records.revision();
                     Future<?> timer = recipes.transport.after(STALL, () -> resumeIfStillAt(stalledAt));
@@ -197,27 +216,28 @@ final class CacheFeed {
                 reached.whenComplete((done, failure) -> applied.cancel(false));
             }
         };
-        watch(o -> o.from(from + 1).until(revision).keysOnly().progress(), listener, reached);
+        watch(o -> o.from(from + 1, incarnation).until(revision).keysOnly().progress(), listener, reached)
+                .thenAccept(Watch::ended); // its failure is not for the program
     }
 
     /**
      * Advances the revision, except during a load: that may be of an earlier revision, which would take the cache back.
      */
-    private void advance(long revision) {
+    private void advance(long revision, String incarnation) {
         Subscription now = current.get();
         if (now != null && !now.isLoading) {
-            records.advance(revision);
+            records.advance(revision, incarnation);
         }
     }
 
-    /** Watches the range until {@code end} completes. The result fails if the watch does. */
-    private CompletableFuture<Void> watch(
+    /** Watches the range until {@code end} completes. */
+    private CompletableFuture<Watch> watch(
             Consumer<WatchOptions> options, Consumer<WatchEvent> listener, CompletableFuture<Void> end) {
         CompletableFuture<Watch> opening = recipes.client.watch(range, options, listener);
         end.whenComplete((done, failure) -> {
             opening.cancel(false);
             opening.thenAccept(Watch::close);
         });
-        return opening.thenCompose(Watch::ended);
+        return opening;
     }
 }

@@ -22,11 +22,21 @@ final class CachedRecords {
     /** The revision before the first load. */
     static final long NONE = -1;
 
+    private final Supplier<String> servingIncarnation;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
     private NavigableMap<byte[], KeyValue> records = newMap();
     private volatile long revision = NONE;
+
+    /** The cluster incarnation of the records; empty if its nodes name none. */
+    private volatile String incarnation = "";
+
     private volatile boolean isClosed;
+
+    /** @param servingIncarnation the cluster incarnation that has served the client's latest call */
+    CachedRecords(Supplier<String> servingIncarnation) {
+        this.servingIncarnation = servingIncarnation;
+    }
 
     private final class Waiter {
         final long wanted;
@@ -37,7 +47,7 @@ final class CachedRecords {
         }
 
         void check() {
-            if (revision >= wanted) {
+            if (read(() -> revision >= wanted && !areOfFormerCluster())) {
                 reached.complete(null);
             } else if (isClosed) {
                 reached.cancel(false);
@@ -52,6 +62,15 @@ final class CachedRecords {
 
     long revision() {
         return revision;
+    }
+
+    String incarnation() {
+        return incarnation;
+    }
+
+    /** Whether another incarnation has responded to the client since the records were loaded. Their revision says nothing about it. */
+    boolean areOfFormerCluster() {
+        return !incarnation.isEmpty() && !incarnation.equals(servingIncarnation.get());
     }
 
     Optional<KeyValue> get(String key) {
@@ -69,7 +88,7 @@ final class CachedRecords {
     }
 
     /** Applies the changes of a revision, unless a replaced watch has done that. Returns them with their previous records. */
-    List<Change> apply(WatchEvent event) {
+    List<Change> apply(WatchEvent event, String ofIncarnation) {
         List<Change> applied = new ArrayList<>();
         write(() -> {
             if (event.revision() <= revision) {
@@ -81,17 +100,22 @@ final class CachedRecords {
                 applied.add(new Change(change.type(), change.key(), change.current(), previous));
             }
             revision = event.revision();
+            incarnation = ofIncarnation; // a node names it from its upgrade on
         });
         return applied;
     }
 
-    /** Moves to a later revision. The caller must know that the range has not changed up to it. */
-    void advance(long later) {
-        write(() -> revision = Math.max(revision, later));
+    /** Moves to a later revision, if it is of the records' incarnation. The caller must know that the range has not changed up to it. */
+    void advance(long later, String ofIncarnation) {
+        write(() -> {
+            if (incarnation.equals(ofIncarnation)) {
+                revision = Math.max(revision, later);
+            }
+        });
     }
 
     /** Replaces all records at once. Returns the differences, sorted by key. */
-    List<Change> replace(NavigableMap<byte[], KeyValue> loaded, long at) {
+    List<Change> replace(NavigableMap<byte[], KeyValue> loaded, long at, String ofIncarnation) {
         List<Change> differences = new ArrayList<>();
         loaded.forEach((key, record) -> {
             KeyValue previous = records.get(key);
@@ -107,12 +131,13 @@ final class CachedRecords {
         write(() -> {
             records = loaded;
             revision = at;
+            incarnation = ofIncarnation;
         });
         differences.sort(Comparator.comparing(change -> Keys.bytes(change.key()), Arrays::compareUnsigned));
         return differences;
     }
 
-    /** Completes once the records have this revision, or a later one. A caller that gives up must cancel it. */
+    /** Completes once the records have this revision of the serving cluster, or a later one. A caller that gives up must cancel it. */
     CompletableFuture<Void> reaching(long wanted) {
         Waiter waiter = new Waiter(wanted);
         waiters.add(waiter);

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * TTL before another process can lead. Once the task has ended, this process is a candidate again within a second. It keeps trying through
  * an outage of any length.
  *
- * <p>A paused process, or a task that ignores its interrupt, does not stop in time. Nor does a leader whose key is deleted, or lost in a
- * restore: it notices that at its next renewal. So guard writes with {@link WriteOptions#whileHeld}, and pass {@link Lock#token} to other
- * systems.
+ * <p>A paused process, or a task that ignores its interrupt, does not stop in time. Nor does a leader whose key is deleted, or whose
+ * cluster is restored or replaced: it notices that at its next renewal. So guard writes with {@link WriteOptions#whileHeld}, and pass
+ * {@link Lock#token} to other systems.
  *
  * <p>Each election has a daemon thread, which runs the task.
  */

@@ -28,7 +28,10 @@ public final class GetOptions extends ReadOptions<GetOptions> {
         return this;
     }
 
-    /** Passes the record that the program has. If it is still current, the call returns it, and the node does not send the value again. */
+    /**
+     * Passes the record that the program has. If it is still current, the call returns it, and the node does not send the value again. The
+     * call throws {@link IllegalArgumentException} if it is another key's.
+     */
     public GetOptions known(KeyValue record) {
         known = Objects.requireNonNull(record, "record");
         return this;
@@ -43,7 +46,8 @@ public final class GetOptions extends ReadOptions<GetOptions> {
         return this;
     }
 
-    @Nullable KeyValue known() {
+    @Nullable
+    KeyValue known() {
         return known;
     }
 
@@ -52,6 +56,9 @@ public final class GetOptions extends ReadOptions<GetOptions> {
         super.addTo(call);
         if (known != null) {
             call.header("If-None-Match", "\"" + known.modRevision() + "\"");
+            if (known.modified() != null) { // another cluster incarnation may have reused the revision
+                call.header("Kv-Modified", known.modified().toString());
+            }
         }
         if (!wait.isZero()) {
             call.waitingFor(wait);

@@ -33,12 +33,14 @@ public final class Lease implements AutoCloseable {
 
     private final Transport transport;
     private final String id;
+    private final String incarnation;
     private final Tenure tenure;
     private final LeasedLocks locks;
 
-    private Lease(Transport transport, String id, Duration ttl, long sentNanos) {
+    private Lease(Transport transport, CallResult granted, Duration ttl, long sentNanos) {
         this.transport = transport;
-        this.id = id;
+        this.id = id(granted);
+        this.incarnation = granted.incarnation();
         this.tenure = new Tenure(transport, ttl, sentNanos);
         this.locks = new LeasedLocks(transport, tenure, new LockRequests());
         Renewal.start(transport, tenure, this::keepalive, locks::check);
@@ -62,7 +64,7 @@ public final class Lease implements AutoCloseable {
                     if (response.status() != 201) {
                         throw TrivetException.of(response);
                     }
-                    Lease lease = new Lease(transport, id(response), ttl, sent);
+                    Lease lease = new Lease(transport, response, ttl, sent);
                     if (!granted.complete(lease)) {
                         lease.end(); // no caller waits for it any more
                     }
@@ -82,8 +84,11 @@ public final class Lease implements AutoCloseable {
         return new Call(Call.Kind.REPEATABLE_WRITE, "DELETE", PATH + "/" + id, timeout).urgent();
     }
 
+    /** A restore keeps the lease, but may give the tokens of its locks to others. So it is lost with its cluster incarnation. */
     private Call keepalive(Duration timeout) {
-        return new Call(Call.Kind.REPEATABLE_WRITE, "POST", PATH + "/" + id + "/keepalive", timeout).urgent();
+        return new Call(Call.Kind.REPEATABLE_WRITE, "POST", PATH + "/" + id + "/keepalive", timeout)
+                .boundTo(incarnation, "lease_not_found")
+                .urgent();
     }
 
     private final class LockRequests implements LeasedLocks.Requests {
@@ -115,7 +120,7 @@ public final class Lease implements AutoCloseable {
 
         @Override
         public Call release(String key, long token) {
-            return Lock.call(key, token, "DELETE", tenure.timeout());
+            return Lock.call(key, token, incarnation, "DELETE", tenure.timeout());
         }
     }
 
@@ -134,7 +139,8 @@ public final class Lease implements AutoCloseable {
 
     /**
      * Returns a future that completes when the lease is lost, and never after it is closed. If renewals fail, that is before it can expire.
-     * A revocation is noticed at the next renewal. Each call adds a future, so poll {@link #isAlive} instead.
+     * A revocation, or a cluster that was restored or replaced, is noticed at the next renewal. Callers share the future, so it cannot be
+     * cancelled or completed, and {@code orTimeout} returns another.
      */
     public CompletableFuture<Void> lost() {
         return tenure.lost();

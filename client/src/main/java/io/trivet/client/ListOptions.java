@@ -26,8 +26,15 @@ public final class ListOptions extends ReadOptions<ListOptions> {
         return this;
     }
 
-    /** Sets the maximum number of entries in a page, from 1 to 1000; 100 by default. */
+    /**
+     * Sets the maximum number of entries in a page, from 1 to 1000; 100 by default. A list in a transaction has no limit by default.
+     *
+     * @throws IllegalArgumentException if it is below 1
+     */
     public ListOptions limit(int entries) {
+        if (entries < 1) {
+            throw new IllegalArgumentException("the limit must be at least 1, but is " + entries);
+        }
         limit = entries;
         return this;
     }
@@ -73,6 +80,10 @@ public final class ListOptions extends ReadOptions<ListOptions> {
 
     /** Adds the options to a list operation of a transaction, which reads at its own revision. */
     void addTo(ObjectNode operation) {
+        if (!delimiter.isEmpty() || readsThePast()) {
+            throw new IllegalArgumentException(
+                    "a list in a transaction has no delimiter and no past revision; use TrivetClient.list");
+        }
         if (limit > 0) {
             operation.put("limit", limit);
         }

@@ -29,9 +29,13 @@ public final class Lock implements AutoCloseable {
     /** How long a call without a limit waits for a lock. */
     static final Duration FOR_EVER = Duration.ofDays(365);
 
+    /** The error code for a lock that is not held. */
+    static final String GONE = "lock_lost";
+
     private final Transport transport;
     private final String key;
     private final long token;
+    private final String incarnation;
     private final Tenure tenure;
 
     /** The tenure whose TTL keeps the record in the cluster: the lock's own, or its lease's. */
@@ -52,15 +56,16 @@ public final class Lock implements AutoCloseable {
     }
 
     /** @param sentNanos when the request for the lock, or its latest renewal, was sent */
-    Lock(Transport transport, String key, long token, LockOptions options, long sentNanos) {
+    Lock(Transport transport, String key, long token, String incarnation, LockOptions options, long sentNanos) {
         this.transport = transport;
         this.key = key;
         this.token = token;
+        this.incarnation = incarnation;
         Lease lease = options.lease();
         if (lease == null) {
             tenure = new Tenure(transport, options.ttl(), sentNanos);
             keeper = tenure;
-            Renewal.start(transport, tenure, timeout -> call(key, token, "PUT", timeout), () -> {});
+            Renewal.start(transport, tenure, timeout -> call(key, token, incarnation, "PUT", timeout), () -> {});
         } else {
             keeper = lease.tenure();
             long renewedNanos = keeper.renewedNanos();
@@ -69,9 +74,10 @@ public final class Lock implements AutoCloseable {
         }
     }
 
-    static Call call(String key, long token, String method, Duration timeout) {
+    static Call call(String key, long token, String incarnation, String method, Duration timeout) {
         return new Call(Call.Kind.REPEATABLE_WRITE, method, "/v1/locks/" + Json.path(key), timeout)
                 .query("token", String.valueOf(token))
+                .boundTo(incarnation, GONE)
                 .urgent();
     }
 
@@ -83,6 +89,11 @@ public final class Lock implements AutoCloseable {
     /** Returns the fencing token. Each later holder has a higher one. */
     public long token() {
         return token;
+    }
+
+    /** The cluster incarnation that has issued the token. */
+    String incarnation() {
+        return incarnation;
     }
 
     /** Returns the value of the header {@code Kv-Lock}, with which other HTTP clients guard their writes by this lock. */
@@ -103,12 +114,12 @@ public final class Lock implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes when the lock is lost, and never after it is released. Each call adds a future, so poll
-     * {@link #isHeld} instead. The lock is lost
+     * Returns a future that completes when the lock is lost, and never after it is released. Callers share it, so it cannot be cancelled or
+     * completed, and {@code orTimeout} returns another. The lock is lost
      *
      * <ul>
      *   <li>at once, if its lease or the client is closed;
-     *   <li>at the next renewal, if its key was deleted or its lease revoked;
+     *   <li>at the next renewal, if its key was deleted, its lease revoked, or the cluster restored or replaced;
      *   <li>a tenth of the TTL before it can expire, if renewals fail.
      * </ul>
      */
@@ -199,7 +210,8 @@ public final class Lock implements AutoCloseable {
     private CompletableFuture<Void> giveBack() {
         releaser.compareAndSet(null, Thread.currentThread());
         tenure.end(Tenure.End.RELEASED);
-        return transport.giveBack(call(key, token, "DELETE", tenure.timeout()), response -> null, keeper::isWithinTtl);
+        return transport.giveBack(
+                call(key, token, incarnation, "DELETE", tenure.timeout()), response -> null, keeper::isWithinTtl);
     }
 
     /** Releases the lock as {@link #release} does, and waits for that. An interrupted thread waits too, and stays interrupted. */

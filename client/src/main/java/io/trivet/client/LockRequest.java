@@ -81,7 +81,7 @@ final class LockRequest {
                 }
             }
             if (response.status() == 200) {
-                granted(token(response), sent);
+                granted(token(response), response.incarnation(), sent);
             } else if (response.code().equals("lock_held")) {
                 result.complete(Optional.empty());
             } else {
@@ -106,7 +106,9 @@ final class LockRequest {
         Lease lease = options.lease();
         transport.giveBack(
                 call(idempotencyKey, Duration.ZERO, time),
-                response -> response.status() == 200 ? Lock.call(key, token(response), "DELETE", time) : null,
+                response -> response.status() == 200
+                        ? Lock.call(key, token(response), response.incarnation(), "DELETE", time)
+                        : null,
                 () -> lease != null && lease.tenure().isAlive());
     }
 
@@ -118,31 +120,31 @@ final class LockRequest {
      * Handles a grant. The TTL counts from some time between the request and the response. If those were far apart, the
      * lock is renewed at once.
      */
-    private void granted(long token, long sent) {
+    private void granted(long token, String incarnation, long sent) {
         Duration age = Duration.ofNanos(transport.nanoTime() - sent);
         if (age.multipliedBy(3).compareTo(options.ttl()) < 0) {
-            complete(token, sent);
+            complete(token, incarnation, sent);
             return;
         }
         long renewed = transport.nanoTime();
-        send(Lock.call(key, token, "PUT", timeout), response -> {
+        send(Lock.call(key, token, incarnation, "PUT", timeout), response -> {
             if (response.status() == 200) {
-                complete(token, renewed);
+                complete(token, incarnation, renewed);
             } else {
                 failed(response);
             }
         });
     }
 
-    private void complete(long token, long sent) {
-        Lock lock = new Lock(transport, key, token, options, sent);
+    private void complete(long token, String incarnation, long sent) {
+        Lock lock = new Lock(transport, key, token, incarnation, options, sent);
         if (!result.complete(Optional.of(lock))) {
             lock.release(); // no caller waits for it any more
         }
     }
 
     private void failed(CallResult response) {
-        if (response.code().equals("lock_lost") && !result.isDone()) {
+        if (response.code().equals(Lock.GONE) && !result.isDone()) {
             ask(); // it had been granted, but the response came too late
         } else {
             result.completeExceptionally(TrivetException.of(response));

@@ -128,19 +128,36 @@ public final class Operation<T> {
         return get;
     }
 
-    /** Lists the first 100 records of a range. */
+    /**
+     * Lists all records of a range. If the transaction's response would exceed 8 MiB, it fails with the code {@code answer_too_large}, and
+     * changes nothing.
+     */
     public static Operation<List<KeyValue>> list(Range range) {
         return list(range, o -> {});
     }
 
-    /** Lists the records of a range, with another limit, in reverse, or without values. */
+    /**
+     * Lists the records of a range, in reverse, without values, or only the first ones. {@link TransactionResult#hasMore} says whether a
+     * limit has left some out.
+     *
+     * @throws IllegalArgumentException for a delimiter or a past revision
+     */
     public static Operation<List<KeyValue>> list(Range range, Consumer<ListOptions> options) {
-        Operation<List<KeyValue>> list = new Operation<>("list", result -> Json.records(result.path("items")));
-        range.forEach((name, bound) -> Json.put(list.json, name, bound));
         ListOptions chosen = new ListOptions();
         options.accept(chosen);
+        boolean wantsAll = chosen.limit() == 0;
+        Operation<List<KeyValue>> list = new Operation<>("list", result -> listed(result, wantsAll));
+        range.forEach((name, bound) -> Json.put(list.json, name, bound));
         chosen.addTo(list.json);
         return list;
+    }
+
+    private static List<KeyValue> listed(JsonNode result, boolean wantsAll) {
+        if (wantsAll && result.path("more").asBoolean()) {
+            throw new IllegalStateException("the transaction was applied, but a node before 0.10.0 has listed only "
+                    + result.path("items").size() + " of the records; upgrade it, or give the list a limit");
+        }
+        return Json.records(result.path("items"));
     }
 
     ObjectNode json() {

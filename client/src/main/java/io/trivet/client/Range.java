@@ -1,5 +1,6 @@
 package io.trivet.client;
 
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,16 @@ public final class Range {
     /** Returns the keys from {@code start}, inclusive, to {@code end}, exclusive. */
     public static Range between(String start, String end) {
         return new Range(null, Objects.requireNonNull(start, "start"), Objects.requireNonNull(end, "end"));
+    }
+
+    boolean contains(String key) {
+        byte[] bytes = Keys.bytes(key);
+        if (prefix != null) {
+            byte[] first = Keys.bytes(prefix);
+            return bytes.length >= first.length && Arrays.equals(bytes, 0, first.length, first, 0, first.length);
+        }
+        return (start == null || Arrays.compareUnsigned(bytes, Keys.bytes(start)) >= 0)
+                && (end == null || Arrays.compareUnsigned(bytes, Keys.bytes(end)) < 0);
     }
 
     void forEach(BiConsumer<String, String> bound) {

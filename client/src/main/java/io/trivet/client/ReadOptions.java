@@ -58,6 +58,10 @@ public abstract sealed class ReadOptions<T extends ReadOptions<T>> permits GetOp
         return self();
     }
 
+    boolean readsThePast() {
+        return query.containsKey("revision");
+    }
+
     Duration timeoutOr(Duration otherwise) {
         return timeout == null ? otherwise : timeout;
     }

@@ -33,14 +33,30 @@ public final class Transaction {
         return new Transaction(List.of(compare), List.of(), List.of());
     }
 
-    /** Returns a transaction with these operations for when all conditions hold. */
+    /**
+     * Returns a transaction with these operations for when all conditions hold.
+     *
+     * @throws IllegalStateException if this one has such operations already
+     */
     public Transaction then(Operation<?>... operations) {
-        return new Transaction(compare, List.of(operations), otherwise);
+        return new Transaction(compare, branch("then", then, operations), otherwise);
     }
 
-    /** Returns a transaction with these operations for when a condition does not hold. */
+    /**
+     * Returns a transaction with these operations for when a condition does not hold.
+     *
+     * @throws IllegalStateException if this one has such operations already
+     */
     public Transaction otherwise(Operation<?>... operations) {
-        return new Transaction(compare, then, List.of(operations));
+        return new Transaction(compare, then, branch("otherwise", otherwise, operations));
+    }
+
+    private static List<Operation<?>> branch(String name, List<Operation<?>> earlier, Operation<?>[] operations) {
+        if (!earlier.isEmpty()) {
+            throw new IllegalStateException(
+                    name + "() would drop its earlier operations; pass all of them in one call");
+        }
+        return List.of(operations);
     }
 
     List<Operation<?>> operations(boolean succeeded) {

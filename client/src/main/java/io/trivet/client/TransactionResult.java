@@ -38,10 +38,24 @@ public final class TransactionResult {
      * @throws IllegalArgumentException if the operation is not in the list that ran
      */
     public <T> T get(Operation<T> operation) {
+        JsonNode result = resultOf(operation);
+        return operation.result(result);
+    }
+
+    /**
+     * Returns whether a list's range has more records than its {@linkplain ListOptions#limit limit}.
+     *
+     * @throws IllegalArgumentException if the operation is not in the list that ran
+     */
+    public boolean hasMore(Operation<List<KeyValue>> list) {
+        return resultOf(list).path("more").asBoolean();
+    }
+
+    private JsonNode resultOf(Operation<?> operation) {
         Objects.requireNonNull(operation, "operation");
         for (int i = 0; i < operations.size(); i++) {
             if (operations.get(i) == operation) {
-                return operation.result(response.path("results").path(i));
+                return response.path("results").path(i);
             }
         }
         throw new IllegalArgumentException(

@@ -175,7 +175,7 @@ public final class TrivetClient implements AutoCloseable {
 
     /**
      * Returns the next page, at the same revision. It fails with the code {@code compacted} once that revision is compacted, which takes at
-     * least five minutes by default.
+     * least five minutes by default, or the cluster was restored or replaced.
      *
      * @throws IllegalArgumentException if this is the last page
      */

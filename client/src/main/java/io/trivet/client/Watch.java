@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +26,14 @@ import org.jspecify.annotations.Nullable;
  * watch.ended().join(); // until it is closed, or fails
  * }</pre>
  *
- * <p>The listener receives one event at a time, on a callback thread of the client. It may block: the node then waits. The watch fails if
- * its next change is compacted meanwhile, which takes at least five minutes by default.
+ * <p>The listener receives one event at a time, on a callback thread of the client. It may block: the node then waits.
  *
- * <p>An exception in the listener stops the watch, and {@link #ended} fails with it. If the program has never called {@code ended()}, the
- * thread's uncaught exception handler receives it too.
+ * <p>The watch cannot resume if its next change is compacted, which takes at least five minutes by default, or if the cluster was restored,
+ * taken over or replaced. With {@link WatchOptions#initial} it then starts again with {@link WatchEvent.Kind#RESET}. Otherwise it fails
+ * with the code {@code compacted}.
+ *
+ * <p>A failure, or an exception in the listener, stops the watch, and {@link #ended} fails with it. If the program has never called
+ * {@code ended()}, the uncaught exception handler of a callback thread receives it too.
  *
  * @see Cache
  */
@@ -47,12 +51,13 @@ public final class Watch implements AutoCloseable {
     private final WatchParser parser;
     private final CompletableFuture<Watch> opened = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final Supplier<CompletableFuture<Void>> sharedEnd;
 
     /** The call that connects, or else the download of its response. */
     private volatile Future<?> step = CompletableFuture.completedFuture(null);
 
-    /** What {@link #ended()} has last returned. It is kept, so that a program that polls does not pile up futures. */
-    private volatile @Nullable CompletableFuture<Void> observed;
+    /** Whether the program has called {@link #ended()}. */
+    private volatile boolean isObserved;
 
     private Watch(
             Transport transport, Range range, WatchOptions options, Duration timeout, Consumer<WatchEvent> listener) {
@@ -61,7 +66,8 @@ public final class Watch implements AutoCloseable {
         this.options = options;
         this.timeout = timeout;
         Objects.requireNonNull(listener, "listener");
-        this.parser = new WatchParser(event -> deliver(listener, event), options.hasProgress());
+        this.parser = new WatchParser(event -> deliver(listener, event), options.hasProgress(), options.incarnation());
+        this.sharedEnd = transport.callbacks().share(ended);
     }
 
     private void deliver(Consumer<WatchEvent> listener, WatchEvent event) {
@@ -71,10 +77,7 @@ public final class Watch implements AutoCloseable {
         try {
             listener.accept(event);
         } catch (Throwable e) { // a listener may throw anything, declared or not
-            if (ended.completeExceptionally(e) && observed == null) {
-                Thread thread = Thread.currentThread();
-                thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
-            }
+            fail(e);
         }
     }
 
@@ -104,7 +107,11 @@ public final class Watch implements AutoCloseable {
                 .header("Accept", "application/x-ndjson")
                 .streamed();
         range.forEach((name, bound) -> call.query(name, Keys.bytes(bound)));
-        options.addTo(call, parser.last());
+        long last = parser.last();
+        options.addTo(call, last);
+        if (last >= 0 || !options.isInitial()) { // otherwise any cluster's state will do
+            call.boundTo(parser.incarnation(), "compacted");
+        }
         begin(transport.send(call)).whenComplete(this::connected);
     }
 
@@ -132,7 +139,7 @@ public final class Watch implements AutoCloseable {
 
     private void receive(CallResult response, BodyStream body) {
         boolean isFirst = parser.last() < 0;
-        parser.opened(isFirst && options.isInitial());
+        parser.opened(isFirst && options.isInitial(), response.incarnation());
         if (isFirst && options.beginsNow()) {
             if (response.headers().firstValue("Kv-Revision").isEmpty()) {
                 body.close();
@@ -164,21 +171,31 @@ public final class Watch implements AutoCloseable {
     }
 
     private void fail(Throwable cause) {
-        ended.completeExceptionally(cause);
-        opened.completeExceptionally(cause);
+        boolean isUnnoticed = ended.completeExceptionally(cause) && !isObserved && !transport.isClosed();
+        if (!opened.completeExceptionally(cause) && isUnnoticed) {
+            transport.callbacks().execute(() -> {
+                Thread thread = Thread.currentThread();
+                thread.getUncaughtExceptionHandler().uncaughtException(thread, cause);
+            });
+        }
+    }
+
+    /**
+     * Returns the cluster incarnation that the events' revisions belong to. A program that stores a revision to resume at stores this too,
+     * for {@link WatchOptions#from(long, String)}. It changes only with a {@link WatchEvent.Kind#SYNCED} event, and is empty while the
+     * nodes are older than 0.10.0.
+     */
+    public String incarnation() {
+        return parser.incarnation();
     }
 
     /**
      * Returns a future that completes when the watch is closed or has reached {@link WatchOptions#until}. It fails if the watch does.
-     * Completing or cancelling it has no effect on the watch.
+     * Callers share it, so it cannot be cancelled or completed, and {@code orTimeout} returns another.
      */
-    public synchronized CompletableFuture<Void> ended() {
-        CompletableFuture<Void> future = observed;
-        if (future == null || future.isDone() || ended.isDone()) {
-            future = transport.callbacks().observe(ended);
-            observed = future;
-        }
-        return future;
+    public CompletableFuture<Void> ended() {
+        isObserved = true;
+        return sharedEnd.get();
     }
 
     /** Stops the watch. The listener is not called again, but may still be handling its last event. */

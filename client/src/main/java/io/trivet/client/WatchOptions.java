@@ -4,6 +4,7 @@ import io.trivet.client.http.Call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -19,35 +20,47 @@ public final class WatchOptions {
     private final Map<String, String> query = new TreeMap<>();
     private final List<String> keys = new ArrayList<>();
     private final List<String> prefixes = new ArrayList<>();
+    private boolean isNarrowed;
     private String from = "";
+    private String incarnation = "";
     private long until = Long.MAX_VALUE;
     private boolean isInitial;
     private boolean hasProgress;
 
     WatchOptions() {}
 
-    /** Returns a copy that the program cannot change. */
+    /**
+     * Returns a copy that the program cannot change.
+     *
+     * @throws IllegalArgumentException if the options narrow the watch to nothing
+     */
     WatchOptions copy() {
+        if (isNarrowed && keys.isEmpty() && prefixes.isEmpty()) {
+            throw new IllegalArgumentException("keys() and prefixes() name nothing to watch");
+        }
         WatchOptions copy = new WatchOptions();
         copy.query.putAll(query);
         copy.keys.addAll(keys);
         copy.prefixes.addAll(prefixes);
         copy.from = from;
+        copy.incarnation = incarnation;
         copy.until = until;
         copy.isInitial = isInitial;
         copy.hasProgress = hasProgress;
         return copy;
     }
 
-    /** Narrows a watch of {@link Range#all} to these keys, and to the {@link #prefixes}. It can have 1,000 of both in total. */
+    /** Narrows a watch of {@link Range#all} to these keys, and to the {@link #prefixes}. It needs 1 to 1,000 of both in total. */
     public WatchOptions keys(String... some) {
         keys.addAll(List.of(some));
+        isNarrowed = true;
         return this;
     }
 
     /** Narrows a watch of {@link Range#all} to the keys with these prefixes, and to the {@link #keys}. */
     public WatchOptions prefixes(String... some) {
         prefixes.addAll(List.of(some));
+        isNarrowed = true;
         return this;
     }
 
@@ -65,6 +78,18 @@ public final class WatchOptions {
     public WatchOptions from(long revision) {
         from = String.valueOf(revision);
         return this;
+    }
+
+    /**
+     * Resumes an earlier watch, as after a restart of the program: starts with the changes of this revision. The watch also fails with the
+     * code {@code compacted} if the cluster was restored, taken over or replaced since.
+     *
+     * @param revision one more than that of the last event that the program has handled
+     * @param ofIncarnation the earlier watch's {@link Watch#incarnation}
+     */
+    public WatchOptions from(long revision, String ofIncarnation) {
+        incarnation = Objects.requireNonNull(ofIncarnation, "ofIncarnation");
+        return from(revision);
     }
 
     /** Starts with the oldest changes that are not compacted. */
@@ -111,6 +136,10 @@ public final class WatchOptions {
 
     boolean beginsNow() {
         return !isInitial && from.isEmpty();
+    }
+
+    String incarnation() {
+        return incarnation;
     }
 
     long until() {

@@ -19,12 +19,19 @@ final class WatchParser {
     /** Everything up to this revision was delivered. */
     private volatile long last = NONE;
 
+    /** The cluster incarnation of {@link #last}, or of the revision at which the watch starts; empty if no node has named it. */
+    private volatile String incarnation;
+
+    /** The cluster incarnation of the current connection. It replaces a known one only with a complete state. */
+    private String connectedTo = "";
+
     /** The changes of a revision that comes in several lines. It is delivered as a whole. */
     private List<Change> parts = new ArrayList<>();
 
     private boolean resets;
 
-    WatchParser(Consumer<WatchEvent> listener, boolean deliversProgress) {
+    WatchParser(Consumer<WatchEvent> listener, boolean deliversProgress, String incarnation) {
+        this.incarnation = incarnation;
         this.listener = listener;
         this.deliversProgress = deliversProgress;
     }
@@ -33,12 +40,21 @@ final class WatchParser {
         return last;
     }
 
+    String incarnation() {
+        return incarnation;
+    }
+
     /**
      * Starts parsing a new connection.
      *
      * @param isReset whether the state follows from its beginning
+     * @param named the incarnation in the response
      */
-    synchronized void opened(boolean isReset) {
+    synchronized void opened(boolean isReset, String named) {
+        connectedTo = named;
+        if (incarnation.isEmpty()) {
+            incarnation = named;
+        }
         parts = new ArrayList<>();
         resets = isReset;
     }
@@ -61,6 +77,7 @@ final class WatchParser {
             last = NONE;
             listener.accept(new WatchEvent(Kind.RESET, 0, List.of()));
         } else if (json.has("synced")) {
+            incarnation = connectedTo;
             last = revision;
             listener.accept(new WatchEvent(Kind.SYNCED, revision, List.of()));
         } else if (json.has("initial")) {

@@ -25,6 +25,7 @@ public final class WriteOptions {
             new TreeMap<>(Map.of(IDEMPOTENCY_KEY, UUID.randomUUID().toString()));
     private @Nullable Duration timeout;
     private boolean isKeyGiven;
+    private String lockIncarnation = "";
 
     WriteOptions() {}
 
@@ -40,7 +41,8 @@ public final class WriteOptions {
 
     /** Writes only if the key has a record. Otherwise the call fails with {@link ConditionFailedException}. */
     public WriteOptions ifPresent() {
-        return header("If-Match", "*");
+        headers.putIfAbsent("If-Match", "*"); // ifRevision includes it
+        return this;
     }
 
     /** Writes only if the record still has this {@link KeyValue#modRevision}. Otherwise the call fails with {@link ConditionFailedException}. */
@@ -50,12 +52,23 @@ public final class WriteOptions {
 
     /** Writes only if this lock is still held, which the cluster decides. Otherwise the call fails with {@link LockLostException}. */
     public WriteOptions whileHeld(Lock lock) {
-        return whileHeld(lock.key(), lock.token());
+        whileHeld(lock.key(), lock.token());
+        lockIncarnation = lock.incarnation();
+        return this;
     }
 
-    /** Writes only if the lock at this key is still held with this fencing token. The holder may be another process. */
+    /**
+     * Writes only if the lock at this key is still held with this fencing token. The holder may be another process.
+     *
+     * @throws IllegalStateException if the write has another lock already
+     */
     public WriteOptions whileHeld(String key, long token) {
-        return header("Kv-Lock", Lock.header(key, token));
+        String lock = Lock.header(key, token);
+        if (!headers.getOrDefault("Kv-Lock", lock).equals(lock)) {
+            throw new IllegalStateException(
+                    "a write has one lock; check further ones in a transaction, with Compare.createRevision");
+        }
+        return header("Kv-Lock", lock);
     }
 
     /** Lets the record expire after this time, unless it is written again. */
@@ -114,6 +127,7 @@ public final class WriteOptions {
     }
 
     void addTo(Call call, boolean isRepeated) {
+        call.boundTo(lockIncarnation, Lock.GONE);
         headers.forEach((name, value) -> {
             if (!name.equals(IDEMPOTENCY_KEY) || hasKey(isRepeated)) {
                 call.header(name, value);

@@ -94,6 +94,41 @@ class ArgumentsTest {
     }
 
     @Test
+    void when_anArgumentWouldBeDroppedOrMisread_then_itIsRefused() throws Exception {
+        Operation<?> get = Operation.get("a");
+        KeyValue other = new KeyValue("b", new byte[0], "", 1, 1, 1, null, null, null);
+        assertThrows(
+                IllegalStateException.class, () -> Transaction.when().then(get).then(get));
+        assertThrows(
+                IllegalStateException.class,
+                () -> Transaction.when().otherwise(get).otherwise(get));
+        assertThrows(
+                IllegalStateException.class,
+                () -> new WriteOptions().whileHeld("a", 1).whileHeld("b", 2));
+        assertThrows(IllegalArgumentException.class, () -> new ListOptions().limit(0));
+        assertThrows(IllegalArgumentException.class, () -> Operation.list(Range.all(), o -> o.revision(1)));
+        assertThrows(IllegalArgumentException.class, () -> Operation.list(Range.all(), o -> o.delimiter("/")));
+        try (FakeNode node = new FakeNode(WRITTEN);
+                TrivetClient client = Clients.of(TIMEOUT, node.uri())) {
+            assertThrows(IllegalArgumentException.class, () -> client.get("a", o -> o.known(other)));
+            assertThrows(IllegalArgumentException.class, () -> client.watch(Range.all(), o -> o.keys(), event -> {}));
+            client.put("a", "1", o -> o.ifRevision(7).ifPresent());
+            assertEquals("\"7\"", node.take().headers().get("if-match"));
+        }
+    }
+
+    @Test
+    void when_anOldNodeCutsATransactionsListShort_then_itsResultThrows() throws Exception {
+        String cut = "{\"succeeded\":true,\"results\":[{\"items\":[],\"more\":true}]}";
+        try (FakeNode node = new FakeNode(FakeNode.answer(200, cut));
+                TrivetClient client = Clients.of(TIMEOUT, node.uri())) {
+            Operation<List<KeyValue>> list = Operation.list(Range.all());
+            TransactionResult result = client.transact(Transaction.when().then(list));
+            assertThrows(IllegalStateException.class, () -> result.get(list));
+        }
+    }
+
+    @Test
     void when_theFutureOfAWatchIsCancelled_then_theWatchGoesOn() throws Exception {
         try (FakeNode node = new FakeNode(FakeNode.lines());
                 TrivetClient client = Clients.of(TIMEOUT, node.uri());

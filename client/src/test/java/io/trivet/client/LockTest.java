@@ -66,6 +66,8 @@ class LockTest {
             slow.take();
             clock.advance(TTL.dividedBy(3));
             slow.take();
+            Duration share = Duration.ofMillis(3_400).dividedBy(3); // its timer starts after the request is sent
+            Poll.until(() -> clock.hasTimerIn(share));
             clock.advance(TTL.dividedBy(3));
             assertTrue(frozen.take().line().startsWith("PUT "), "the next node is asked meanwhile");
 
@@ -84,6 +86,18 @@ class LockTest {
             assertThrows(LockLostException.class, () -> lock.runWhileHeld(blocking(TTL.dividedBy(3))));
             node.take();
             assertTrue(node.take().line().startsWith("PUT /v1/locks/job?token=43 "));
+        }
+    }
+
+    @Test
+    void when_anotherClusterRefusesTheRenewal_then_theTaskIsInterruptedAtOnce() throws Exception {
+        String granted = answer(200, "{\"token\":43}", "Kv-Incarnation: former");
+        try (FakeNode node = new FakeNode(granted, problem(410, "compacted", "not_applied"));
+                TrivetClient client = Clients.of(clock, TIMEOUT, node.uri())) {
+            Lock lock = client.lock("job", o -> o.ttl(TTL));
+            assertThrows(LockLostException.class, () -> lock.runWhileHeld(blocking(TTL.dividedBy(3))));
+            node.take();
+            assertEquals("former", node.take().headers().get("kv-incarnation"));
         }
     }
 

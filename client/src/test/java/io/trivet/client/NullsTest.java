@@ -104,7 +104,7 @@ class NullsTest {
                 Operation.get("a"),
                 transaction,
                 new TransactionResult(transaction, Json.object()),
-                new Page(1, List.of(), List.of(), "1:cursor"),
+                new Page(1, List.of(), List.of(), "1::cursor"),
                 new GetOptions(),
                 new ListOptions(),
                 new WriteOptions(),

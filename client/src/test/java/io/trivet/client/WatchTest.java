@@ -96,6 +96,29 @@ class WatchTest {
         }
     }
 
+    private static String of(String incarnation, String response) {
+        return response.replaceFirst("\r\n", "\r\nKv-Incarnation: " + incarnation + "\r\n");
+    }
+
+    /** The second connection ends before its reset, and the third is to a node that names no incarnation. */
+    @Test
+    void when_anotherClusterResponds_then_thePositionKeepsItsIncarnation_untilTheStateIsWhole() throws Exception {
+        String synced = "{\"synced\":true,\"revision\":4}";
+        try (FakeNode node = new FakeNode(
+                        of("old", lines(synced)),
+                        of("new", lines()),
+                        lines(),
+                        of("new", lines("{\"reset\":true}", synced)),
+                        FakeNode.SILENCE);
+                TrivetClient client = Clients.of(Duration.ofSeconds(30), node.uri());
+                Watch watch = client.watch(Range.all(), o -> o.initial(), events::add)) {
+            for (String expected : List.of("none", "old", "old", "old", "new")) {
+                assertEquals(expected, node.take().headers().getOrDefault("kv-incarnation", "none"));
+            }
+            assertEquals("new", watch.incarnation());
+        }
+    }
+
     @Test
     void when_thePastIsForgotten_then_theWatchFails() throws Exception {
         String forgotten =
@@ -129,9 +152,9 @@ class WatchTest {
         }
     }
 
-    /** It is a {@code CancellationException}, which a watch that is closed has too. */
+    /** The listener's failure is a {@code CancellationException}, which a watch that is closed has too. */
     @Test
-    void when_nobodyLooksAtAWatchWhoseListenerFails_then_theProgramIsToldAllTheSame() throws Exception {
+    void when_nobodyLooksAtAWatchThatFails_then_theProgramIsToldAllTheSame() throws Exception {
         BlockingQueue<Throwable> uncaught = new LinkedBlockingQueue<>();
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> uncaught.add(failure));
@@ -142,6 +165,12 @@ class WatchTest {
                 })) {
             assertEquals("enough", uncaught.take().getMessage());
             assertThrows(CancellationException.class, () -> watch.ended().join());
+
+            try (FakeNode replaced = new FakeNode(lines(), FakeNode.problem(410, "compacted", "not_applied"));
+                    TrivetClient other = Clients.of(Duration.ofSeconds(30), replaced.uri())) {
+                other.watch(Range.all(), events::add);
+                assertEquals("compacted", ((TrivetException) uncaught.take()).code());
+            }
         } finally {
             Thread.setDefaultUncaughtExceptionHandler(before);
         }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.client.Cache;
 import io.trivet.client.Compare;
 import io.trivet.client.Compare.Relation;
 import io.trivet.client.ConditionFailedException;
@@ -169,6 +170,58 @@ class JavaClientTest {
                 List.of("lists/02/", "lists/03/"),
                 client.list(Range.prefix("lists/"), o -> o.delimiter("/").limit(2))
                         .folders());
+    }
+
+    @Test
+    void when_aTransactionListsAndDeletes_then_theListHasAllRecords() {
+        Range jobs = Range.prefix("jobs/");
+        for (String part : List.of("jobs/a", "jobs/b")) {
+            client.transact(Transaction.when()
+                    .then(IntStream.range(0, 600)
+                            .mapToObj(i -> Operation.put(part + i, "1"))
+                            .toArray(Operation<?>[]::new)));
+        }
+        Operation<List<KeyValue>> all = Operation.list(jobs);
+        Operation<List<KeyValue>> some = Operation.list(jobs, o -> o.limit(7));
+        TransactionResult result = client.transact(Transaction.when().then(all, some, Operation.delete(jobs)));
+        assertEquals(1_200, result.get(all).size());
+        assertFalse(result.hasMore(all));
+        assertEquals(7, result.get(some).size());
+        assertTrue(result.hasMore(some));
+    }
+
+    @Test
+    void when_aTransactionsListIsTooLong_then_nothingIsDeleted() {
+        Range jobs = Range.prefix("long-jobs/");
+        for (int part = 0; part < 3; part++) {
+            String prefix = "long-jobs/" + part + "/";
+            client.transact(Transaction.when()
+                    .then(IntStream.range(0, 100)
+                            .mapToObj(i -> Operation.put(prefix + i, "x".repeat(30_000)))
+                            .toArray(Operation<?>[]::new)));
+        }
+        Transaction drain = Transaction.when().then(Operation.list(jobs), Operation.delete(jobs));
+        assertEquals(
+                "answer_too_large",
+                assertThrows(TrivetException.class, () -> client.transact(drain))
+                        .code());
+        assertEquals(300, client.delete(jobs));
+    }
+
+    @Test
+    void when_aKeyIsOutsideACache_then_getThrows() {
+        try (Cache prefix = client.cache(Range.prefix("cache/"));
+                Cache between = client.cache(Range.between("cache/b", "cache/\uFFFF"))) {
+            assertEquals(Optional.empty(), prefix.get("cache/"));
+            assertEquals(Optional.empty(), between.get("cache/b"));
+            for (String key : List.of("cache", "db", "cache0")) {
+                assertThrows(IllegalArgumentException.class, () -> prefix.get(key), key);
+            }
+            // In UTF-16, the last of these would sort before the end.
+            for (String key : List.of("cache/a", "cache/\uFFFF", "cache/\uD83D\uDE00")) {
+                assertThrows(IllegalArgumentException.class, () -> between.get(key), key);
+            }
+        }
     }
 
     @Test

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A request to the cluster, independent of the node that receives it. One thread builds it, and then it is sent. */
 public final class Call {
+    static final String INCARNATION = "Kv-Incarnation";
+
     private static final byte[] NOTHING = {};
 
     /** Whether a request may be retried when its outcome is unknown. */
@@ -38,11 +40,16 @@ public final class Call {
     boolean hasTimeoutParameter = true;
 
     /** Null unless the call is {@link #hedged}. */
-    @Nullable Duration hedgedTimeout;
+    @Nullable
+    Duration hedgedTimeout;
 
     private boolean isUrgent;
     private @Nullable Predicate<CallResult> isEnough;
     boolean isStreamed;
+
+    /** The error code for a cluster that the call is not {@linkplain #boundTo bound to}; null if there is no such cluster. */
+    @Nullable
+    String goneCode;
 
     /**
      * @param path percent-encoded
@@ -73,6 +80,20 @@ public final class Call {
 
     public Call header(String name, String value) {
         headers.put(name, value);
+        return this;
+    }
+
+    /**
+     * Lets the call fail in another cluster incarnation, where its revision or fencing token may be that of something else.
+     *
+     * @param incarnation as in {@link CallResult#incarnation}; empty binds nothing
+     * @param code the error code with which it then fails: the one that says that the thing is gone
+     */
+    public Call boundTo(String incarnation, String code) {
+        if (!incarnation.isEmpty()) {
+            header(INCARNATION, incarnation);
+            goneCode = code;
+        }
         return this;
     }
 

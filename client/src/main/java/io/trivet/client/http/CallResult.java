@@ -93,6 +93,17 @@ public record CallResult(
         return problem.path("code").asText("");
     }
 
+    /** Returns this error with another code. */
+    CallResult withCode(String code) {
+        JsonNode renamed = JSON.createObjectNode().put("code", code).put("detail", detail());
+        return new CallResult(node, status, headers, body, stream, renamed, cause, isUnsure, silent);
+    }
+
+    /** The cluster incarnation that has responded; empty from a node before 0.10.0. */
+    public String incarnation() {
+        return headers.firstValue(Call.INCARNATION).orElse("");
+    }
+
     /** Parses a numeric header; 0 if it is missing or not a number. */
     public long number(String header) {
         String digits = headers.firstValue(header).orElse("").replace("\"", "");

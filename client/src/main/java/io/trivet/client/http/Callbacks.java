@@ -9,6 +9,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,14 +25,19 @@ public final class Callbacks implements Executor {
     private static final ThreadLocal<Boolean> IS_CALLBACK = ThreadLocal.withInitial(() -> false);
 
     private final AtomicInteger queued = new AtomicInteger();
+
+    /** A callback that comes just after the client's close gets a thread of its own, as it may block like any other. */
     private final ExecutorService threads = ClientThreads.pool(
-            worker -> ClientThreads.named("callback").newThread(() -> {
-                IS_CALLBACK.set(true);
-                worker.run();
-            }),
-            MAX_THREADS);
+            Callbacks::newThread, MAX_THREADS, late -> newThread(late).start());
 
     Callbacks() {}
+
+    private static Thread newThread(Runnable work) {
+        return ClientThreads.named("callback").newThread(() -> {
+            IS_CALLBACK.set(true);
+            work.run();
+        });
+    }
 
     @Override
     public void execute(Runnable task) {
@@ -67,6 +73,25 @@ public final class Callbacks implements Executor {
         return deliver(copy, result -> {});
     }
 
+    /**
+     * Returns the program's accessor for an event that may be far off. Until the event, all callers get the same future, so that they may
+     * call it any number of times. None of them can complete that future, which would hide the event from the others.
+     */
+    public <T> Supplier<CompletableFuture<T>> share(CompletableFuture<T> event) {
+        Shared<T> shared = new Shared<>(event);
+        event.whenComplete((result, failure) -> {
+            // Each thread that completes a future runs its remaining dependents. So one that blocks holds up no other.
+            int threads = shared.isRequested ? Math.min(MAX_THREADS, 1 + shared.getNumberOfDependents()) : 0;
+            for (int i = 0; i < threads; i++) {
+                execute(() -> shared.arrive(result, failure));
+            }
+        });
+        return () -> {
+            shared.isRequested = true;
+            return event.isDone() ? observe(event) : shared;
+        };
+    }
+
     /** Completes a future as another one has. Returns false if it was complete already. */
     public static <T> boolean settle(CompletableFuture<T> future, T result, @Nullable Throwable failure) {
         return failure == null ? future.complete(result) : future.completeExceptionally(failure);
@@ -81,7 +106,7 @@ public final class Callbacks implements Executor {
      * A future for the program. A callback that waits for it completes it on its own thread. Otherwise all callback
      * threads could wait for a free one.
      */
-    private static final class Delivery<T> extends CompletableFuture<T> {
+    private static class Delivery<T> extends CompletableFuture<T> {
         private final AtomicBoolean isSettled = new AtomicBoolean();
 
         /** Completes when the call does, with the task that completes this future. Only its first run has an effect. */
@@ -89,10 +114,14 @@ public final class Callbacks implements Executor {
 
         Delivery(CompletableFuture<T> call, Consumer<T> discard) {
             arrival = call.handle((result, failure) -> () -> {
-                if (isSettled.compareAndSet(false, true) && !settle(this, result, failure) && failure == null) {
+                if (isSettled.compareAndSet(false, true) && !arrive(result, failure) && failure == null) {
                     discard.accept(result);
                 }
             });
+        }
+
+        final boolean arrive(T result, @Nullable Throwable failure) {
+            return failure == null ? super.complete(result) : super.completeExceptionally(failure);
         }
 
         @Override
@@ -117,6 +146,51 @@ public final class Callbacks implements Executor {
                 arrival.get(timeout, unit).run();
             }
             return super.get(timeout, unit);
+        }
+    }
+
+    /** A future that only its event completes. A timeout applies to a new future. */
+    private static final class Shared<T> extends Delivery<T> {
+        /** Until this is set, the event needs no callback thread. */
+        volatile boolean isRequested;
+
+        Shared(CompletableFuture<T> event) {
+            super(event, result -> {});
+        }
+
+        @Override
+        public boolean complete(T value) {
+            return false;
+        }
+
+        @Override
+        public boolean completeExceptionally(Throwable failure) {
+            return false;
+        }
+
+        @Override
+        public boolean cancel(boolean mayInterrupt) {
+            return false;
+        }
+
+        @Override
+        public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+            return until(new CompletableFuture<T>().orTimeout(timeout, unit));
+        }
+
+        @Override
+        public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
+            return until(new CompletableFuture<T>().completeOnTimeout(value, timeout, unit));
+        }
+
+        /** Returns a future of the event or the timer, whichever is first. This future keeps nothing of it afterwards. */
+        private CompletableFuture<T> until(CompletableFuture<T> timer) {
+            anyOf(this, timer).whenComplete((first, failure) -> {
+                if (isDone()) {
+                    whenComplete((result, cause) -> settle(timer, result, cause));
+                }
+            });
+            return timer;
         }
     }
 }

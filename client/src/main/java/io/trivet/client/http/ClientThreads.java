@@ -1,5 +1,6 @@
 package io.trivet.client.http;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.ThreadFactory;
@@ -26,6 +27,11 @@ public final class ClientThreads {
      * caller runs them.
      */
     static ExecutorService pool(ThreadFactory threads, int maxThreads) {
+        return pool(threads, maxThreads, Runnable::run);
+    }
+
+    /** @param afterShutdown runs the tasks that come after the pool's shutdown */
+    static ExecutorService pool(ThreadFactory threads, int maxThreads, Executor afterShutdown) {
         HandOffQueue queue = new HandOffQueue();
         ThreadPoolExecutor pool =
                 new ThreadPoolExecutor(1, maxThreads, IDLE_SECONDS, TimeUnit.SECONDS, queue, threads, (task, full) -> {
@@ -33,7 +39,7 @@ public final class ClientThreads {
                     if (!full.isShutdown()) {
                         full.prestartCoreThread(); // in case all have timed out since
                     } else if (queue.remove(task)) {
-                        task.run();
+                        afterShutdown.execute(task);
                     }
                 });
         pool.allowCoreThreadTimeOut(true);

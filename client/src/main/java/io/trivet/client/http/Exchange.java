@@ -252,7 +252,10 @@ final class Exchange {
 
     private void end(CallResult given) {
         Map<URI, Throwable> nodes = silent.isEmpty() ? given.silent() : Collections.unmodifiableMap(silent);
-        result.complete(given.ended(isUnsure && !given.isDecided(), nodes));
+        CallResult ended = given.ended(isUnsure && !given.isDecided(), nodes);
+        transport.noteIncarnation(ended);
+        result.complete(
+                call.goneCode != null && ended.code().equals("compacted") ? ended.withCode(call.goneCode) : ended);
     }
 
     /** Fails the call, because the client is closed. */

@@ -3,6 +3,7 @@ package io.trivet.client.http;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 
 /**
  * The time for which the client may rely on one lease or lock. The TTL counts from when the last successful renewal was sent, by the
@@ -24,6 +25,7 @@ public final class Tenure {
     private final Transport transport;
     private final Duration ttl;
     private final CompletableFuture<End> ended = new CompletableFuture<>();
+    private final Supplier<CompletableFuture<Void>> lost;
     private volatile long renewedNanos;
     private volatile Future<?> expiry = CompletableFuture.completedFuture(null);
 
@@ -38,6 +40,10 @@ public final class Tenure {
         this.transport = transport;
         this.ttl = ttl;
         this.renewedNanos = sentNanos;
+        this.lost = transport
+                .callbacks()
+                .share(ended.thenCompose(how ->
+                        how == End.LOST ? CompletableFuture.<Void>completedFuture(null) : new CompletableFuture<>()));
         awaitExpiry();
         Runnable deregister = transport.atClose(() -> end(End.LOST));
         ended.thenRun(() -> {
@@ -121,8 +127,6 @@ public final class Tenure {
      * Returns a future of the loss for the program's listeners, which may block. It never completes after a release.
      */
     public CompletableFuture<Void> lost() {
-        CompletableFuture<Void> lost = ended.thenCompose(
-                how -> how == End.LOST ? CompletableFuture.completedFuture(null) : new CompletableFuture<>());
-        return transport.callbacks().observe(lost);
+        return lost.get();
     }
 }

@@ -61,6 +61,7 @@ public final class Transport implements AutoCloseable {
     private final AtomicInteger users = new AtomicInteger(1);
 
     private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile String incarnation = "";
 
     /**
      * @param nodes such as {@code http://10.0.0.1:8001}, in the order in which they are tried
@@ -214,6 +215,19 @@ public final class Transport implements AutoCloseable {
     /** Sends the next calls to another node. */
     public void avoid(URI node) {
         nodes.failed(node);
+    }
+
+    /** The cluster incarnation that has served the latest call; empty if no response has named one. */
+    public String incarnation() {
+        return incarnation;
+    }
+
+    /** Must precede the completion of the call. A node that cannot serve does not count, as it may be left from a former cluster. */
+    void noteIncarnation(CallResult response) {
+        String named = response.incarnation();
+        if (!named.isEmpty() && !response.isTemporary()) {
+            incarnation = named;
+        }
     }
 
     Nodes nodes() {

@@ -65,7 +65,7 @@ class CacheIT extends WithCluster {
             assertEquals(
                     direct.stream(CONFIG, o -> o.limit(1_000)).toList(),
                     List.copyOf(cache.snapshot().records().values()));
-            assertEquals(Optional.empty(), cache.get("other"));
+            assertEquals(Optional.empty(), cache.get("config/missing"));
             assertEquals(CURRENT, cache.state());
         }
     }

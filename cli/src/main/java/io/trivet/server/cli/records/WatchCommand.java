@@ -117,7 +117,8 @@ final class WatchCommand extends RecordCommand {
         if (!refused.code().equals(COMPACTED)) {
             throw refused;
         }
-        warn("the changes that come next are compacted; --initial begins with what there is now");
+        warn(
+                "the changes that come next are compacted, or the cluster was replaced; --initial begins with what there is now");
         return ExitCode.CLUSTER;
     }
 
@@ -171,7 +172,7 @@ final class WatchCommand extends RecordCommand {
         if (isJson) {
             terminal.println("{\"reset\":true}");
         } else {
-            warn("some changes are compacted already; what there is now follows");
+            warn("some changes are compacted already, or the cluster was replaced; what there is now follows");
         }
     }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A restore takes the cluster back to a time before some of what the Java client's recipes have written. */
 @Tag("gate:api")
 class RecipesRestoreIT {
-    /** Longer than the restore, so that the lease survives it, and only the check of the records can notice. */
+    /** Longer than the restore, so that no lease expires meanwhile. */
     private static final Duration TTL = Duration.ofSeconds(30);
 
     private static void save(TrivetClient client, Path backup) throws IOException {
