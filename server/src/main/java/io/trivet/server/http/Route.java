@@ -7,6 +7,7 @@ import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.message.Request;
 import io.undertow.util.HttpString;
+import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -82,8 +83,10 @@ record Route(
         });
     }
 
+    /** Returns a copy of a write of data that accepts these headers, and the incarnation as every such write does. */
     Route headers(WriteHeader... accepted) {
-        return new Route(methods, path, rule, parameters, maxBody, Set.of(accepted), write, endpoint);
+        Set<WriteHeader> all = EnumSet.of(WriteHeader.INCARNATION, accepted);
+        return new Route(methods, path, rule, parameters, maxBody, all, write, endpoint);
     }
 
     Route ignoringHeaders() {

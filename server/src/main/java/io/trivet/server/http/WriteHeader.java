@@ -16,10 +16,11 @@ enum WriteHeader {
             "Kv-Lease"),
     LOCK("only /v1 has it, for writes of records and leases", "Kv-Lock"),
     IDEMPOTENCY_KEY("only /v1 has it, for writes of records, leases and locks", "Idempotency-Key"),
+    INCARNATION("only /v1 has it, for records, leases and locks", "Kv-Incarnation"),
     /** A part of a value cannot be written, so no call accepts it. */
     RANGE("a value is written as a whole", "Content-Range"),
     /** Any other name with {@link #PREFIX}: a typo, or a response header that the client takes for a condition. */
-    UNKNOWN("a write may have Kv-Ttl, Kv-Lease or Kv-Lock, and its condition is If-Match");
+    UNKNOWN("a write may have Kv-Ttl, Kv-Lease, Kv-Lock or Kv-Incarnation, and its condition is If-Match");
 
     private static final String PREFIX = "Kv-";
 
