@@ -13,11 +13,16 @@ import org.jspecify.annotations.Nullable;
  * @param id random, part of the Raft group's name
  * @param members the members that formed it, each with its instance
  * @param takeover null for a cluster whose log began with this incarnation
+ * @param firstRevision the revision that its members were raised to by their {@link AgeBump}; 0 without one
  */
 public record Incarnation(
-        String id, List<Member> members, @Nullable Takeover takeover) {
+        String id, List<Member> members, @Nullable Takeover takeover, long firstRevision) {
     public Incarnation {
         members = List.copyOf(members);
+    }
+
+    public Incarnation(String id, List<Member> members, @Nullable Takeover takeover) {
+        this(id, members, takeover, 0);
     }
 
     /** Creates an incarnation that begins a new log, without a takeover. */

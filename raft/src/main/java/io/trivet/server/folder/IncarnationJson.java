@@ -36,6 +36,9 @@ final class IncarnationJson {
         if (takeover != null) {
             write(takeover, node.putObject("takeover"));
         }
+        if (incarnation.firstRevision() > 0) {
+            node.put("first_revision", incarnation.firstRevision());
+        }
     }
 
     private static void write(Takeover takeover, ObjectNode node) {
@@ -63,7 +66,11 @@ final class IncarnationJson {
                     text(member, "http"),
                     member.path("observer").asBoolean()));
         }
-        return new Incarnation(text(node, "id"), members, node.has("takeover") ? takeover(node.get("takeover")) : null);
+        return new Incarnation(
+                text(node, "id"),
+                members,
+                node.has("takeover") ? takeover(node.get("takeover")) : null,
+                node.path("first_revision").asLong());
     }
 
     private static Takeover takeover(JsonNode node) throws IOException {
@@ -95,7 +102,7 @@ final class IncarnationJson {
         return value.asText();
     }
 
-    private static long number(JsonNode node, String name) throws IOException {
+    static long number(JsonNode node, String name) throws IOException {
         JsonNode value = node.path(name);
         require(value.isIntegralNumber(), name);
         return value.asLong();

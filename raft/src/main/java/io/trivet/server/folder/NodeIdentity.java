@@ -1,5 +1,6 @@
 package io.trivet.server.folder;
 
+import static io.trivet.server.folder.IncarnationJson.number;
 import static io.trivet.server.folder.IncarnationJson.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -7,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param state whether the node is part of its cluster
  * @param incarnation the cluster incarnation that it is part of; null until it is admitted to one
  * @param fence the point in the log at which it joined that incarnation
+ * @param bump null unless the directory was restored, and its revision has yet to be raised
  */
 public record NodeIdentity(
         String nodeId,
@@ -30,7 +33,8 @@ public record NodeIdentity(
         String origin,
         State state,
         @Nullable Incarnation incarnation,
-        Fence fence) {
+        Fence fence,
+        @Nullable AgeBump bump) {
 
     /** The origin of a directory that started without data. */
     public static final String EMPTY = "empty";
@@ -59,7 +63,7 @@ public record NodeIdentity(
         DIVERGED
     }
 
-    /** Creates an identity without a fence. */
+    /** Creates an identity without a fence or a bump. */
     public NodeIdentity(
             String nodeId,
             String clusterId,
@@ -67,7 +71,7 @@ public record NodeIdentity(
             String origin,
             State state,
             @Nullable Incarnation incarnation) {
-        this(nodeId, clusterId, instance, origin, state, incarnation, Fence.NONE);
+        this(nodeId, clusterId, instance, origin, state, incarnation, Fence.NONE, null);
     }
 
     /** The identity of a new directory. */
@@ -77,7 +81,22 @@ public record NodeIdentity(
 
     /** Returns this identity with another state and origin. */
     public NodeIdentity with(State newState, String newOrigin) {
-        return new NodeIdentity(nodeId, clusterId, instance, newOrigin, newState, incarnation, fence);
+        return new NodeIdentity(nodeId, clusterId, instance, newOrigin, newState, incarnation, fence, bump);
+    }
+
+    /** Returns this identity with another bump. */
+    public NodeIdentity with(@Nullable AgeBump newBump) {
+        return new NodeIdentity(nodeId, clusterId, instance, origin, state, incarnation, fence, newBump);
+    }
+
+    /** Returns this identity with its bump, if it has one, at the given time. */
+    public NodeIdentity at(Instant now) {
+        return bump == null ? this : with(bump.at(now));
+    }
+
+    /** Returns this identity with the incarnation whose first revision it must reach before it is {@link #admitted}. */
+    public NodeIdentity forming(Incarnation of) {
+        return new NodeIdentity(nodeId, clusterId, instance, origin, state, of, fence, bump);
     }
 
     /** Returns this identity as a member of an incarnation, without a fence. */
@@ -87,7 +106,7 @@ public record NodeIdentity(
 
     /** Returns this identity as a member that has joined an incarnation at a fence. */
     public NodeIdentity admitted(Incarnation to, Fence at) {
-        return new NodeIdentity(nodeId, clusterId, instance, origin, State.MEMBER, to, at);
+        return new NodeIdentity(nodeId, clusterId, instance, origin, State.MEMBER, to, at, null);
     }
 
     /** Whether the node is part of the given incarnation. */
@@ -117,6 +136,13 @@ public record NodeIdentity(
         if (!fence.equals(Fence.NONE)) { // releases before 0.8.0 ignore it
             node.putObject("fence").put("index", fence.index()).put("term", fence.term());
         }
+        if (bump != null) {
+            node.putObject("bump")
+                    .put("revision", bump.revision())
+                    .put("data_millis", bump.dataTime().toEpochMilli())
+                    .put("used", bump.used())
+                    .put("clock_millis", bump.clock().toEpochMilli());
+        }
         return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(node);
     }
 
@@ -137,9 +163,18 @@ public record NodeIdentity(
                     node.has("formation") ? IncarnationJson.read(node.get("formation")) : null,
                     new Fence(
                             node.at("/fence/index").asLong(),
-                            node.at("/fence/term").asLong()));
+                            node.at("/fence/term").asLong()),
+                    node.has("bump") ? bump(node.get("bump")) : null);
         } catch (IllegalArgumentException e) {
             throw new IOException("unknown state", e);
         }
+    }
+
+    private static AgeBump bump(JsonNode node) throws IOException {
+        return new AgeBump(
+                number(node, "revision"),
+                Instant.ofEpochMilli(number(node, "data_millis")),
+                number(node, "used"),
+                Instant.ofEpochMilli(number(node, "clock_millis")));
     }
 }

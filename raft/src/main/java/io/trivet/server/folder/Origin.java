@@ -12,10 +12,14 @@ import java.util.stream.Collectors;
  * BUMP if the tokens were left out. MEMBERS is a digest of the members that it was restored for. They are in the
  * restored Raft snapshot, which Raft trusts rather than the configuration. If nodes were restored for different
  * members, they would elect several leaders within one cluster.
+ *
+ * <p>With an {@link AgeBump}, BUMP is 0 and {@code +age} follows MEMBERS. Releases before 0.10.0 would not raise the revision, and
+ * that ending makes them refuse the directory.
  */
 public final class Origin {
     private static final int MEMBERS_DIGITS = 16;
     private static final String BACKUP = "backup:";
+    private static final String BY_AGE = "+age";
 
     private Origin() {}
 
@@ -24,9 +28,14 @@ public final class Origin {
         return BACKUP + backupDigest + "+" + bump + (withoutTokens ? "-tokens" : "") + "@" + digest(members);
     }
 
+    /** The origin of a directory that is restored with an {@link AgeBump}. */
+    public static String restoredByAge(String backupDigest, boolean withoutTokens, List<Member> members) {
+        return restored(backupDigest, 0, withoutTokens, members) + BY_AGE;
+    }
+
     /** Whether a directory with this origin may start in a cluster with these members. */
     static boolean fits(String origin, List<Member> members) {
-        return !origin.startsWith(BACKUP) || origin.endsWith("@" + digest(members));
+        return !origin.startsWith(BACKUP) || origin.contains("@" + digest(members));
     }
 
     private static String digest(List<Member> members) {

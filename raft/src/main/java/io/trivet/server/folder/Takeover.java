@@ -43,7 +43,7 @@ public record Takeover(
     public static final long MIN_BUMP = 1_000_000_000;
 
     /** An upper bound on the rate at which a cluster creates revisions. */
-    private static final long REVISIONS_PER_SECOND = 1_000_000;
+    static final long REVISIONS_PER_SECOND = 1_000_000;
 
     /** Keeps revisions far below 2^53, up to which JSON's numbers are exact, even if a clock is wrong. */
     private static final Duration MAX_AGE = Duration.ofDays(3650);

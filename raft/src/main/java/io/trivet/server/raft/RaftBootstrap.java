@@ -34,7 +34,7 @@ public final class RaftBootstrap {
      * Creates the directory, which is on disk when this returns. A crash may leave part of it.
      *
      * @param voters the Raft addresses of the cluster's first members
-     * @param raft must not exist; has to be on the store's file system, as the snapshot consists of hard links
+     * @param raft must have no snapshot; has to be on the store's file system, as the snapshot consists of hard links
      * @param store was {@linkplain RestoredStore#rebase rebased}
      * @param version the version of this software, written into the snapshot
      * @param known the digests of the store's files that need not be read again

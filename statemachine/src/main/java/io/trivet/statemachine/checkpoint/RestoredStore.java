@@ -2,6 +2,7 @@ package io.trivet.statemachine.checkpoint;
 
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Tokens;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.storage.Database;
@@ -49,6 +50,33 @@ public final class RestoredStore {
             database.files().compact(Family.HISTORY);
             database.files().compact(Family.CHANGES);
             database.files().compact(Family.VALUES);
+        }
+    }
+
+    /**
+     * Raises the revision and the compacted revision of a {@linkplain #rebase rebased} store, and skips lease IDs in proportion. Equal
+     * stores become equal stores. Atomic, and on disk when this returns; a repetition changes nothing.
+     *
+     * @param directory the directory of a closed store
+     * @throws StoreException when the store is missing, is above that revision, or cannot be read or written
+     */
+    public static void raise(Path directory, long revision, StoreOptions options) {
+        try (Database database = Database.open(directory, options);
+                Batch batch = database.batch()) {
+            StoreState state = Meta.open(database);
+            long bump = revision - state.revision();
+            if (state.appliedIndex() == 0 || bump < 0) {
+                throw new StoreException("the store is missing, or above revision " + revision);
+            } else if (bump > 0) {
+                int level = Meta.level(database);
+                Leases leases = new Leases(database);
+                Meta.putState(batch, Rebase.into(database, batch, state, leases, level, bump));
+                if (level >= Level.EXPIRY) {
+                    leases.skipIds(batch, state.wallMillis(), bump);
+                }
+                database.write(batch);
+                database.flush();
+            }
         }
     }
 

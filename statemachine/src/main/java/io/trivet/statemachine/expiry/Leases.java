@@ -140,6 +140,18 @@ public final class Leases {
     }
 
     /**
+     * Skips an id for each revision that a restore skips, and more, so that the ids stay ahead of the clock. Two restores of one backup
+     * then differ in their ids as they do in their revisions.
+     *
+     * @param wallMillis the store's clock
+     */
+    public void skipIds(Batch batch, long wallMillis, long revisions) {
+        // A millisecond of age is 1,000 revisions, and 1,024 ids.
+        lastLease = Math.max(lastLease, wallMillis << ID_BITS) + revisions + revisions / 32;
+        Meta.putNumber(batch, ExpiryRows.LAST_LEASE, lastLease);
+    }
+
+    /**
      * Resets the term, so that the next entry with a time counts as a new leader's first, even if its term number is
      * the same.
      */

@@ -19,6 +19,7 @@ import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -42,7 +43,8 @@ public final class ClusterJoin {
         List<Member> members = identity.incarnation() != null || JoinRules.mayForm(config, identity)
                 ? config.members().stream().map(Members::unjoined).toList()
                 : List.of();
-        return new Introduction(identity, new Membership(0, members, List.of()), Level.OLDEST, false, 0);
+        return new Introduction(
+                identity.at(Instant.now()), new Membership(0, members, List.of()), Level.OLDEST, false, 0);
     }
 
     /**
@@ -62,7 +64,7 @@ public final class ClusterJoin {
         NodeIdentity self = directory.identity();
         JoinRules rules = new JoinRules(config, self, directory.root());
         if (self.incarnation() == null) {
-            directory.update(await(scheduler, rules, transport, waiting));
+            directory.update(await(scheduler, config, directory, transport, waiting));
         }
         Incarnation incarnation = Objects.requireNonNull(directory.identity().incarnation());
         Members members = new Members(store, incarnation, self.instance(), config);
@@ -71,11 +73,16 @@ public final class ClusterJoin {
         return members;
     }
 
-    private static NodeIdentity await(
-            Scheduler scheduler, JoinRules rules, PeerTransport transport, Consumer<String> waiting)
+    /** Waits until this node forms or joins a cluster, and returns its identity as a member, which is not on disk yet. */
+    public static NodeIdentity await(
+            Scheduler scheduler,
+            NodeConfig config,
+            DataDirectory directory,
+            PeerTransport transport,
+            Consumer<String> waiting)
             throws InterruptedException {
-        String id = rules.self().nodeId();
-        List<NodeConfig.Member> others = rules.config().members().stream()
+        String id = config.nodeId();
+        List<NodeConfig.Member> others = config.members().stream()
                 .filter(member -> !member.id().equals(id))
                 .toList();
         RepeatFilter log = new RepeatFilter();
@@ -86,6 +93,7 @@ public final class ClusterJoin {
                             Deadline.after(TIMEOUT, scheduler),
                             (member, by) -> transport.ask(member.raft(), Question.INTRODUCTION, by))
                     .join();
+            JoinRules rules = new JoinRules(config, directory.identity().at(Instant.now()), directory.root());
             JoinRules.Step step = rules.next(found, NodeIdentity.random());
             String doing = step.doing() + (step.accepters().isEmpty() ? "" : refusal.get());
             if (!doing.isEmpty() && log.isNew(doing)) {
