@@ -17,6 +17,7 @@ import io.trivet.server.raft.LocalNode;
 import io.trivet.server.raft.OfflineLog;
 import io.trivet.server.raft.RaftService;
 import io.trivet.server.raft.RepairMetrics;
+import io.trivet.server.raft.RestoredStart;
 import io.trivet.server.raft.SelfRepair;
 import io.trivet.server.raft.repair.Inspection;
 import io.trivet.server.raft.repair.Position;
@@ -120,6 +121,7 @@ final class Start {
                 parts::add);
         control.interruptibly(() -> {
             Admission.renewIfRemoved(node);
+            RestoredStart.complete(node, storeOptions(memory));
             return node;
         });
         return new Local(node, listeners, Inspection.of(directory));

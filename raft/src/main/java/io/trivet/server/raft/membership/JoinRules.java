@@ -5,6 +5,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
+import io.trivet.server.folder.AgeBump;
 import io.trivet.server.folder.Fence;
 import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.Incarnation;
@@ -20,6 +21,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -217,8 +219,21 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         String with = others.received().isEmpty()
                 ? ""
                 : " with " + names(others.received().keySet());
+        AgeBump bump = self.bump();
+        OptionalLong revision = AgeBump.firstRevision(bumps(others));
+        if (bump != null && revision.isEmpty()) {
+            return Step.waiting(bump.advice());
+        }
         return Step.done(
-                self.admitted(new Incarnation(freshId, members)), "forms the cluster " + config.clusterId() + with);
+                self.admitted(new Incarnation(freshId, members, null, revision.orElse(0))),
+                "forms the cluster " + config.clusterId() + with);
+    }
+
+    private List<AgeBump> bumps(Responses<NodeConfig.Member, Introduction> others) {
+        return Stream.concat(
+                        Stream.of(self), others.received().values().stream().map(Introduction::identity))
+                .flatMap(member -> Stream.ofNullable(member.bump()))
+                .toList();
     }
 
     private String withoutCluster(Responses<NodeConfig.Member, Introduction> others) {
@@ -274,7 +289,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         throw Reason.WRONG_RESTORE.because(
                 "this node and " + member.id() + " were restored from different backups, or for"
                         + " different members, " + self.origin() + " and " + other.origin()
-                        + ": restore all from the same file with the same members");
+                        + ": restore all from the same file, with the same members, options and release");
     }
 
     // ------------------------------------------------------------------ being a member
