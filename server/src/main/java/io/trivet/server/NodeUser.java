@@ -52,10 +52,10 @@ public record NodeUser(String name) {
         }
     }
 
-    /** Makes this user the owner of a directory and everything in it. */
+    /** Makes this user the owner of a directory, which may be a symbolic link, and of everything in it. Follows no link within. */
     public void ownAll(Path directory) throws IOException {
-        try (Stream<Path> tree = Files.walk(directory)) {
-            for (Path path : tree.toList()) {
+        try (Stream<Path> tree = Files.walk(directory.toRealPath())) {
+            for (Path path : tree.filter(path -> !Files.isSymbolicLink(path)).toList()) {
                 own(path);
             }
         }

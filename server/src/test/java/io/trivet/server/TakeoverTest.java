@@ -249,7 +249,7 @@ class TakeoverTest extends ChangingCluster {
         decide("b1", Long.MAX_VALUE, "b1");
         TestNode.cutLogAt(folder.resolve("b1"), "the last value");
 
-        assertTrue(refusal("b1", "a1", "b1").contains("--bump-revision"));
+        assertTrue(refusal("b1", "a1", "b1").contains("--salvage"));
     }
 
     /** Its own log is empty, and its configuration does not have the source as a voter. */

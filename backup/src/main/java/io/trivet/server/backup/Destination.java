@@ -1,9 +1,11 @@
 package io.trivet.server.backup;
 
+import io.trivet.server.NodeUser;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.DataRemoval;
+import io.trivet.server.folder.DirectoryContent;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.statemachine.command.StoreException;
@@ -12,6 +14,9 @@ import io.trivet.statemachine.storage.Meta;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A data directory as a restore finds it. If it has data, it is locked until it is vacated or closed. One thread. */
@@ -51,12 +56,52 @@ final class Destination implements AutoCloseable {
         try {
             return new StoppedNode(root, DataFiles.staging(root), version, false).revision(old);
         } catch (BackupException e) { // a corrupt log may be the reason for the restore
-            return storedRevision(old);
+            return storedRevision(root);
         }
     }
 
-    private static long storedRevision(DataDirectory old) {
-        try (Database database = Database.openToRead(old.store(), StoppedNode.STORE)) {
+    /** The highest revision in the stores that earlier restores, also interrupted ones, have moved aside; 0 if none can be read. */
+    long earlierRevision() throws BackupException {
+        return asides().stream().mapToLong(Destination::storedRevision).max().orElse(0);
+    }
+
+    /**
+     * The user that root restores for, as in {@link NodeUser#other}. A directory without a node that has run may be root's only because
+     * a restore was interrupted. Then the data that was moved aside shows the user.
+     */
+    Optional<NodeUser> user() throws BackupException {
+        NodeIdentity node = node();
+        List<Path> candidates = new ArrayList<>(node == null || node.state() == State.NEW ? asides() : List.of());
+        candidates.add(root);
+        return candidates.stream()
+                .flatMap(path -> NodeUser.other(path).stream())
+                .reduce((earlier, later) -> later);
+    }
+
+    /** Gives the directory to the node's user, who could otherwise not use what root has restored. */
+    void giveTo(Optional<NodeUser> user) throws BackupException {
+        try {
+            if (user.isPresent()) {
+                user.get().ownAll(root);
+            }
+        } catch (IOException e) {
+            throw Kind.DISK.failed(
+                    "all is restored, but " + root + " cannot be given to "
+                            + user.get().name(),
+                    e);
+        }
+    }
+
+    private List<Path> asides() throws BackupException {
+        try {
+            return DirectoryContent.asides(root);
+        } catch (IOException e) {
+            throw Kind.DISK.failed("cannot look for the earlier data of " + root, e);
+        }
+    }
+
+    private static long storedRevision(Path dataDirectory) {
+        try (Database database = Database.openToRead(DataFiles.store(dataDirectory), StoppedNode.STORE)) {
             return Meta.open(database).revision();
         } catch (StoreException e) { // a corrupt store may be the reason for the restore
             return 0;

@@ -5,6 +5,7 @@ import io.trivet.server.NodeUser;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
+import io.trivet.server.folder.AgeBump;
 import io.trivet.server.folder.ArchiveNote;
 import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.DataRemoval;
@@ -21,9 +22,11 @@ import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -40,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>When all of that is on disk, the directory is no longer marked as being restored.
  * </ol>
  *
- * <p>An interrupted restore is repeated from the beginning.
+ * <p>An interrupted restore is repeated from the beginning. By default the revision of a backup is raised only when the members form
+ * the cluster: see {@link AgeBump}.
  */
 public final class Restore {
     /** The steps after which a crash leaves a different state than before; for tests that crash there. */
@@ -50,7 +54,8 @@ public final class Restore {
         MARKED,
         INSTALLED,
         REBASED,
-        BOOTSTRAPPED
+        BOOTSTRAPPED,
+        COMPLETE
     }
 
     /** Called after each step. */
@@ -62,8 +67,8 @@ public final class Restore {
      * The result of a restore.
      *
      * @param backup what was restored
-     * @param revision the new cluster's first revision
-     * @param used the revision of the node that was here, 0 if there was none or it cannot be read
+     * @param revision the new cluster's first revision or, if that depends on the backup's age, a lower bound
+     * @param isByAge whether it does
      * @param again whether the same backup had been restored here before, so that nothing was done
      * @param movedAside where the node that was there is now; null when there was none
      * @param tokens the number of the backup's tokens that are valid again
@@ -72,26 +77,26 @@ public final class Restore {
     public record Result(
             Restorable backup,
             long revision,
-            long used,
+            boolean isByAge,
             int tokens,
             boolean again,
             @Nullable Path movedAside,
             List<String> warnings) {}
 
-    public static final long DEFAULT_BUMP = 1_000_000;
+    /** The default for a file of etcd, which does not say how old it is. */
+    private static final long ETCD_BUMP = 1_000_000;
 
     private final NodeConfig config;
     private final Path root;
-    private final long bump;
-    private final boolean isBumpChosen;
+    private final @Nullable Long chosenBump;
     private final boolean moveAside;
     private final boolean dropTokens;
     private final String version;
     private final Observer observer;
 
     /**
-     * @param bump how far above the backup's revision the new cluster begins, at least 0; null for a million, provided
-     *     that the result is above the revision of the directory that is moved aside
+     * @param bump how far above the backup's revision the new cluster begins, at least 0; null for an {@link AgeBump}.
+     *     For a file of etcd, null is a million, provided that the result is above the revision of the directory that is moved aside
      * @param moveAside whether a directory that holds a node is moved aside; otherwise it is refused
      * @param dropTokens whether the backup's tokens are left out
      * @param version the version of this software
@@ -109,8 +114,7 @@ public final class Restore {
             Observer observer) {
         this.config = config;
         this.root = config.dataDir().toAbsolutePath().normalize();
-        this.bump = bump == null ? DEFAULT_BUMP : bump;
-        this.isBumpChosen = bump != null;
+        this.chosenBump = bump;
         this.moveAside = moveAside;
         this.dropTokens = dropTokens;
         this.version = version;
@@ -168,14 +172,20 @@ public final class Restore {
 
     /**
      * Whether a node's directory may have data. An interrupted restore has none, nor has an empty node that was never part of a cluster.
-     * Finishes an interrupted move, as a restore does.
+     * Finishes an interrupted move or change of owner, as a restore does.
      */
     public static boolean hasData(NodeConfig config) throws BackupException {
         Path root = config.dataDir().toAbsolutePath().normalize();
         DataDirectory.finishMoveAside(root); // outside the try: a failure here does not mean that there is data
         try (Destination destination = Destination.open(root)) {
             NodeIdentity node = destination.node();
-            return node != null && !(node.state() == State.NEW && node.origin().equals(NodeIdentity.EMPTY));
+            if (node == null || node.state() != State.NEW) {
+                return node != null;
+            } else if (node.origin().equals(NodeIdentity.EMPTY)) {
+                return false;
+            }
+            destination.giveTo(destination.user());
+            return true;
         } catch (Refusal e) { // the node repairs or reports the problem when it starts
             return true;
         }
@@ -183,16 +193,25 @@ public final class Restore {
 
     /** This member's progress through one run. */
     private final class Job {
-        private final Optional<NodeUser> owner = NodeUser.other(root);
         private final Destination destination = Destination.open(root);
         private final StagedBackup staged;
         private final Restorable backup;
+
+        /** The backup, if its revision is raised by its age; otherwise null. */
+        private final @Nullable TrivetBackup byAge;
+
+        /** How far the restore itself raises the revision. */
+        private final long bump;
+
+        private Optional<NodeUser> owner = Optional.empty();
         private boolean isAlreadyRestored;
         private long usedRevision;
 
         Job(StagedBackup staged) throws BackupException {
             this.staged = staged;
             this.backup = staged.backup();
+            this.byAge = chosenBump == null && backup instanceof TrivetBackup own ? own : null;
+            this.bump = byAge != null ? 0 : Objects.requireNonNullElse(chosenBump, ETCD_BUMP);
         }
 
         NodeConfig config() {
@@ -206,16 +225,28 @@ public final class Restore {
             if (node != null && !isAlreadyRestored) {
                 requirePermission(node);
                 usedRevision = destination.revision(version);
+            }
+            owner = destination.user();
+            if (byAge != null) {
+                usedRevision = Math.max(usedRevision, destination.earlierRevision());
+            } else if (chosenBump == null) {
                 requireNewRevisions(usedRevision, backup.revision());
             }
         }
 
         private boolean isRestoredFromIt(NodeIdentity node) throws BackupException {
             return node.state() == State.NEW
+                    && node.incarnation() == null
                     && !node.origin().equals(NodeIdentity.EMPTY)
                     && node.nodeId().equals(config.nodeId())
                     && node.clusterId().equals(config.clusterId())
-                    && node.origin().equals(origin(staged));
+                    && node.origin().equals(origin());
+        }
+
+        private String origin() throws BackupException {
+            return byAge == null
+                    ? Origin.restored(staged.origin(root), bump, dropTokens, config.members())
+                    : Origin.restoredByAge(staged.origin(root), dropTokens, config.members());
         }
 
         void stage() throws BackupException {
@@ -227,21 +258,84 @@ public final class Restore {
         }
 
         Result install() throws BackupException {
-            long revision = backup.revision() + bump;
-            if (isAlreadyRestored) {
-                return new Result(backup, revision, 0, 0, true, null, List.of());
-            }
+            Result result = isAlreadyRestored ? result(0, null, List.of()) : replace();
+            destination.giveTo(owner); // also if it was restored already, as a kill may have come just before this
+            return result;
+        }
+
+        private Result replace() throws BackupException {
             Path aside = destination.vacate(staged.store(root));
             observer.done(Step.MOVED_ASIDE);
-            int tokens = fill(staged, aside);
             List<String> warnings = new ArrayList<>(staged.warnings());
             if (backup instanceof EtcdBackup etcd) {
                 warnings.addAll(warnings(etcd.accounts()));
             }
-            if (owner.isPresent()) {
-                transferOwnership(owner.get());
+            if (byAge == null && usedRevision >= backup.revision() + bump) {
+                warnings.add("the node that was here is at revision " + usedRevision
+                        + ", so clients may take new records for those that they know: restore all members again with a larger"
+                        + " --bump-revision");
             }
-            return new Result(backup, revision, usedRevision, tokens, false, aside, warnings);
+            int tokens = fill(aside, warnings);
+            observer.done(Step.COMPLETE);
+            return result(tokens, aside, warnings);
+        }
+
+        private Result result(int tokens, @Nullable Path aside, List<String> warnings) {
+            long revision = byAge == null ? backup.revision() + bump : Math.max(byAge.highestRevision(), usedRevision);
+            return new Result(backup, revision, byAge != null, tokens, isAlreadyRestored, aside, warnings);
+        }
+
+        /** Returns the number of tokens in the restored store. */
+        private int fill(@Nullable Path aside, List<String> warnings) throws BackupException {
+            try (DataDirectory directory = DataDirectory.restore(config)) {
+                observer.done(Step.MARKED);
+                DataRemoval.clear(directory);
+                staged.moveTo(root, directory.store());
+                observer.done(Step.INSTALLED);
+                RestoredStore.rebase(directory.store(), config.clusterId(), bump, StoppedNode.STORE);
+                if (dropTokens) {
+                    RestoredStore.removeTokens(directory.store(), StoppedNode.STORE);
+                }
+                observer.done(Step.REBASED);
+                int tokens;
+                AgeBump later;
+                try (Store store = Store.open(directory.store(), config.clusterId(), StoppedNode.STORE)) {
+                    tokens = store.tokens().size();
+                    later = ageBump(store);
+                    bootstrap(directory, store);
+                }
+                if (later != null && !later.hasAge()) {
+                    warnings.add("the cluster needs one member with a usable clock, and this one " + later.advice());
+                }
+                if (aside != null) { // the backup may lack the archiver's token
+                    ArchiveNote.copy(aside, directory.raft());
+                }
+                observer.done(Step.BOOTSTRAPPED);
+                directory.update(directory.identity().with(State.NEW, origin()).with(later));
+                return tokens;
+            } catch (IOException | UncheckedIOException | StoreException e) {
+                throw Kind.DISK.failed("the restore into " + root + " failed, and can be run again", e);
+            }
+        }
+
+        private @Nullable AgeBump ageBump(Store store) {
+            return byAge == null
+                    ? null
+                    : new AgeBump(
+                            byAge.highestRevision(), byAge.dataTime(store.wallMillis()), usedRevision, Instant.now());
+        }
+
+        private void bootstrap(DataDirectory directory, Store store) throws IOException {
+            KnownDigests digests = new KnownDigests();
+            if (backup instanceof TrivetBackup own) {
+                digests.learn(directory.store(), own.file().manifest());
+            }
+            RaftBootstrap.make(
+                    config.members().stream().map(NodeConfig.Member::raft).toList(),
+                    directory.raft(),
+                    store,
+                    version,
+                    digests);
         }
     }
 
@@ -252,19 +346,6 @@ public final class Restore {
         return warnings;
     }
 
-    private String origin(StagedBackup staged) throws BackupException {
-        return Origin.restored(staged.origin(root), bump, dropTokens, config.members());
-    }
-
-    /** Gives the directory to the node's user, who could otherwise not use what root has restored. */
-    private void transferOwnership(NodeUser owner) throws BackupException {
-        try {
-            owner.ownAll(root);
-        } catch (IOException e) {
-            throw Kind.DISK.failed("all is restored, but " + root + " cannot be given to " + owner.name(), e);
-        }
-    }
-
     private void requirePermission(NodeIdentity identity) throws BackupException {
         if (!moveAside) {
             throw Kind.DATA_DIRECTORY.because("the data directory " + root + " holds " + identity.nodeId()
@@ -273,52 +354,15 @@ public final class Restore {
     }
 
     /**
-     * Refuses a default bump that would reuse revisions: clients would mistake new records for those that they know
+     * Refuses the default bump of etcd's files if it would reuse revisions: clients would mistake new records for those that they know
      * from the old cluster.
      */
     private void requireNewRevisions(long used, long backedUp) throws BackupException {
-        if (!isBumpChosen && used >= backedUp + bump) {
-            long enough = ((used - backedUp) / DEFAULT_BUMP + 2) * DEFAULT_BUMP;
+        if (used >= backedUp + ETCD_BUMP) {
+            long enough = ((used - backedUp) / ETCD_BUMP + 2) * ETCD_BUMP;
             throw Kind.DATA_DIRECTORY.because("the data directory " + root + " is at revision " + used
-                    + ", and the new cluster would use revisions above " + (backedUp + bump)
+                    + ", and the new cluster would use revisions above " + (backedUp + ETCD_BUMP)
                     + " again: give --bump-revision " + enough + ", on all members");
-        }
-    }
-
-    /** Returns the number of tokens in the restored store. */
-    private int fill(StagedBackup staged, @Nullable Path aside) throws BackupException {
-        try (DataDirectory directory = DataDirectory.restore(config)) {
-            observer.done(Step.MARKED);
-            DataRemoval.clear(directory);
-            staged.moveTo(root, directory.store());
-            observer.done(Step.INSTALLED);
-            RestoredStore.rebase(directory.store(), config.clusterId(), bump, StoppedNode.STORE);
-            if (dropTokens) {
-                RestoredStore.removeTokens(directory.store(), StoppedNode.STORE);
-            }
-            observer.done(Step.REBASED);
-            int tokens;
-            try (Store store = Store.open(directory.store(), config.clusterId(), StoppedNode.STORE)) {
-                tokens = store.tokens().size();
-                KnownDigests digests = new KnownDigests();
-                if (staged.backup() instanceof TrivetBackup own) {
-                    digests.learn(directory.store(), own.file().manifest());
-                }
-                RaftBootstrap.make(
-                        config.members().stream().map(NodeConfig.Member::raft).toList(),
-                        directory.raft(),
-                        store,
-                        version,
-                        digests);
-            }
-            if (aside != null) { // the backup may lack the archiver's token
-                ArchiveNote.copy(aside, directory.raft());
-            }
-            observer.done(Step.BOOTSTRAPPED);
-            directory.update(directory.identity().with(State.NEW, origin(staged)));
-            return tokens;
-        } catch (IOException | UncheckedIOException | StoreException e) {
-            throw Kind.DISK.failed("the restore into " + root + " failed, and can be run again", e);
         }
     }
 }

@@ -6,9 +6,12 @@ import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A backup that Trivet has made. */
 public record TrivetBackup(Path path, BackupFile file) implements Restorable {
@@ -17,7 +20,17 @@ public record TrivetBackup(Path path, BackupFile file) implements Restorable {
      * The suffix of the software version in the manifest of an extract of an archive. It is not a field of its own,
      * because earlier releases accept any version, but no additional field.
      */
-    public static final String EXTRACT = "+extract";
+    private static final String EXTRACT = "+extract";
+
+    /** Precedes {@link #EXTRACT} from 0.10.0 on, with the highest revision in the archive. */
+    private static final String ARCHIVED = "+archived.";
+
+    private static final Pattern ARCHIVED_REVISION = Pattern.compile(Pattern.quote(ARCHIVED) + "([0-9]{1,18})\\+");
+
+    /** The software version for the manifest of an extract. */
+    public static String ofExtract(String version, long highestRevision) {
+        return version + ARCHIVED + highestRevision + EXTRACT;
+    }
 
     /** Reads a backup's head and trailer; verifies only the manifest's own digest, and the sizes. */
     static TrivetBackup inspect(Path path) throws BackupException {
@@ -50,6 +63,22 @@ public record TrivetBackup(Path path, BackupFile file) implements Restorable {
     @Override
     public long revision() {
         return file.manifest().revision();
+    }
+
+    /** The highest revision that is known to have been used: for an extract, in any timeline of its archive. */
+    long highestRevision() {
+        Matcher archived = ARCHIVED_REVISION.matcher(file.manifest().software());
+        return Math.max(revision(), archived.find() ? Long.parseLong(archived.group(1)) : 0);
+    }
+
+    /**
+     * When the data is known to have been up to date. A backup of a stale or stopped node is older than its file.
+     *
+     * @param wallMillis the time of the store's last entry; 0 if it has none
+     */
+    Instant dataTime(long wallMillis) {
+        Instant created = file.manifest().created();
+        return wallMillis > 0 && wallMillis < created.toEpochMilli() ? Instant.ofEpochMilli(wallMillis) : created;
     }
 
     @Override

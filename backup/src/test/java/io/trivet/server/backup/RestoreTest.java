@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.server.NodeUser;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.backup.Restore.Step;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
+import io.trivet.server.folder.AgeBump;
 import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
@@ -90,7 +93,7 @@ class RestoreTest {
         } else {
             assertEquals("someone else's", Files.readString(aside().resolve("store/data")));
         }
-        if (step != Step.VERIFIED) {
+        if (step != Step.VERIFIED && step != Step.COMPLETE) {
             Refusal refused = assertThrows(Refusal.class, () -> DataDirectory.open(config));
             assertTrue(String.valueOf(refused.getMessage()).contains("trivet restore again"), refused.getMessage());
         }
@@ -306,8 +309,83 @@ class RestoreTest {
     void when_aNodeThatNeverRanIsRestoredAgain_then_itsRevisionsCountAsUnused() throws Exception {
         new Restore(config(1), null, false, true, "test").run(file, Progress.NONE);
         Restore.Result again = new Restore(config(1), null, true, false, "test").run(file, Progress.NONE);
-        assertEquals(KEYS + 1_000_000, again.revision());
-        assertEquals(0, again.used());
+        assertEquals(KEYS, again.revision());
+        assertEquals(List.of(), again.warnings());
+    }
+
+    @Test
+    void when_noBumpIsChosen_then_membersAgree_andTheAgeCountsFromTheLastWrite() throws Exception {
+        List<NodeIdentity> members = new ArrayList<>();
+        for (int node = 1; node <= 2; node++) {
+            new Restore(config(node), null, false, false, "test").run(file, Progress.NONE);
+            try (DataDirectory restored = DataDirectory.open(config(node))) {
+                members.add(restored.identity().at(Instant.EPOCH));
+            }
+        }
+
+        assertEquals(members.get(0).origin(), members.get(1).origin());
+        assertEquals(
+                new AgeBump(KEYS, Instant.ofEpochMilli(KEYS), 0, Instant.EPOCH),
+                members.get(1).bump());
+        assertTrue(new Restore(config(1), null, false, false, "test")
+                .run(file, Progress.NONE)
+                .again());
+    }
+
+    @ParameterizedTest
+    @Tag("gate")
+    @EnumSource
+    void when_aRestoreByRootIsKilled_then_theNextGivesAllToTheNodesUser(Step step) throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "skipped: only root can give files away");
+        NodeConfig config = config(1);
+        fillWithOtherNode(config);
+        new NodeUser("nobody").ownAll(config.dataDir());
+
+        assertThrows(Killed.class, () -> restore(config, true, killedAfter(step)));
+        restore(config, true, passed -> {});
+
+        assertOwner("nobody", config.dataDir());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void when_rootIsKilledBeforeItChangesTheOwner_then_ifEmptyAndOtherOptionsChangeIt(boolean isIfEmpty)
+            throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "skipped: only root can give files away");
+        NodeConfig config = config(1);
+        fillWithOtherNode(config);
+        new NodeUser("nobody").ownAll(config.dataDir());
+        assertThrows(Killed.class, () -> restore(config, true, killedAfter(Step.COMPLETE)));
+
+        if (isIfEmpty) {
+            assertTrue(Restore.hasData(config));
+        } else {
+            new Restore(config, BUMP + 1, true, false, "test").run(file, Progress.NONE);
+        }
+
+        assertOwner("nobody", config.dataDir());
+    }
+
+    @Test
+    void when_rootRestoresThroughALink_then_allBehindItIsTheNodesUsers() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "skipped: only root can give files away");
+        NodeConfig config = config(1);
+        Path volume = Files.createDirectory(folder.resolve("volume"));
+        Files.createDirectory(folder.resolve("n1"));
+        Files.createSymbolicLink(config.dataDir(), volume);
+        new NodeUser("nobody").own(volume);
+
+        restore(config, false, step -> {});
+
+        assertOwner("nobody", volume);
+    }
+
+    private static void assertOwner(String user, Path root) throws IOException {
+        try (Stream<Path> tree = Files.walk(root)) {
+            for (Path path : tree.toList()) {
+                assertEquals(user, Files.getOwner(path).getName(), path::toString);
+            }
+        }
     }
 
     /** Releases up to 0.7.0 compare this text with their own. */

@@ -45,8 +45,9 @@ final class RestoreCommand extends ToolCommand {
             paramLabel = "N",
             converter = FlagConverter.Revisions.class,
             description =
-                    "how far above the backup's revision the new cluster starts, so that clients never see a revision"
-                            + " reused; must be the same on all members; by default 1000000")
+                    "starts the new cluster exactly N revisions above the backup; must be the same on all members, and exceed the"
+                            + " revisions made since, also by earlier restores; by default the bump grows with the backup's age, and is"
+                            + " 1000000 for a file of etcd")
     private @Nullable Long bump;
 
     @Override

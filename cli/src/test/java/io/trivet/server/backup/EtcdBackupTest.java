@@ -13,6 +13,8 @@ import io.trivet.etcd.StoredRole;
 import io.trivet.etcd.StoredUser;
 import io.trivet.etcd.UserAddOptions;
 import io.trivet.server.Run;
+import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.migration.EtcdFiles;
 import io.trivet.server.migration.RecordLimits;
 import java.io.IOException;
@@ -104,6 +106,19 @@ class EtcdBackupTest {
         assertFalse(
                 Files.readString(folder.resolve("data/node.json")).matches("(?s).*backup:[0-9a-f]{64}\\+.*"),
                 "0.6.0 makes another store of the file, and its nodes must not join");
+    }
+
+    @Test
+    void when_theOldNodeIsBeyondTheDefaultBump_then_thatIsRefused() throws Exception {
+        Path config = Files.writeString(folder.resolve("node.yaml"), "data_dir: " + folder.resolve("data"));
+        String file = write().toString();
+        trivet("restore", file, "--config=" + config, "--bump-revision=1000000").succeeds();
+        try (DataDirectory ran = DataDirectory.stopped(folder.resolve("data"))) {
+            ran.update(ran.identity().with(NodeIdentity.State.MEMBER, NodeIdentity.EMPTY));
+        }
+
+        trivet("restore", file, "--config=" + config, "--move-aside")
+                .fails(4, "give --bump-revision 3000000, on all members");
     }
 
     private static ByteString text(String text) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * The content of a node's data directory, and how to move it aside. The directory may be the root of a volume: then it
@@ -108,6 +109,26 @@ public final class DirectoryContent {
 
     static boolean isAside(Path root, Path path) {
         return root.equals(path.getParent()) && path.getFileName().toString().startsWith(DataFiles.ASIDE);
+    }
+
+    /** The data directories that were moved aside from a path, beside it or in it, oldest first. */
+    public static List<Path> asides(Path root) throws IOException {
+        List<Path> found = new ArrayList<>(named(root, DataFiles.ASIDE));
+        found.addAll(named(Disk.parent(root), root.getFileName() + "." + DataFiles.ASIDE));
+        found.sort(
+                Comparator.comparing(path -> path.getFileName().toString().replaceFirst(".*" + DataFiles.ASIDE, "")));
+        return found;
+    }
+
+    /** The paths that {@link #free} has named. The directory may not exist, or belong to another user. */
+    private static List<Path> named(Path directory, String prefix) throws IOException {
+        Pattern name = Pattern.compile(Pattern.quote(prefix) + "[0-9]{8}T[0-9]{6}Z(-[0-9]+)?");
+        return Files.isDirectory(directory) && Files.isReadable(directory)
+                ? Disk.list(directory).stream()
+                        .filter(path ->
+                                name.matcher(path.getFileName().toString()).matches())
+                        .toList()
+                : List.of();
     }
 
     /** An unused name that ends with the time, followed by a number if that one is taken. */

@@ -11,7 +11,6 @@ import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.replay.Chain.Link;
 import io.trivet.server.archive.replay.UnusableObjectException.Kind;
 import io.trivet.server.backup.BackupException;
-import io.trivet.server.backup.Restore;
 import io.trivet.server.backup.Source;
 import io.trivet.server.backup.Target;
 import io.trivet.server.backup.Target.Saved;
@@ -37,18 +36,10 @@ public final class Extraction {
 
     /**
      * @param time the backup is the cluster's state at this time
-     * @param bump the revision bump that makes a restored cluster start above every archived revision
      * @param mayMove whether the goal is the last archived revision, whose last state changes with entries that create
      *     no revision
      */
-    public record Result(Saved saved, TimelineId timeline, Instant time, long bump, boolean mayMove) {
-        private static final long BUMP_UNIT = 1_000_000_000;
-
-        /** The bump, rounded up, so that members that list a growing archive at different times still agree on it. */
-        public long roundedBump() {
-            return (bump + BUMP_UNIT - 1) / BUMP_UNIT * BUMP_UNIT;
-        }
-    }
+    public record Result(Saved saved, TimelineId timeline, Instant time, boolean mayMove) {}
 
     private final Session session;
     private final Goal goal;
@@ -241,14 +232,10 @@ public final class Extraction {
                     "at " + goal + ", migrate had copied only a part of etcd's keys; choose a later point");
         }
         view.warn(timeline, session);
-        long bump = Math.max(0, view.catalog().highestRevision() - store.revision()) + Restore.DEFAULT_BUMP;
-        Path checkpoint = replay.replica().checkpoint(version + TrivetBackup.EXTRACT, time);
+        String software = TrivetBackup.ofExtract(version, view.catalog().highestRevision());
+        Path checkpoint = replay.replica().checkpoint(software, time);
         return new Result(
-                target.save(new Checkpoint(checkpoint, replay), session.progress()),
-                timeline.id(),
-                time,
-                bump,
-                mayMove);
+                target.save(new Checkpoint(checkpoint, replay), session.progress()), timeline.id(), time, mayMove);
     }
 
     private interface Stop {

@@ -91,8 +91,5 @@ final class ExtractCommand extends ReplayCommand {
                 manifest.revision(),
                 manifest.index(),
                 result.timeline());
-        printf(
-                "restore this file on every member with --bump-revision %d, so that no archived revision is used again%n",
-                result.bump());
     }
 }

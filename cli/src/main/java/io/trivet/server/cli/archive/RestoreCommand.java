@@ -45,7 +45,7 @@ final class RestoreCommand extends ReplayCommand {
             paramLabel = "N",
             converter = FlagConverter.Revisions.class,
             description =
-                    "how far above the point's revision the new cluster starts; must be the same on all members; by default enough billions to pass every archived revision")
+                    "starts the new cluster exactly N revisions above the point; must be the same on all members, and exceed the revisions made since, also by earlier restores; by default the bump passes every archived revision, and grows with the point's age")
     private @Nullable Long bump;
 
     @Option(
@@ -92,8 +92,7 @@ final class RestoreCommand extends ReplayCommand {
                     + extract.time());
         }
         if (isNeeded()) { // a node may have run meanwhile
-            Restore.Result result = options.restore(node, bump == null ? extract.roundedBump() : bump, ifEmpty)
-                    .run(file, session.progress());
+            Restore.Result result = options.restore(node, bump, ifEmpty).run(file, session.progress());
             session.progress().begin("").accept(0); // closes the last pass before the result is printed
             RestoreOptions.report(node, result, out(), err());
         }

@@ -3,6 +3,7 @@ package io.trivet.server.cli.options;
 import io.trivet.server.Version;
 import io.trivet.server.backup.EtcdBackup;
 import io.trivet.server.backup.Restore;
+import io.trivet.server.cli.systemd.ServiceMounts;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
@@ -30,8 +31,11 @@ public final class RestoreOptions {
                     "omits the backup's tokens, which may have been revoked since; must be the same on all members")
     private boolean dropTokens;
 
+    /** Loads a node's configuration, and requires the disk of its data directory. */
     public NodeConfig node(Path config) throws ConfigException {
-        return ConfigLoader.load(config, overrides);
+        NodeConfig node = ConfigLoader.load(config, overrides);
+        ServiceMounts.requireMounted("data_dir", node.dataDir());
+        return node;
     }
 
     /** @param isEmpty whether the data directory is known to have no data, so that it needs no {@code --move-aside} */
@@ -40,13 +44,6 @@ public final class RestoreOptions {
     }
 
     public static void report(NodeConfig nodeConfig, Restore.Result result, PrintWriter out, PrintWriter err) {
-        if (result.used() >= result.revision()) {
-            err.printf(
-                    Locale.ROOT,
-                    "warning: the node that was here is at revision %d, so clients may take new records for those that"
-                            + " they know: restore all members again with a larger --bump-revision%n",
-                    result.used());
-        }
         result.warnings().forEach(warning -> err.println("warning: " + warning));
         err.flush();
         print(nodeConfig, result, out);
@@ -59,12 +56,13 @@ public final class RestoreOptions {
         }
         out.printf(
                 Locale.ROOT,
-                "%s %s in %s: %s; revisions go on above %d%n",
+                "%s %s in %s: %s; revisions go on above %d%s%n",
                 result.again() ? "nothing to do, this was restored already:" : "restored",
                 nodeConfig.nodeId(),
                 nodeConfig.dataDir(),
                 result.backup().description(),
-                result.revision());
+                result.revision(),
+                result.isByAge() ? ", raised by the backup's age when the cluster forms" : "");
         if (result.backup() instanceof EtcdBackup etcd) {
             if (result.tokens() > 0) {
                 out.printf(

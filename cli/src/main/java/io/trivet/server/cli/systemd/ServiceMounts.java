@@ -3,7 +3,6 @@ package io.trivet.server.cli.systemd;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
-import io.trivet.server.folder.DataFiles;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -17,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file systems as a service sees them: whether its sandbox lets it keep files in a directory, and whether that
- * directory's disk is mounted.
+ * The file systems as this process sees them: whether a directory's disk is mounted, and whether a service's sandbox lets it
+ * keep files there.
  */
 public final class ServiceMounts {
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
@@ -75,16 +74,32 @@ public final class ServiceMounts {
                 .replaceAll(octal -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))));
     }
 
+    private static ServiceMounts current() {
+        return new ServiceMounts(read("/proc/self/mountinfo"), read("/etc/fstab"));
+    }
+
     /**
-     * Does nothing unless this process is a service of systemd.
+     * Refuses a path on a disk of {@code /etc/fstab} that is not mounted. What is there may be an old copy, and what is written there
+     * is hidden by the next mount.
      *
-     * @throws Refusal when the node would lose its data, or could not write it
+     * @param what names the path in the message
+     * @throws Refusal when it is not mounted
+     */
+    public static void requireMounted(String what, Path path) {
+        current().checkMounted(what, path);
+    }
+
+    /**
+     * Checks a node's directories. The sandbox matters only if this process is a service of systemd.
+     *
+     * @throws Refusal when the node would use an old copy of its data, would lose its data, or could not write it
      */
     public static void check(NodeConfig config) {
+        ServiceMounts mounts = current();
         if (!isService()) {
+            mounts.checkMounted("data_dir", config.dataDir());
             return;
         }
-        ServiceMounts mounts = new ServiceMounts(read("/proc/self/mountinfo"), read("/etc/fstab"));
         mounts.checkData(config.dataDir());
         NodeConfig.Audit audit = config.audit();
         String obstacle = audit == null ? null : mounts.obstacle("audit.file", directoryOf(audit.file()));
@@ -117,23 +132,20 @@ public final class ServiceMounts {
         }
     }
 
-    void checkData(Path dataDir) {
-        Path directory = resolve(dataDir);
+    void checkMounted(String what, Path given) {
+        Path path = resolve(given);
         for (Path point : expected) {
-            if (directory.startsWith(point) && !isMounted(point)) {
-                String missing = "data_dir is in " + directory + ", but " + point
-                        + " is not mounted, although /etc/fstab lists it";
-                if (!Files.exists(DataFiles.identity(directory))) {
-                    throw Reason.STORAGE.because(
-                            missing + ". The node starts once it is mounted, or that line is removed");
-                }
-                LoggerFactory.getLogger(ServiceMounts.class)
-                        .warn(
-                                "{}. The node uses the data that is there. If that is an old copy, stop the node and mount the disk",
-                                missing);
+            if (path.startsWith(point) && !isMounted(point)) {
+                throw Reason.STORAGE.because(
+                        what + " is in " + path + ", but " + point
+                                + " is not mounted, although /etc/fstab lists it. Mount it, or remove that line if the disk is out of use");
             }
         }
-        String obstacle = obstacle("data_dir", directory);
+    }
+
+    void checkData(Path dataDir) {
+        checkMounted("data_dir", dataDir);
+        String obstacle = obstacle("data_dir", dataDir);
         if (obstacle != null) {
             throw Reason.UNUSABLE_DIRECTORY.because(obstacle);
         }

@@ -1,5 +1,6 @@
 /**
- * A node as a service of systemd. None of it is used unless systemd's environment variables ask for it.
+ * A node as a service of systemd. Apart from the check for missing disks, none of it is used unless systemd's
+ * environment variables ask for it.
  *
  * <ol>
  *   <li>{@link ServiceMounts} refuses a data directory that the sandbox or a missing disk would cause to be lost.

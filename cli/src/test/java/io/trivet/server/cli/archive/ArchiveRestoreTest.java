@@ -9,6 +9,7 @@ import io.trivet.server.Run;
 import io.trivet.server.archive.replay.PlayedHistory;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.folder.AgeBump;
 import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
@@ -18,6 +19,7 @@ import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,9 +63,28 @@ class ArchiveRestoreTest extends WithHistory {
         history.segment();
         assertFalse(restore("c", "--revision 3").expect(0).err().contains("--at"));
 
-        assertEquals(1_000_000_003, restored("a").revision());
+        assertEquals(3, restored("a").revision());
         assertEquals(restored("a"), restored("b"));
         assertEquals(restored("a"), restored("c"));
+    }
+
+    @Test
+    void when_anotherTimelineHasHigherRevisions_then_theBumpCountsFromThose_underAnyName() throws Exception {
+        try (PlayedHistory renamed = new PlayedHistory(commands.archive, "renamed/def-1")) {
+            renamed.puts("a", "b", "c", "d");
+            renamed.base();
+        }
+
+        commands.extract("--revision 2 --timeline shop").expect(0);
+        restoreFile("a").expect(0, "above 5, raised by the backup's age");
+        restore("b", "--revision 2 --timeline shop").expect(0, "above 5, raised by the backup's age");
+
+        assertEquals(restored("a"), restored("b"));
+        try (DataDirectory directory = DataDirectory.open(node("b"))) {
+            assertEquals(
+                    new AgeBump(5, PlayedHistory.time(2), 0, Instant.EPOCH),
+                    directory.identity().at(Instant.EPOCH).bump());
+        }
     }
 
     @Test

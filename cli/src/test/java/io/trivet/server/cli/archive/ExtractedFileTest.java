@@ -5,7 +5,6 @@ import static io.trivet.server.archive.replay.PlayedHistory.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.archive.replay.PlayedHistory;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import java.nio.file.Files;
@@ -70,15 +69,5 @@ class ExtractedFileTest extends WithHistory {
 
         assertEquals(history.digest(4), commands.digest("--latest"));
         assertTrue(Files.size(commands.file) < 4 << 20, Files.size(commands.file) + " bytes");
-    }
-
-    @Test
-    void when_theClusterWasRestoredUnderAnotherName_then_theBumpIsAboveThatToo() throws Exception {
-        try (PlayedHistory renamed = new PlayedHistory(commands.archive, "renamed/def-1")) {
-            renamed.puts("a", "b");
-            renamed.base();
-        }
-
-        commands.extract("--latest --timeline shop").expect(0, "--bump-revision 1000002,");
     }
 }

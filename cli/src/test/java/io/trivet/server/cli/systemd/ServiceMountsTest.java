@@ -77,7 +77,7 @@ class ServiceMountsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nofail", "noauto"})
-    void when_aListedDiskIsNotMounted_then_onlyANodeWithItsDataStarts(String option, @TempDir Path folder)
+    void when_aListedDiskIsNotMounted_then_nothingBeneathItIsUsed(String option, @TempDir Path folder)
             throws IOException {
         ServiceMounts mounts = new ServiceMounts(
                 "1 0 8:1 / / rw - ext4 /dev/sda1 rw",
@@ -86,7 +86,9 @@ class ServiceMountsTest {
         assertThrows(Refusal.class, () -> mounts.checkData(folder));
 
         Files.createFile(folder.resolve("node.json"));
-        assertDoesNotThrow(() -> mounts.checkData(folder));
+        assertThrows(Refusal.class, () -> mounts.checkData(folder), "an old copy");
+        assertThrows(Refusal.class, () -> mounts.checkMounted("the backup", folder.resolve("backups/new")));
+        assertDoesNotThrow(() -> mounts.checkMounted("the backup", Path.of(folder + "-2")));
     }
 
     @Test

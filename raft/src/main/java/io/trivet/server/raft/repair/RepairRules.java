@@ -86,15 +86,12 @@ public record RepairRules(NodeIdentity identity, NodeConfig.Storage settings, Pa
                 + " If no other is intact, stop all nodes, " + salvage();
     }
 
-    /**
-     * The advice to salvage the data. It names a revision bump: no file shows how many revisions were lost, so a
-     * restore cannot check its default against them.
-     */
+    /** The advice to salvage the data. */
     public String salvage() {
         return "save what is left with " + Installation.command("snapshot save FILE --salvage --data-dir ") + root
                 + ", and restore that or a newer backup, as the node's user: "
                 + Installation.command("restore FILE --config CONFIG")
-                + " --move-aside --bump-revision 1000000000 (" + Installation.file("docs/repair.md") + ")";
+                + " --move-aside (" + Installation.file("docs/repair.md") + ")";
     }
 
     private String replacement() {

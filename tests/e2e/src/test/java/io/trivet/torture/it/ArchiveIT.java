@@ -195,12 +195,9 @@ class ArchiveIT {
 
             String[] chosen = Stream.concat(Stream.of(latest), Stream.of("--timeline", timeline))
                     .toArray(String[]::new);
-            String bump = found(
-                    "--bump-revision (\\d+)",
-                    archive("extract", chosen).checked().output());
+            archive("extract", chosen).checked();
             Restarts.terminate(cluster.nodes());
-            Backups.restore(backup, node.config(), "--move-aside", "--bump-revision", bump)
-                    .checked();
+            Backups.restore(backup, node.config(), "--move-aside").checked();
             Clusters.revive(cluster);
             assertEquals(SECRET, text(cluster, "in-the-base"));
             assertEquals(SECRET, text(cluster, "in-the-log"));

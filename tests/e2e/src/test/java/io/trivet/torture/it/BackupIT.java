@@ -38,7 +38,7 @@ class BackupIT {
     private static final int ROUNDS = Rounds.count(1);
     private static final int IN_FLIGHT = 32;
     private static final int MOST_BETWEEN = 400;
-    private static final long BUMP = 1_000_000;
+    private static final long MIN_BUMP = 1_000_000_000;
     private static final WorkloadSpec LOAD =
             new WorkloadSpec(8, 4, 400, Duration.ofSeconds(10), Duration.ofSeconds(10), Duration.ofMillis(1));
 
@@ -62,9 +62,10 @@ class BackupIT {
                         .forEach(
                                 node -> Backups.restore(file, node.configFile()).checked());
                 List<Endpoint> restored = InProcess.clients(cluster.start());
-                assertEquals(revision + BUMP, Restarts.revision(restored), "revision of the restored cluster");
-                restored.forEach(node -> assertState(node, expected, revision + BUMP));
-                assertGoesOn(restored, revision);
+                long first = Restarts.revision(restored);
+                assertTrue(first > revision + MIN_BUMP, "revision of the restored cluster: " + first);
+                restored.forEach(node -> assertState(node, expected, first));
+                assertGoesOn(restored, revision, first);
                 assertSound(cluster);
             }
             System.out.println("  restored revision " + revision + " with " + backup.path("keys") + " keys");
@@ -110,14 +111,14 @@ class BackupIT {
     }
 
     /** Revisions go on above the bump, and those of the old cluster are compacted. */
-    private static void assertGoesOn(List<Endpoint> restored, long revision) {
+    private static void assertGoesOn(List<Endpoint> restored, long revision, long first) {
         Endpoint node = restored.get(0);
         assertEquals(
                 410,
                 node.client().get("hot/0", ReadOptions.atRevision(revision)).status());
         Reply write = node.client().put("after", "restore", WriteOptions.PLAIN);
         long etag = write instanceof Reply.Response answer ? answer.etag() : 0;
-        assertEquals(revision + BUMP + 1, etag, () -> "revision of the first write, which was answered " + write);
+        assertEquals(first + 1, etag, () -> "revision of the first write, which was answered " + write);
     }
 
     /** A node that finds corruption stops, and one that has repaired itself keeps a record. */

@@ -70,7 +70,7 @@ class RepairIT {
                         node + " has decided",
                         () -> !node.alive() || node.client().ready());
                 assertFalse(node.alive(), node::logTail);
-                assertExits(node, zeroes ? UNUSABLE : STORAGE_FAILED, "--move-aside --bump-revision 1000000000");
+                assertExits(node, zeroes ? UNUSABLE : STORAGE_FAILED, "--config CONFIG --move-aside (");
             }
             Page.section("docs/repair.md", "A single node has lost writes")
                     .run(
