@@ -100,7 +100,7 @@ restore:
   # Either of these enables the restore: a revision, or a time with its date, such as "2026-12-31 14:00 UTC".
   revision: ""
   at: ""
-  # As "trivet archive list" shows it. Needed if several could be meant.
+  # As "trivet archive list" shows it. Needed if the archive has several.
   timeline: ""
   # A Secret with the private key in key.txt. You can delete it afterwards.
   identitySecret: ""

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A timeline with a {@link Fork} ends with its last common object.
  *   <li>The successor of a fork also has the objects of the old timeline that its cluster has claimed. If the successor
  *       has forked too, they end at that fork, like its own.
- *   <li>A timeline that may be a copy's is read only if the operator names it.
+ *   <li>Of several timelines, one is read only if the operator names it, or if all others have forked from it. An idle cluster uploads
+ *       nothing, and retention deletes a timeline's beginning. So any two timelines may overlap, whatever their objects show.
  * </ol>
  */
 public final class View {
@@ -134,37 +135,28 @@ public final class View {
                     .toList();
         } else if (candidates.size() > 1) {
             throw Catalog.choice(candidates.size() + " timelines " + what, candidates);
-        } else if (catalog.whole().stream().anyMatch(other -> mayBeCopy(first, other))) {
+        } else if (!catalog.whole().stream().allMatch(other -> isHistoryOf(first.id(), other.id()))) {
             throw Catalog.choice(
                     "that is only in " + first.id() + ", which may be the timeline of a copy of the cluster",
-                    timelines());
+                    catalog.whole());
         }
         return candidates;
     }
 
-    /**
-     * Whether a timeline may belong to a copy of the other's cluster. Within one incarnation, only the part before a
-     * fork is common. Across two incarnations, the later is suspect if the earlier kept writing.
-     */
-    private boolean mayBeCopy(Timeline timeline, Timeline other) {
-        if (timeline.id().succeeds(other.id()) || other.id().succeeds(timeline.id())) {
-            return !catalog.successors(timeline.id()).contains(other.id());
-        }
-        return other.id().cluster().equals(timeline.id().cluster()) && beganDuring(timeline, other);
+    /** Whether the readable part of a timeline is also the history of the other. */
+    private boolean isHistoryOf(TimelineId timeline, TimelineId other) {
+        return timeline.equals(other) || catalog.successors(timeline).contains(other);
     }
 
-    private static boolean beganDuring(Timeline timeline, Timeline other) {
-        if (other.bases().isEmpty()) {
-            return false;
-        }
-        Instant start = Points.time(timeline.bases().get(0).end());
-        return Points.time(other.bases().get(0).end()).isBefore(start)
-                && Objects.requireNonNull(other.end()).stamp().wallMillis() > start.toEpochMilli();
+    /** Whether the other timeline has an object from after the first base of this one. */
+    private static boolean overlaps(Timeline timeline, Timeline other) {
+        return Points.time(Objects.requireNonNull(other.end()))
+                .isAfter(Points.time(timeline.bases().get(0).end()));
     }
 
     /**
      * Warns if the last writes of a timeline are read although a cluster has left it, or if it began while another was
-     * still being written.
+     * still being archived.
      */
     void warn(Timeline timeline, Session session) {
         List<TimelineId> recorded =
@@ -180,12 +172,10 @@ public final class View {
                                     + ", so its last writes may be rolled back, or those of a copy; compare it with the timeline in trivet status");
         }
         for (Timeline other : catalog.whole()) {
-            if (timeline.id().succeeds(other.id())
-                    && !recorded.contains(timeline.id())
-                    && beganDuring(timeline, other)) {
+            if (timeline.id().succeeds(other.id()) && !recorded.contains(timeline.id()) && overlaps(timeline, other)) {
                 session.notes()
                         .accept("WARNING: the timeline " + timeline.id() + " may be a copy's, as " + other.id()
-                                + " has writes from after its start; compare it with the timeline in trivet status");
+                                + " was archived after its start; compare it with the timeline in trivet status");
             }
         }
     }

@@ -37,7 +37,8 @@ abstract class ReplayCommand extends ToolCommand {
     @Option(
             names = "--timeline",
             paramLabel = "ID",
-            description = "the timeline as status or archive list shows it, or a part of its ID")
+            description =
+                    "the timeline as status or archive list shows it, or a part of its ID; needed if the archive has several")
     private @Nullable String timeline;
 
     @Option(

@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which state {@code archive extract} writes. */
 @Tag("gate:backup")
@@ -105,7 +107,7 @@ class ExtractPointTest extends WithHistory {
                 commands.directory.resolve("n1.yaml"),
                 "cluster_id: shop\nnode_id: n1\ndata_dir: " + commands.directory.resolve("n1") + "\n");
         trivet("restore", commands.file.toString(), "--config", config.toString())
-                .expect(0, "3 keys", "above 1000004");
+                .expect(0, "3 keys", "above 6,");
     }
 
     @Test
@@ -241,13 +243,32 @@ class ExtractPointTest extends WithHistory {
         commands.extract("--latest --timeline abc").expect(2, "2 timelines match");
         commands.extract("--latest --timeline xyz").expect(2, "no timeline is called 'xyz'");
         commands.extract("--revision 2").expect(2, "may be the timeline of a copy");
-        commands.extract("--revision 2 --timeline shop/abc-1").expect(0, "--bump-revision 1000001,");
-        commands.extract("--latest --timeline 12").expect(0, "revision 1,", "--bump-revision 1000002,");
+        commands.extract("--revision 2 --timeline shop/abc-1").expect(0, "revision 2,");
+        commands.extract("--latest --timeline 12").expect(0, "revision 1,");
         assertEquals(history.digest(3), commands.digest("--latest --timeline shop/abc-1"));
         assertEquals(
                 history.digest(3),
                 commands.digest(nearest(commands.extract("--revision 9").expect(8, "--timeline"))
                         .get(0)));
+    }
+
+    /** The original's archiver still runs, but has nothing to upload. */
+    @ParameterizedTest
+    @ValueSource(strings = {"shop/def-1", "drill/def-1"})
+    void when_onlyADrillHasThePoint_then_itIsNotTakenForTheIdleOriginal(String timeline) throws Exception {
+        try (PlayedHistory drill = new PlayedHistory(commands.archive, timeline)) {
+            drill.puts("a");
+            drill.puts("b");
+            drill.base();
+            drill.puts("drill");
+            drill.segment();
+        }
+        String time = PlayedHistory.time(4).toString();
+
+        commands.extract("--at " + time).expect(2, "--timeline shop/abc-1 ", "--timeline " + timeline);
+        commands.extract("--revision 4").expect(2, "--timeline shop/abc-1 ", "--timeline " + timeline);
+        commands.run("changes --from " + time).expect(2, "--timeline shop/abc-1 ", "--timeline " + timeline);
+        commands.extract("--at " + time + " --timeline def").expect(0, "revision 4,");
     }
 
     @Test
