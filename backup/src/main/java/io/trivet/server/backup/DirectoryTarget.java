@@ -28,18 +28,19 @@ public final class DirectoryTarget implements Target {
     private final Clock clock;
 
     /**
-     * Creates the directory if it is missing, and deletes what interrupted processes have left in it.
+     * Deletes what interrupted processes have left in the directory. It is never created: if it is missing, its disk may not be mounted.
      *
      * @param clock provides the time in the backups' names
      */
     public DirectoryTarget(Path directory, Clock clock) throws BackupException {
-        if (Files.exists(directory) && !Files.isDirectory(directory)) {
+        if (Files.notExists(directory)) {
+            throw Kind.DISK.because("there is no directory " + directory + "; mount its disk, or create it");
+        } else if (Files.exists(directory) && !Files.isDirectory(directory)) {
             throw Kind.IN_THE_WAY.because(directory + " is no directory, and --keep needs one");
         }
         this.directory = directory;
         this.clock = clock;
         try {
-            Disk.makeDirectories(directory);
             for (Path file : Disk.list(directory)) {
                 if (PART.matcher(file.getFileName().toString()).matches()) {
                     deleteAbandoned(file);

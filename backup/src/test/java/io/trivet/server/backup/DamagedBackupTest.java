@@ -83,7 +83,7 @@ class DamagedBackupTest implements Source {
 
     @Test
     void when_itIsSaved_then_theNodeIsBlamedAndNothingStays() throws Exception {
-        Path backups = folder.resolve("backups");
+        Path backups = Files.createDirectory(folder.resolve("backups"));
         Target target = new DirectoryTarget(backups, Clock.systemUTC());
 
         BackupException refused = assertThrows(BackupException.class, () -> target.save(this, Progress.NONE));

@@ -23,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,11 @@ class DirectoryTargetTest {
 
     private Path folder() {
         return temporary.resolve("new/backups");
+    }
+
+    @BeforeEach
+    void createDirectory() throws IOException {
+        Files.createDirectories(folder());
     }
 
     private EmptyStore store(String clusterId) {
@@ -117,5 +123,15 @@ class DirectoryTargetTest {
         BackupException below =
                 assertThrows(BackupException.class, () -> new DirectoryTarget(file.resolve("backups"), CLOCK));
         assertEquals(Kind.DISK, below.kind());
+    }
+
+    @Test
+    void when_theDirectoryIsMissing_then_itIsNotCreated() {
+        Path missing = temporary.resolve("missing");
+
+        BackupException refused = assertThrows(BackupException.class, () -> new DirectoryTarget(missing, CLOCK));
+
+        assertEquals("there is no directory " + missing + "; mount its disk, or create it", refused.getMessage());
+        assertTrue(Files.notExists(missing));
     }
 }

@@ -39,7 +39,7 @@ class OldBackupsTest {
 
     @BeforeEach
     void save() throws Exception {
-        folder = temporary.resolve("backups");
+        folder = Files.createDirectory(temporary.resolve("backups"));
         ten = save("10", 0, "a b", "");
     }
 

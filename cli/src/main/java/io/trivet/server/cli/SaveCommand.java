@@ -15,11 +15,11 @@ import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.process.Launcher;
+import io.trivet.server.cli.systemd.ServiceMounts;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.text.Sizes;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import java.io.FileOutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class SaveCommand extends ClusterCommand {
     @Parameters(
             paramLabel = "FILE",
             description =
-                    "the output file, or the directory with --keep; the file appears only once it is complete and "
+                    "the output file, or an existing directory with --keep; the file appears only once it is complete and "
                             + "verified; - for standard output")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path file;
@@ -97,8 +97,9 @@ final class SaveCommand extends ClusterCommand {
             cluster().writeTo(new StreamTarget(new FileOutputStream(Launcher.output())));
             return;
         }
-        if (keep != null && Files.notExists(file)) {
-            warn("there is no directory " + file + " yet, so it is created; is the disk for backups mounted?");
+        ServiceMounts.requireMounted("the backup", file);
+        if (dataDir != null) {
+            ServiceMounts.requireMounted("--data-dir", dataDir);
         }
         Target target = keep == null ? new FileTarget(file, force) : new DirectoryTarget(file, Clock.systemUTC());
         Saved saved = dataDir == null ? cluster().save(node -> save(target, node)) : fromDirectory(target, dataDir);

@@ -7,6 +7,7 @@ import io.trivet.server.archive.bucket.S3Bucket;
 import io.trivet.server.archive.bucket.S3Location;
 import io.trivet.server.archive.bucket.S3Options;
 import io.trivet.server.cli.process.Decoding;
+import io.trivet.server.cli.systemd.ServiceMounts;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,12 +67,18 @@ final class BucketOptions {
 
     /** Opens the archive for reading. A directory must exist. */
     Bucket open() throws BucketException {
-        return isS3() ? s3(MAX_OUTAGE) : DirectoryBucket.open(directory());
+        return isS3() ? s3(MAX_OUTAGE) : DirectoryBucket.open(mountedDirectory());
     }
 
     /** Opens the archive for the archiver, which has its own backoff. A missing directory is created. */
     Bucket create() throws BucketException {
-        return isS3() ? s3(Duration.ZERO) : DirectoryBucket.create(directory());
+        return isS3() ? s3(Duration.ZERO) : DirectoryBucket.create(mountedDirectory());
+    }
+
+    private Path mountedDirectory() throws BucketException {
+        Path directory = directory();
+        ServiceMounts.requireMounted("the archive", directory);
+        return directory;
     }
 
     private boolean isS3() {
