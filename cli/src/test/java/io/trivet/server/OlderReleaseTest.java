@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -242,6 +243,21 @@ class OlderReleaseTest {
             assertEquals(REVISION + 1_000, store.revision());
             assertEquals(1, store.level());
             assertWhole(store);
+        }
+    }
+
+    @Test
+    @Tag("gate")
+    void when_itsBackupIsRestoredByDefault_then_theClusterStartsAboveItsAge() throws Exception {
+        TestNode node = new TestNode(folder.resolve("restored"));
+        node.close();
+        new Restore(node.config(), null, true, false, "test").run(folder.resolve("backup.trivet"), Progress.NONE);
+        try (node) {
+            node.start();
+            node.awaitReady();
+            HttpResponse<String> read = node.send("GET", "/v1/kv/key0", "");
+            assertEquals("value 28", read.body());
+            assertTrue(read.headers().firstValueAsLong("Kv-Revision").orElseThrow() > REVISION + 1_000_000_000);
         }
     }
 
