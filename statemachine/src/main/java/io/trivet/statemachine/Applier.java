@@ -70,14 +70,14 @@ final class Applier {
         published.publish(tokens.all());
     }
 
-    List<List<Outcome>> apply(List<Entry> entries, IntPredicate wanted) {
+    List<List<Outcome>> apply(List<Entry> entries, IntPredicate wanted, Runnable progress) {
         requireHealthy();
         requireAscending(entries);
         if (entries.isEmpty()) {
             return List.of();
         }
         try {
-            return applyAll(entries, decoded(entries), wanted);
+            return applyAll(entries, decoded(entries), wanted, progress);
         } catch (RuntimeException | Error e) {
             failure = e;
             throw e;
@@ -89,7 +89,7 @@ final class Applier {
         if (millis <= leases.time().millis() && term <= leases.time().term()) {
             return false;
         }
-        try (ApplyBatch pending = batch()) {
+        try (ApplyBatch pending = batch(() -> {})) {
             leases.begin(pending.batch(), millis, term, pending.level());
             pending.flush();
             pending.write();
@@ -97,8 +97,27 @@ final class Applier {
         return true;
     }
 
-    private ApplyBatch batch() {
-        return new ApplyBatch(database, latest, published, outcomes, leases, waiters, tokens);
+    /** Finishes an entry of which a crash has left only some {@linkplain ApplyBatch#writeStep steps}. */
+    void finishInterrupted() {
+        LargeDeletion deletion = LargeDeletion.interrupted(database);
+        long firstCompacted = Meta.number(database, Meta.COMPACTING, 0);
+        if (deletion == null && firstCompacted == 0) {
+            return;
+        }
+        database.files().throttle().set(false); // RocksDB may not compact before its disk is monitored
+        try (ApplyBatch pending = batch(() -> {})) {
+            if (deletion != null) {
+                deletion.run(database, pending);
+            } else {
+                Compaction.delete(database, pending, firstCompacted);
+            }
+            pending.write();
+        }
+        database.files().throttle().set(true);
+    }
+
+    private ApplyBatch batch(Runnable progress) {
+        return new ApplyBatch(database, latest, published, outcomes, leases, waiters, tokens, progress);
     }
 
     /** See {@link KeptOutcomes#oldestMillis}. */
@@ -140,9 +159,10 @@ final class Applier {
         return proposals;
     }
 
-    private List<List<Outcome>> applyAll(List<Entry> entries, List<Proposal> proposals, IntPredicate wanted) {
+    private List<List<Outcome>> applyAll(
+            List<Entry> entries, List<Proposal> proposals, IntPredicate wanted, Runnable progress) {
         List<List<Outcome>> done = new ArrayList<>(entries.size());
-        try (ApplyBatch pending = batch()) {
+        try (ApplyBatch pending = batch(progress)) {
             for (int i = 0; i < entries.size(); i++) {
                 List<Outcome> outcomesOfEntry = applyEntry(entries.get(i), proposals.get(i), pending);
                 done.add(wanted.test(i) ? outcomesOfEntry : List.of());
@@ -182,6 +202,7 @@ final class Applier {
             }
         }
         pending.advance(entry.index(), entry.term());
+        pending.finishDeletion();
         return outcomes;
     }
 
@@ -379,9 +400,9 @@ final class Applier {
             published.publishClientCompacted(target);
         }
         if (target > pending.state().compactedRevision()) {
-            pending.compact(target, compact.isAutomatic());
             // Publish the compacted revision before the rows disappear, so that readers notice.
             published.publish(published.state().withCompactedRevision(target));
+            pending.compact(target, compact.isAutomatic());
             pending.write();
         }
         return new Outcome.Compacted(revision, pending.state().compactedRevision());

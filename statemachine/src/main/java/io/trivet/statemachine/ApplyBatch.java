@@ -42,8 +42,11 @@ import io.trivet.statemachine.storage.StoreState;
 import io.trivet.statemachine.storage.Version;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +59,9 @@ import org.jspecify.annotations.Nullable;
  * list of entries, and confined to the apply thread.
  */
 final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
+    /** The size at which a step of an entry is written. The heap holds a few times as much for it. */
+    private static final long STEP_BYTES = 1 << 20;
+
     private final Database database;
     private final CurrentRecords latest;
     private final PublishedState published;
@@ -64,6 +70,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private final LongValues values;
     private final Locking locking;
     private final Tokens tokens;
+    private final Runnable progress;
     private final Map<ByteBuffer, Row> changed = new HashMap<>();
     private final Map<ByteBuffer, Row> lookedUp = new HashMap<>();
 
@@ -88,8 +95,15 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     private boolean flushes;
 
+    /** What is left to do of the current entry's transaction. */
+    private @Nullable LargeDeletion deletion;
+
+    /** Whether a step was written since the last {@link #write}. */
+    private boolean isInSteps;
+
     private @Nullable TokenVersion token;
 
+    /** @param progress as in {@link Store#apply(List, java.util.function.IntPredicate, Runnable)} */
     ApplyBatch(
             Database database,
             CurrentRecords latest,
@@ -97,7 +111,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
             KeptOutcomes outcomes,
             Leases leases,
             LockWaiters waiters,
-            Tokens tokens) {
+            Tokens tokens,
+            Runnable progress) {
+        this.progress = progress;
         this.outcomes = outcomes;
         this.tokens = tokens;
         this.leases = leases;
@@ -109,6 +125,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         this.state = published.state();
         this.membership = published.membership();
         this.level = published.level();
+        this.now = state.wallMillis();
         this.batch = database.batch();
     }
 
@@ -183,6 +200,11 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return locking;
     }
 
+    /** Reports that a long entry has not stalled. */
+    void reportProgress() {
+        progress.run();
+    }
+
     /** Marks an entry as applied. */
     void advance(long index, long term) {
         state = new StoreState(index, term, state.revision(), state.compactedRevision(), now, state.keys());
@@ -229,24 +251,77 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     /** Whether all leases stay within their limits after these changes. */
     boolean hasRoomFor(Collection<KeyDraft> drafts) {
+        return capacityAfter(drafts).isEnough(level);
+    }
+
+    Leases.LeaseCapacity capacityAfter(Collection<KeyDraft> drafts) {
         Leases.LeaseCapacity capacity = leases.new LeaseCapacity();
         drafts.forEach(draft -> capacity.replace(draft.key, draft.before, draft.row));
-        return capacity.isEnough(level);
+        return capacity;
     }
 
     /** Writes all changes of a transaction at one new revision. */
     void change(Collection<KeyDraft> changes) {
-        int keyDelta = 0;
-        for (KeyDraft change : changes) {
-            if (change.row == null) {
-                locking.handOver(change);
-            }
-            keyDelta += (change.row == null ? 0 : 1) - (change.before == null ? 0 : 1);
-        }
-        long revision = nextRevision(keyDelta);
+        long revision = nextRevision(0);
         int ordinal = 0;
         for (KeyDraft change : changes) {
-            write(change, revision, ordinal++);
+            changeKey(change, revision, ordinal++);
+        }
+    }
+
+    /**
+     * Writes changes like {@link #change}. The sweeps get their ordinals between them, and are left to
+     * {@link #finishDeletion}.
+     *
+     * @param changes in the order of their steps
+     */
+    void changeAndSweep(Collection<KeyDraft> changes, Collection<Sweep> sweeps) {
+        long revision = nextRevision(0);
+        Deque<Sweep> later = new ArrayDeque<>(sweeps.stream()
+                .filter(sweep -> sweep.records > 0)
+                .sorted(Comparator.comparingInt(sweep -> sweep.step))
+                .toList());
+        List<LargeDeletion.Part> parts = new ArrayList<>();
+        int ordinal = 0;
+        for (KeyDraft change : changes) {
+            ordinal = place(later, change.step, ordinal, parts);
+            changeKey(change, revision, ordinal++);
+        }
+        place(later, Integer.MAX_VALUE, ordinal, parts);
+        deletion = new LargeDeletion(parts);
+    }
+
+    /** Turns the sweeps before a step into parts, from an ordinal on. Returns the next ordinal. */
+    private static int place(Deque<Sweep> sweeps, int step, int ordinal, List<LargeDeletion.Part> parts) {
+        int next = ordinal;
+        while (!sweeps.isEmpty() && sweeps.element().step < step) {
+            Sweep sweep = sweeps.remove();
+            parts.add(new LargeDeletion.Part(sweep.first, sweep.last, next, sweep.records));
+            next += sweep.records;
+        }
+        return next;
+    }
+
+    private void changeKey(KeyDraft change, long revision, int ordinal) {
+        if (change.row == null) {
+            locking.handOver(change, revision);
+        }
+        state = state.withKeys(state.keys() + (change.row == null ? 0 : 1) - (change.before == null ? 0 : 1));
+        write(change, revision, ordinal);
+    }
+
+    /** Deletes a record as a further change of the current revision. */
+    void deleteAt(byte[] key, byte[] row, int ordinal) {
+        changeKey(new KeyDraft(key, row, null), state.revision(), ordinal);
+    }
+
+    /** Deletes the records of the current entry's sweeps, if it has any, and then makes the entry visible. */
+    void finishDeletion() {
+        if (deletion != null) {
+            deletion.run(database, this);
+            deletion = null;
+            write();
+            published.changedMany();
         }
     }
 
@@ -456,13 +531,14 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
      * @param isAutomatic as in {@link Command.Compact}
      */
     void compact(long revision, boolean isAutomatic) {
+        long first = state.compactedRevision() + 1;
         if (isAutomatic) {
-            Compaction.summarize(database, batch, state.compactedRevision() + 1, revision + 1);
+            Compaction.summarize(database, this, first, revision + 1);
         } else {
             CompactedDeletions.clear(batch);
         }
-        Compaction.into(database, batch, state.compactedRevision() + 1, revision + 1);
         state = state.withCompactedRevision(revision);
+        Compaction.delete(database, this, first);
     }
 
     /** Raises the revision and discards the history. All of it must be in the database; see {@link #isWritten}. */
@@ -488,20 +564,55 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return batch.bytes() + supersededBytes;
     }
 
-    /** Makes all pending changes visible, and starts an empty batch. */
-    void write() {
+    boolean isStepFull() {
+        return batch.bytes() >= STEP_BYTES;
+    }
+
+    /**
+     * Writes a part of an entry that may not fit into memory. Readers and checkpoints get it only with the next
+     * {@link #write}, and listeners never. But a crash may leave the store at any step, with the entry marked as applied:
+     * so the steps must have a row by which {@link Applier#finishInterrupted} does the rest.
+     */
+    void writeStep() {
+        if (!isInSteps) {
+            database.freeze();
+            isInSteps = true;
+        }
+        writeRows();
+        reset();
+        progress.run();
+    }
+
+    private void writeRows() {
         Meta.putState(batch, state);
         leases.write(batch);
+        published.announce(state.revision());
+        latest.write(batch, changed.values());
+    }
+
+    /** Makes all pending changes visible, and starts an empty batch. */
+    void write() {
         // Publish the tokens before the rows: a reader that sees the rows must also see that its token became invalid
         // before they were written. A reader that gains a permission may briefly see the older rows, which it may read
         // at an earlier revision anyway.
         published.publish(tokens.all());
-        published.announce(state.revision());
-        latest.write(batch, changed.values());
+        writeRows();
+        if (isInSteps) {
+            isInSteps = false;
+            database.thaw(true);
+        }
         published.publish(membership);
         published.publishLevel(level);
         published.publish(leases.time());
         published.publish(state, changes, values);
+        reset();
+        if (flushes) {
+            flushes = false;
+            database.flush();
+        }
+    }
+
+    private void reset() {
         outcomes.written();
         leases.written();
         values.written();
@@ -510,14 +621,13 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         returned.clear(); // after a migration, the same reference may name another value
         changes = new ArrayList<>();
         supersededBytes = 0;
-        if (flushes) {
-            flushes = false;
-            database.flush();
-        }
     }
 
     @Override
     public void close() {
+        if (isInSteps) {
+            database.thaw(false);
+        }
         batch.close();
     }
 }

@@ -12,6 +12,14 @@ public interface ChangeListener {
     /** @param changes the changes of one or more complete revisions, in order; the list is never modified afterwards */
     void changed(List<KeyChange> changes);
 
+    /**
+     * Called in place of {@link #changed} for a revision whose changes may not fit into memory, before any later one. The
+     * store has them.
+     */
+    default void changedMany(long revision) {
+        replaced();
+    }
+
     /** Whether the listener wants changes now; if not, it receives none. Any thread; must not block. */
     default boolean wantsChanges() {
         return true;

@@ -1,5 +1,6 @@
 package io.trivet.statemachine;
 
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.CompactedDeletions;
@@ -56,7 +57,9 @@ final class Compaction {
      * Adds the deletions of the revisions from {@code first} to {@code end} (exclusive) to the store's
      * {@link CompactedDeletions}. Every deletion has a note in {@code history}.
      */
-    static void summarize(Database database, Batch batch, long first, long end) {
+    static void summarize(Database database, ApplyBatch pending, long first, long end) {
+        int atOnce = pending.level() >= Level.LARGE_DELETIONS ? MAX_NOTES : Integer.MAX_VALUE;
+        CompactedDeletions summary = CompactedDeletions.of(database);
         List<Deletion> deletions = new ArrayList<>();
         try (Cursor notes = database.rows(Family.HISTORY, Keys.note(first), Keys.note(end))) {
             for (; notes.hasRow(); notes.next()) {
@@ -67,25 +70,44 @@ final class Compaction {
                 }
                 Change change = Change.decode(row);
                 if (change.kind() != Change.Kind.PUT) {
+                    if (deletions.size() == atOnce) {
+                        summary = summary.with(deletions);
+                        deletions.clear();
+                    }
                     deletions.add(Deletion.of(change.key(), revision));
                 }
+                pending.reportProgress();
             }
         }
-        CompactedDeletions summary = CompactedDeletions.of(database);
         if (!deletions.isEmpty() || summary.entries().isEmpty()) { // an empty one may not be stored yet
-            summary.with(deletions).put(batch);
+            summary.with(deletions).put(pending.batch());
         }
     }
 
-    /** Adds to a batch the deletion of all changes from revision {@code first} to {@code end} (exclusive). */
-    static void into(Database database, Batch batch, long first, long end) {
-        try (Cursor notes = database.rows(Family.HISTORY, Keys.note(first), Keys.note(end))) {
+    /**
+     * Deletes all changes from revision {@code first} to the batch's compacted revision. One revision may have more notes
+     * than fit into memory, so this may write {@linkplain ApplyBatch#writeStep steps}. The notes by revision go last: after
+     * a crash, they lead to the same rows again.
+     */
+    static void delete(Database database, ApplyBatch pending, long first) {
+        Batch batch = pending.batch();
+        long end = pending.state().compactedRevision() + 1;
+        Runnable step = () -> {
+            if (pending.level() >= Level.LARGE_DELETIONS && pending.isStepFull()) {
+                Meta.putNumber(batch, Meta.COMPACTING, first);
+                pending.writeStep();
+            }
+        };
+        try (View view = database.view();
+                Cursor notes = view.rows(Family.HISTORY, Keys.note(first), Keys.note(end))) {
             for (; notes.hasRow(); notes.next()) {
                 batch.delete(Family.HISTORY, Keys.history(notes.value(), Keys.notedRevision(notes.key())));
+                step.run();
             }
+            SupersededValues.delete(view, batch, first, end, step);
         }
         batch.delete(Family.HISTORY, Keys.note(first), Keys.note(end));
-        SupersededValues.delete(database, batch, first, end);
         batch.delete(Family.CHANGES, Keys.change(first - 1, 0), Keys.change(end, 0)); // also a recalled revision
+        batch.delete(Family.META, Meta.COMPACTING);
     }
 }

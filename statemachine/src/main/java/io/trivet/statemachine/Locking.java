@@ -85,12 +85,12 @@ final class Locking {
      * Hands a lock to the next waiter, at the revision that deletes its record. The grant is provisional until the
      * waiter asks again.
      */
-    void handOver(KeyDraft deleted) {
+    void handOver(KeyDraft deleted, long revision) {
         LockWaiters.Next next = waiters.next(
                 batch.batch(), deleted.key, time(), token -> batch.tokens().isCurrent(token, time()));
         if (next != null) {
             LockRequest request = next.request();
-            KeyRecord record = batch.created(batch.state().revision() + 1, request.contentType(), request.value());
+            KeyRecord record = batch.created(revision, request.contentType(), request.value());
             deleted.row = RecordCodec.encode(
                     record.withExpiry(next.expiry(), 0, new Holder(request.ticket(), request.ttl())));
             deleted.recreated = true;

@@ -36,7 +36,7 @@ final class MigrationApplier {
     private static final String CONTENT_TYPE = "application/octet-stream";
     private static final byte[] FIRST_KEY = {};
 
-    /** The first ordinal for copied long values. It is above the ordinal of any change. */
+    /** The first ordinal for copied long values. It is above the ordinal of any change of a migration. */
     private static final int FIRST_COPIED_ORDINAL = 1 << 20;
 
     /** How many records, or leases, one step of an abort deletes. */

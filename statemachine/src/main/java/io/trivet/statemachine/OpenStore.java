@@ -71,6 +71,7 @@ record OpenStore(
         CurrentRecords latest = new CurrentRecords(database, rows);
         RangeCounts counts = new RangeCounts();
         Applier applier = new Applier(database, latest, published, leases, counts);
+        applier.finishInterrupted();
         return new OpenStore(
                 database,
                 published,

@@ -93,6 +93,15 @@ final class PublishedState {
         }
     }
 
+    /** Notifies the listeners of the published revision, whose changes they have not received. */
+    void changedMany() {
+        for (ChangeListener listener : listeners) {
+            if (listener.wantsChanges()) {
+                listener.changedMany(state.revision());
+            }
+        }
+    }
+
     /** Notifies the listeners that the published state does not follow from the changes that they have received. */
     void replaced() {
         listeners.forEach(ChangeListener::replaced);
@@ -144,7 +153,8 @@ final class PublishedState {
         accounts = changed;
     }
 
-    @Nullable Migration migration() {
+    @Nullable
+    Migration migration() {
         return migration;
     }
 

@@ -9,6 +9,7 @@ import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Operation.Option;
 import io.trivet.statemachine.disk.ReadBudget;
+import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListRequest.Detail;
@@ -31,17 +32,19 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Executes one transaction. Its operations change a map in memory, which later operations see. Only when all have
  * succeeded do the changes go to the {@link ApplyBatch}, at one revision and in the order of the operations. So a
- * rejected transaction leaves no trace. Single use, on the apply thread unless it only reads.
+ * rejected transaction leaves no trace. A large transaction only counts the records of the ranges that it deletes, in
+ * {@link Sweep}s. Single use, on the apply thread unless it only reads.
  */
 final class TransactionRun {
     /**
-     * The limits on the number and size of the records that one revision may replace or delete. All are in memory until
-     * they are written.
+     * The limits on the number and size of the records that one revision may replace or delete outside its sweeps. All are
+     * in memory until they are written.
      */
     static final int MAX_CHANGES = 100_000;
 
@@ -52,6 +55,12 @@ final class TransactionRun {
      * those in its range again.
      */
     private static final int MAX_SKIPPED = 1_000_000;
+
+    /** The limit on the records of all sweeps, whose ordinals must fit into an int. */
+    private static final int MAX_SWEPT = Integer.MAX_VALUE - MAX_CHANGES;
+
+    /** A deletion writes its key this often: in the change, in two notes, and in the tombstone. */
+    private static final int KEYS_PER_DELETION = 4;
 
     /** The fixed cost of examining a record, in bytes, added to its size. */
     private static final int ROW_BYTES = 64;
@@ -91,6 +100,13 @@ final class TransactionRun {
         }
     }
 
+    /** Aborts a large transaction whose history would exceed {@link Command.Transaction#historyBytes}. */
+    private static final class NoSpaceException extends RuntimeException {
+        NoSpaceException() {
+            super(null, null, false, false);
+        }
+    }
+
     private final Records records;
     private final long revision;
     private final TreeMap<byte[], KeyDraft> changed = new TreeMap<>(Arrays::compareUnsigned);
@@ -100,6 +116,11 @@ final class TransactionRun {
      * again.
      */
     private final Set<byte[]> absent = new TreeSet<>(Arrays::compareUnsigned);
+
+    private final Sweeps sweeps = new Sweeps();
+    private boolean isLarge;
+    private int swept;
+    private long historyBytesLeft;
 
     private int steps;
     private int changes;
@@ -131,20 +152,55 @@ final class TransactionRun {
 
     Outcome run(Command.Transaction transaction) {
         responseSize = new ResponseSize(transaction.responseFormat());
+        isLarge = transaction.isLarge();
+        historyBytesLeft = transaction.historyBytes();
         List<OperationResult> results = new ArrayList<>();
         boolean succeeds;
         try {
             succeeds = apply(transaction, results);
         } catch (RejectedException e) {
             return new Outcome.NotPossible(revision - 1, e.reason, results.size());
+        } catch (NoSpaceException e) {
+            return new Outcome.OutOfSpace(
+                    revision - 1,
+                    "the history of this deletion would take more than " + (transaction.historyBytes() >> 20) + " MiB");
         }
-        if (batch != null && !changed.isEmpty()) {
-            if (needsCapacity && !batch.hasRoomFor(changed.values())) {
+        boolean hasChanges = !changed.isEmpty() || swept > 0;
+        if (batch != null && hasChanges) {
+            if (needsCapacity && !leasesHaveRoom(batch)) {
                 return new Outcome.NotPossible(revision - 1, Reason.LEASE_FULL, results.size() - 1);
             }
-            batch.change(inOrder());
+            if (swept > 0) {
+                batch.changeAndSweep(inOrder(), sweeps.all());
+            } else {
+                batch.change(inOrder());
+            }
         }
-        return new Outcome.Transacted(changed.isEmpty() ? revision - 1 : revision, succeeds, results);
+        return new Outcome.Transacted(hasChanges ? revision : revision - 1, succeeds, results);
+    }
+
+    /** Whether all leases stay within their limits. Sweeps may make the room, so they are read again if that is needed. */
+    private boolean leasesHaveRoom(ApplyBatch target) {
+        Leases.LeaseCapacity capacity = target.capacityAfter(changed.values());
+        if (capacity.isEnough(target.level())) {
+            return true;
+        }
+        Set<Long> used =
+                changed.values().stream().map(draft -> lease(draft.row)).collect(Collectors.toSet());
+        for (Sweep sweep : sweeps.all()) {
+            walkStored(sweep.range(), (key, row) -> {
+                if (!changed.containsKey(key) && used.contains(lease(row))) {
+                    capacity.replace(key, row, null);
+                }
+                target.reportProgress();
+                return true;
+            });
+        }
+        return capacity.isEnough(target.level());
+    }
+
+    private static long lease(byte @Nullable [] row) {
+        return row == null ? 0 : RecordCodec.decodeWithoutValue(row).lease();
     }
 
     /**
@@ -182,7 +238,7 @@ final class TransactionRun {
         }
         boolean[] isEmpty = {true};
         boolean all = range.isEmpty()
-                || walkStored(range, false, (key, row) -> {
+                || walkStored(range, (key, row) -> {
                     isEmpty[0] = false;
                     read(key, row, needsValue);
                     return holds(comparison, record(row, needsValue));
@@ -225,7 +281,7 @@ final class TransactionRun {
         } else if (operation instanceof Operation.Delete delete) {
             return delete(delete);
         } else if (operation instanceof Operation.DeleteRange delete) {
-            return delete(delete);
+            return isLarge && delete.limit() == 0 ? sweep(delete) : delete(delete);
         } else if (operation instanceof Operation.Get get) {
             byte[] row = row(get.key());
             return new OperationResult.Got(get.key(), row == null ? null : addToResponse(get.key(), row));
@@ -242,14 +298,21 @@ final class TransactionRun {
 
     private byte @Nullable [] row(byte[] key) {
         KeyDraft draft = changed.get(key);
-        return draft == null ? records.currentRow(key) : draft.readRow();
+        if (draft != null) {
+            return draft.readRow();
+        }
+        return sweeps.at(key) == null ? records.currentRow(key) : null;
     }
 
     private KeyDraft draft(byte[] key) {
         KeyDraft draft = changed.get(key);
         if (draft == null) {
             byte[] row = absent.contains(key) ? null : records.currentRow(key);
-            draft = new KeyDraft(key, row, row);
+            Sweep sweep = row == null ? null : sweeps.at(key);
+            if (sweep != null) { // the draft takes over the deleted record
+                sweep.records--;
+            }
+            draft = new KeyDraft(key, row, sweep == null ? row : null);
             changed.put(key, draft);
             count(draft);
         }
@@ -263,8 +326,12 @@ final class TransactionRun {
     }
 
     private void count(KeyDraft draft) {
+        count(draft.key.length + RecordCodec.wholeBytes(draft.before));
+    }
+
+    private void count(long bytes) {
         changes++;
-        changedBytes += draft.key.length + RecordCodec.wholeBytes(draft.before);
+        changedBytes += bytes;
         if (changes > MAX_CHANGES || changedBytes > MAX_CHANGED_BYTES) {
             throw new RejectedException(Reason.TOO_LARGE);
         }
@@ -384,6 +451,50 @@ final class TransactionRun {
         return new OperationResult.Deleted(deleted.size(), records);
     }
 
+    /** Deletes a range of any size. The records that have no draft are only counted. */
+    private OperationResult sweep(Operation.DeleteRange delete) {
+        List<Item> records = new ArrayList<>();
+        int before = steps;
+        long[] count = {0};
+        walk(delete.range(), false, (key, row) -> {
+            if (delete.returnsRecords()) {
+                records.add(new Item(key, addToResponse(key, row)));
+            }
+            KeyDraft known = changed.get(key);
+            if (known != null) {
+                markDeleted(known);
+            } else {
+                addToSweep(key, row, before);
+            }
+            count[0]++;
+            return true;
+        });
+        return new OperationResult.Deleted(count[0], records);
+    }
+
+    /**
+     * Adds a record to the sweep before it, if that is the last change and belongs to the same operation, or else to a new one.
+     *
+     * @param before the last step before this operation
+     */
+    private void addToSweep(byte[] key, byte[] row, int before) {
+        Sweep sweep = sweeps.upTo(key);
+        if (sweep == null || sweep.step != steps || sweep.step == before) {
+            sweep = sweeps.begin(key, ++steps);
+            count(2L * key.length);
+        }
+        changedBytes += key.length - sweep.last.length;
+        sweep.last = key;
+        sweep.records++;
+        historyBytesLeft -= 2 * ROW_BYTES + (long) KEYS_PER_DELETION * key.length + row.length;
+        if (historyBytesLeft < 0) {
+            throw new NoSpaceException();
+        } else if (++swept > MAX_SWEPT) {
+            throw new RejectedException(Reason.TOO_LARGE);
+        }
+        Objects.requireNonNull(batch).reportProgress();
+    }
+
     private OperationResult select(Operation.Select select) {
         FilteredRecords filtered = new FilteredRecords(select.filter());
         if (select.revision() > 0) {
@@ -483,15 +594,37 @@ final class TransactionRun {
     }
 
     /** Walks the rows as they were before the transaction. Returns false if the visitor stopped it. */
-    private boolean walkStored(KeyRange range, boolean reverse, Visitor visitor) {
+    private boolean walkStored(KeyRange range, Visitor visitor) {
+        try (Cursor rows = records.rows(range)) {
+            while (rows.hasRow() && visitor.visit(rows.key(), rows.value())) {
+                rows.next();
+            }
+            return !rows.hasRow();
+        }
+    }
+
+    /** Walks like {@link #walkStored}, but leaps over the sweeps. */
+    private boolean walkUnswept(KeyRange range, boolean reverse, Visitor visitor) {
         try (Cursor rows = records.rows(range)) {
             if (reverse) {
                 rows.toLast();
             }
-            while (rows.hasRow() && visitor.visit(rows.key(), rows.value())) {
-                rows.step(reverse);
+            while (rows.hasRow()) {
+                Sweep sweep = sweeps.at(rows.key());
+                if (sweep == null) {
+                    if (!visitor.visit(rows.key(), rows.value())) {
+                        return false;
+                    }
+                    rows.step(reverse);
+                } else if (++skipped > MAX_SKIPPED) {
+                    throw new RejectedException(Reason.TOO_LARGE);
+                } else if (reverse) {
+                    rows.seekBefore(sweep.first);
+                } else {
+                    rows.seek(Objects.requireNonNull(sweep.range().end()));
+                }
             }
-            return !rows.hasRow();
+            return true;
         }
     }
 
@@ -505,7 +638,7 @@ final class TransactionRun {
                 : changed.subMap(range.start(), true, range.end(), false);
         var ours = (reverse ? own.descendingMap() : own).values().iterator();
         KeyDraft[] next = {ours.hasNext() ? ours.next() : null};
-        boolean continues = walkStored(range, reverse, (key, row) -> {
+        boolean continues = walkUnswept(range, reverse, (key, row) -> {
             while (next[0] != null) {
                 int order = Arrays.compareUnsigned(next[0].key, key);
                 if (reverse ? order < 0 : order > 0) {

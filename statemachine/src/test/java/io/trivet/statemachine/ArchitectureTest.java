@@ -38,7 +38,7 @@ class ArchitectureTest {
                                                 Database.class, DatabaseFiles.class, ImmutableFiles.class)
                                         .or(
                                                 HasName.Predicates.nameMatching(
-                                                        ".*\\.(Scan|TableMerger|RocksOptions|NativeObjects|CompactionLimit|WriteThrottle)(\\$.*)?"))))
+                                                        ".*\\.(Scan|Snapshots|TableMerger|RocksOptions|NativeObjects|CompactionLimit|WriteThrottle)(\\$.*)?"))))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.rocksdb..")

@@ -457,6 +457,11 @@ class GoldenBytesTest {
         Command.Transaction transaction = new Command.Transaction(List.of(), then, List.of());
         requireTimed("06", "06" + none + done + none, transaction);
         requireTimed("06", "1e" + none + done + none, transaction.inProtobuf());
+        requireTimed("06", "28" + nine + "00" + none + done + none, transaction.large(9));
+        requireTimed(
+                "06",
+                "28" + nine + "01" + none + done + none,
+                transaction.inProtobuf().large(9));
 
         List<OperationResult.Item> items = List.of(new OperationResult.Item(KEY, STORED));
         String item = PUT_KEY + "0000002f" + RECORD;

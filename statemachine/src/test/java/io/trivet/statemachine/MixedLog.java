@@ -130,6 +130,7 @@ final class MixedLog {
                 () -> new Command.Put(anyKey(), commands.value(), "", commands.condition(), commands.lifetime()),
                 () -> new Command.Delete(anyKey(), commands.condition()),
                 commands::transaction,
+                commands::largeTransaction,
                 () -> DELETE_ALL,
                 this::changeToken,
                 () -> new Command.ChangeMembers(members()),

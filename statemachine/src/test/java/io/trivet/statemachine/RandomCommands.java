@@ -106,6 +106,8 @@ final class RandomCommands {
             return ofTokens();
         } else if (kind >= 90 && isRaised()) {
             return transaction();
+        } else if (kind >= 56 && kind < 62 && level >= Level.LARGE_DELETIONS) {
+            return largeTransaction();
         } else if (kind >= 80 && isRaised()) {
             return ofLeases();
         } else if (kind >= 62 && isRaised()) {
@@ -188,6 +190,17 @@ final class RandomCommands {
         }
         Command.Transaction transaction = new Command.Transaction(compare, operations(), operations());
         return random.nextInt(4) == 0 ? transaction.inProtobuf() : transaction;
+    }
+
+    /** A transaction that is large if the level allows that: some ranges are deleted among other operations. */
+    Command largeTransaction() {
+        List<Operation> then = new ArrayList<>(operations());
+        for (int i = 1 + random.nextInt(3); i > 0; i--) {
+            KeyRange range = new KeyRange(randomKey(), random.nextInt(3) == 0 ? null : randomKey());
+            then.add(random.nextInt(then.size() + 1), new Operation.DeleteRange(range, 0, random.nextInt(4) == 0));
+        }
+        Command.Transaction transaction = new Command.Transaction(List.of(), then, List.of());
+        return level < Level.LARGE_DELETIONS ? transaction : transaction.large(Long.MAX_VALUE);
     }
 
     private Comparison comparison() {

@@ -129,18 +129,40 @@ public sealed interface Command {
      * @param otherwise runs if any does not
      * @param responseFormat the format in which the client receives the results, whose size is limited; ignored in a nested
      *     transaction
+     * @param historyBytes above 0 in a <i>large</i> transaction: a {@link Operation.DeleteRange} without a limit may then delete any
+     *     number of records, as long as the history of all of them takes at most this much disk. Ignored in a nested transaction
      */
     record Transaction(
-            List<Comparison> compare, List<Operation> then, List<Operation> otherwise, ResponseFormat responseFormat)
+            List<Comparison> compare,
+            List<Operation> then,
+            List<Operation> otherwise,
+            ResponseFormat responseFormat,
+            long historyBytes)
             implements Command {
         static final int KIND = 6;
 
         /** A transaction with the same fields, whose response is in protobuf. */
         static final int KIND_FOR_PROTOBUF = 30;
 
+        /** A large transaction: its {@link #historyBytes} and whether its response is in protobuf follow, then the same fields. */
+        static final int KIND_LARGE = 40;
+
         public enum ResponseFormat {
             JSON,
             PROTOBUF
+        }
+
+        public Transaction {
+            Valid.counters(historyBytes);
+        }
+
+        /** Creates a transaction that is not large. */
+        public Transaction(
+                List<Comparison> compare,
+                List<Operation> then,
+                List<Operation> otherwise,
+                ResponseFormat responseFormat) {
+            this(compare, then, otherwise, responseFormat, 0);
         }
 
         /** Creates a transaction whose response is in JSON. */
@@ -150,7 +172,11 @@ public sealed interface Command {
 
         @Override
         public void write(ByteWriter out) {
-            writeFields(out.unsignedByte(responseFormat == ResponseFormat.JSON ? KIND : KIND_FOR_PROTOBUF));
+            boolean isProtobuf = responseFormat == ResponseFormat.PROTOBUF;
+            writeFields(
+                    isLarge()
+                            ? out.unsignedByte(KIND_LARGE).counter(historyBytes).bool(isProtobuf)
+                            : out.unsignedByte(isProtobuf ? KIND_FOR_PROTOBUF : KIND));
         }
 
         void writeFields(ByteWriter out) {
@@ -164,14 +190,29 @@ public sealed interface Command {
                     in.list(Operation.MIN_BYTES, Operation::read));
         }
 
+        static Transaction readLarge(ByteReader in) {
+            long historyBytes = in.counter();
+            in.check(historyBytes > 0, "a large transaction without space");
+            return (in.bool() ? read(in).inProtobuf() : read(in)).large(historyBytes);
+        }
+
+        /** Returns a copy with these {@link #historyBytes}. */
+        public Transaction large(long bytes) {
+            return new Transaction(compare, then, otherwise, responseFormat, bytes);
+        }
+
+        public boolean isLarge() {
+            return historyBytes > 0;
+        }
+
         /** Returns a copy whose response is in protobuf. */
         public Transaction inProtobuf() {
-            return new Transaction(compare, then, otherwise, ResponseFormat.PROTOBUF);
+            return new Transaction(compare, then, otherwise, ResponseFormat.PROTOBUF, historyBytes);
         }
 
         /** Returns a copy that does nothing if the comparisons do not hold. */
         public Transaction withoutElse() {
-            return new Transaction(compare, then, List.of(), responseFormat);
+            return new Transaction(compare, then, List.of(), responseFormat, historyBytes);
         }
 
         @Override
@@ -184,7 +225,7 @@ public sealed interface Command {
         @Override
         public int level() {
             int least = responseFormat == ResponseFormat.JSON ? Level.TRANSACTIONS : Level.PROTOBUF_RESPONSES;
-            int level = own().mapToInt(Operation::level).reduce(least, Math::max);
+            int level = own().mapToInt(Operation::level).reduce(isLarge() ? Level.LARGE_DELETIONS : least, Math::max);
             return compare.stream().mapToInt(Comparison::level).reduce(level, Math::max);
         }
 

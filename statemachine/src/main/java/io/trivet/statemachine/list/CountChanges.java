@@ -125,15 +125,16 @@ final class CountChanges {
     }
 
     /**
-     * Reads complete revisions until it has read {@code max} changes. Returns the first revision that it has not read;
-     * null for none.
+     * Reads the complete revisions among the next {@code max} changes: a single revision may not fit into memory. Returns
+     * the first revision that it has not read; null for none.
      */
     private static @Nullable Long read(Cursor changes, boolean reverse, long max, Deque<Step> found) {
         long left = max;
         long foundBytes = 0;
-        for (long last = 0; changes.hasRow(); changes.step(reverse)) {
+        for (; changes.hasRow(); changes.step(reverse)) {
             long revision = ByteBuffer.wrap(changes.key()).getLong();
-            if (revision != last && (left <= 0 || foundBytes > MAX_BYTES)) {
+            if (left <= 0 || foundBytes > MAX_BYTES) {
+                found.removeIf(step -> step.revision() == revision);
                 return revision;
             }
             byte[] row = changes.value();
@@ -143,7 +144,6 @@ final class CountChanges {
                 foundBytes += found.getLast().bytes();
             }
             left -= 1 + row.length / LongValues.MIN_BYTES; // below level 8, long values are in the rows
-            last = revision;
         }
         return null;
     }

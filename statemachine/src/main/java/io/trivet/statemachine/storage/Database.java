@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -89,11 +90,15 @@ public final class Database implements RowSource, AutoCloseable {
      */
     private final ReentrantLock writing = new ReentrantLock();
 
+    /** Held for reading by a checkpoint, and for writing from {@link #freeze} to {@link #thaw}. */
+    private final ReentrantReadWriteLock whole = new ReentrantReadWriteLock();
+
     private final ReadOptions readOptions = natives.keep(new ReadOptions());
     private final ReadOptions memoryOnly = natives.keep(new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER));
     private final WriteOptions writeOptions = natives.keep(new WriteOptions().setDisableWAL(true));
     private final RocksDB rocks;
     private final DatabaseFiles files;
+    private final Snapshots snapshots;
 
     /** How many bytes of long values were deleted since the database was opened. Written under {@link #writing}. */
     private final AtomicLong deletedValueBytes = new AtomicLong();
@@ -115,6 +120,7 @@ public final class Database implements RowSource, AutoCloseable {
             CompactionLimit limit = new CompactionLimit(tuned.fileManager(), disk, options.writeBufferBytes());
             rocks = openRocks(tuned, mode);
             files = new DatabaseFiles(this, rocks, limit, natives);
+            snapshots = new Snapshots(rocks);
             opened = true;
         } finally {
             if (!opened) {
@@ -215,6 +221,7 @@ public final class Database implements RowSource, AutoCloseable {
                 held.forEach(View::close);
                 held.clear();
             }
+            snapshots.thaw();
             files.deleteReplaced();
             closed = true;
             natives.close();
@@ -338,7 +345,7 @@ public final class Database implements RowSource, AutoCloseable {
         return new Cursor(this, family, scans(family, null, true), from, before, rocks.getLatestSequenceNumber());
     }
 
-    /** Opens a snapshot of the current state. */
+    /** Opens a snapshot of the current state, or of the one at {@link #freeze}. */
     public View view() {
         checkOpen();
         return new View();
@@ -360,6 +367,33 @@ public final class Database implements RowSource, AutoCloseable {
                 view.close();
             }
         }
+    }
+
+    /**
+     * Hides the next writes from new views, and makes checkpoints wait, until {@link #thaw}. So several batches become
+     * visible to them together. Lookups and the disk get each batch as usual. Waits for running checkpoints. Only for the
+     * writing thread.
+     */
+    public void freeze() {
+        whole.writeLock().lock();
+        snapshots.freeze();
+    }
+
+    /**
+     * Ends a {@link #freeze}, on the same thread.
+     *
+     * @param isComplete false after a failure: views then keep the frozen state for good, and checkpoints fail
+     */
+    public void thaw(boolean isComplete) {
+        if (isComplete) {
+            snapshots.thaw();
+        }
+        whole.writeLock().unlock();
+    }
+
+    /** Whether a lookup may have found a row that views do not have yet. */
+    public boolean isFrozen() {
+        return snapshots.isFrozen();
     }
 
     public Batch batch() {
@@ -432,10 +466,16 @@ public final class Database implements RowSource, AutoCloseable {
     /** Copies the flushed state to a new directory, with hard links on the same file system. */
     public void checkpoint(Path target) {
         checkOpen();
+        whole.readLock().lock();
         try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
+            if (isFrozen()) {
+                throw new StoreException("the store in " + directory + " has failed in the middle of an entry");
+            }
             files.throttle().liftFor(() -> checkpoint.createCheckpoint(target.toString()));
         } catch (RocksDBException e) {
             throw failed("make a checkpoint in " + target, e);
+        } finally {
+            whole.readLock().unlock();
         }
     }
 
@@ -569,7 +609,7 @@ public final class Database implements RowSource, AutoCloseable {
         /** The cache generation. Read before the snapshot is taken, so that it is never newer than the snapshot. */
         private final ValueCache.Generation cached = cachedValues;
 
-        private final Snapshot snapshot = rocks.getSnapshot();
+        private final Snapshot snapshot = snapshots.take();
         private final ReadOptions options = new ReadOptions().setSnapshot(snapshot);
 
         private View() {}
@@ -616,8 +656,7 @@ public final class Database implements RowSource, AutoCloseable {
         @Override
         public void close() {
             options.close();
-            rocks.releaseSnapshot(snapshot);
-            snapshot.close();
+            snapshots.release(snapshot);
         }
     }
 }

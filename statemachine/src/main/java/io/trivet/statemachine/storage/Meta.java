@@ -24,6 +24,12 @@ public final class Meta {
 
     public static final byte[] STATE = name("state");
 
+    /** The plan of a large deletion. Only the steps between its first and its last have this row. */
+    public static final byte[] DELETING = name("deleting");
+
+    /** The first revision of a compaction. Only the steps between its first and its last have this row. */
+    public static final byte[] COMPACTING = name("compacting");
+
     /** The row of {@link CompactedDeletions}. */
     static final byte[] DELETIONS = name("deletions");
 
@@ -115,7 +121,7 @@ public final class Meta {
 
     /** Adds the deletion of the whole history to a batch. */
     public static void deleteHistory(Database database, Batch batch, StoreState state) {
-        SupersededValues.delete(database, batch, state.compactedRevision() + 1, state.revision() + 1);
+        SupersededValues.delete(database, batch, state.compactedRevision() + 1, state.revision() + 1, () -> {});
         batch.clear(Family.HISTORY);
         batch.clear(Family.CHANGES);
         batch.delete(Family.META, RECALLED);

@@ -30,18 +30,22 @@ public final class SupersededValues {
 
     /**
      * Adds to a batch the deletion of the values that revisions {@code first} to {@code end} (exclusive) have
-     * superseded, and of their notes.
+     * superseded, and then of their notes.
+     *
+     * @param afterEach called after each value; may write the batch if the rows are a view
      */
-    public static void delete(Database database, Batch batch, long first, long end) {
+    public static void delete(RowSource rows, Batch batch, long first, long end, Runnable afterEach) {
         byte[] from = Keys.supersededValue(first, 0);
         byte[] before = Keys.supersededValue(end, 0);
-        try (Cursor notes = database.rows(Family.HISTORY, from, before)) {
-            if (notes.hasRow()) {
-                batch.delete(Family.HISTORY, from, before);
-            }
+        try (Cursor notes = rows.rows(Family.HISTORY, from, before)) {
+            boolean hasNotes = notes.hasRow();
             for (; notes.hasRow(); notes.next()) {
                 byte[] note = notes.value();
                 batch.deleteValue(Arrays.copyOf(note, KEY_BYTES), bytes(note));
+                afterEach.run();
+            }
+            if (hasNotes) {
+                batch.delete(Family.HISTORY, from, before);
             }
         }
     }

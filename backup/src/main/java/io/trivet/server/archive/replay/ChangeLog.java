@@ -11,6 +11,8 @@ import io.trivet.server.archive.replay.UnusableObjectException.Kind;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.ChangeListener;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.changes.ChangesRequest;
+import io.trivet.statemachine.changes.ChangesResult;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -218,6 +220,8 @@ public final class ChangeLog {
 
     /** Receives the changes as they are applied, so that a later compaction cannot remove them. */
     private final class Listener implements ChangeListener {
+        private static final long PAGE_BYTES = 1 << 20;
+
         private final Store store;
         private List<Entry> batch = List.of();
 
@@ -253,6 +257,16 @@ public final class ChangeLog {
                     revision = store.revisionUpTo(batch.get(++batchIndex).index());
                 }
                 output.changed(time(batch.get(batchIndex)), change);
+            }
+        }
+
+        @Override
+        public void changedMany(long at) {
+            ChangesResult.Page page = new ChangesResult.Page(List.of(), at, 0);
+            while (page.revision() == at) {
+                ChangesRequest next = new ChangesRequest(at, page.ordinal(), key -> true, 1, PAGE_BYTES);
+                page = (ChangesResult.Page) store.view(view -> view.changes(next));
+                changed(page.changes());
             }
         }
 

@@ -10,9 +10,12 @@ import io.trivet.server.Run;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +53,28 @@ class ArchiveChangesTest extends WithHistory {
                         + line(9, 7, "delete", "shop/early"),
                 result.out());
         assertEquals(history.digest(8), commands.digest("--revision 6"));
+    }
+
+    @Test
+    void when_aLargeDeletionIsListed_then_allItsKeysHaveOneRevision() throws Exception {
+        history.write(new Command.RaiseLevel(Level.NEWEST));
+        List<String> keys = IntStream.range(10, 30).mapToObj(i -> "old/" + i).toList();
+        history.write(new Command.Transaction(
+                List.of(),
+                keys.stream()
+                        .<Operation>map(key -> new Operation.Put(bytes(key), new byte[200_000], "", Lifetime.FOREVER))
+                        .toList(),
+                List.of()));
+        history.write(new Command.Transaction(
+                        List.of(), List.of(new Operation.DeleteRange(KeyRange.ofPrefix(bytes("old/")), 0)), List.of())
+                .large(Long.MAX_VALUE));
+        history.puts("old/late");
+        history.segment();
+
+        assertEquals(
+                keys.stream().map(key -> line(4, 3, "delete", key)).collect(Collectors.joining())
+                        + line(5, 4, "put", "old/late"),
+                commands.run("changes old/ --from " + time(4)).expect(0).out());
     }
 
     @Test
