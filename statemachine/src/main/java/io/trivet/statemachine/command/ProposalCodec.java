@@ -180,6 +180,7 @@ public final class ProposalCodec {
             case Command.Transaction.KIND -> Command.Transaction.read(in);
             case Command.Transaction.KIND_FOR_PROTOBUF ->
                 Command.Transaction.read(in).inProtobuf();
+            case Command.Transaction.KIND_LARGE -> Command.Transaction.readLarge(in);
             case Command.Lock.KIND -> Command.Lock.read(in);
             case Command.KeepWaiting.KIND -> Command.KeepWaiting.read(in);
             case Command.RenewLock.KIND -> new Command.RenewLock(in.key(), in.counter(), in.counter(), in.text());
