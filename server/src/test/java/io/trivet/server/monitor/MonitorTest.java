@@ -135,7 +135,8 @@ class MonitorTest {
                                     Duration.ZERO,
                                     integrity,
                                     Candidacy.DEFAULT,
-                                    false),
+                                    false,
+                                    MemberStatus.UNKNOWN_SPACE),
                     lag);
         }
 

@@ -113,7 +113,7 @@ public final class LogApplier extends StateMachineAdapter {
             }
             long begun = scheduler.nanoTime();
             applying.start();
-            List<List<Outcome>> outcomes = store.apply(entries, entry -> proposals.get(entry) != null);
+            List<List<Outcome>> outcomes = store.apply(entries, entry -> proposals.get(entry) != null, applying::start);
             count(entries, proposals, begun, scheduler.nanoTime());
             complete(proposals, outcomes);
             applied.run();

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.membership;
 
 import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.statemachine.command.Level;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +18,7 @@ public final class ClusterSpace {
     private final OwnCondition own;
     private final Leadership leadership;
     private volatile String others = "";
+    private volatile long othersFreeBytes = MemberStatus.UNKNOWN_SPACE;
 
     /**
      * Knows of no shortage of the others before the first {@link #update}.
@@ -39,6 +41,14 @@ public final class ClusterSpace {
         return here.isEmpty() ? others : describe(self, here);
     }
 
+    /**
+     * How much history one entry may write, at least 1: half of what the fullest disk has left. The other half is for the log,
+     * RocksDB's compactions, and what was written since the last report.
+     */
+    public long historyBytes() {
+        return Math.max(1, Math.min(own.freeBytes(), othersFreeBytes) / 2);
+    }
+
     /** See {@link OwnCondition#compactionFreesSpace}. */
     public boolean compactionFreesSpace() {
         return own.compactionFreesSpace();
@@ -47,6 +57,7 @@ public final class ClusterSpace {
     /** Discards the other members' reports, as this node does not lead. */
     public void reset() {
         others = "";
+        othersFreeBytes = MemberStatus.UNKNOWN_SPACE;
     }
 
     /** Updates the shortage from the members' status. */
@@ -62,6 +73,12 @@ public final class ClusterSpace {
             LOG.warn("{}", found.isEmpty() ? "all other members have space for more data again" : found);
         }
         others = found;
+        othersFreeBytes = cluster.members().stream()
+                .filter(view -> !view.member().id().equals(self) && !view.observer())
+                .filter(view -> !view.status().waitsForSpace())
+                .mapToLong(view -> view.status().freeBytes())
+                .min()
+                .orElse(MemberStatus.UNKNOWN_SPACE);
     }
 
     private static String describe(String member, String shortage) {

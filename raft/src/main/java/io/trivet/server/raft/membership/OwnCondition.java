@@ -8,6 +8,9 @@ public interface OwnCondition {
     /** Why this node has no space for more data; empty when it has. */
     String shortage();
 
+    /** How much of its disk this node could still use at the last check. */
+    long freeBytes();
+
     /** Whether a compaction would free some of this node's space. */
     boolean compactionFreesSpace();
 

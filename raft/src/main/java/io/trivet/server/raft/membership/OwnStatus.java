@@ -72,6 +72,11 @@ public final class OwnStatus implements OwnCondition {
     }
 
     @Override
+    public long freeBytes() {
+        return storage.space().lastFreeBytes();
+    }
+
+    @Override
     public boolean compactionFreesSpace() {
         return storage.space().compactionFreesSpace();
     }
@@ -118,7 +123,8 @@ public final class OwnStatus implements OwnCondition {
                 storage.health().syncTime(),
                 new Integrity(check.get(), corruption != null, lastRepair),
                 placement.candidacy(isPartitioned()),
-                !hang.isEmpty());
+                !hang.isEmpty(),
+                freeBytes());
     }
 
     /** Whether this node has a leader, and cannot connect to it. */

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param integrity null for a build before 0.6.0, which can neither repair itself nor help another
  * @param candidacy sent only together with {@code integrity}
  * @param hangs whether the fault keeps it from storing entries. A corrupt member still stores them
+ * @param freeBytes how much of its disk it may still use; {@link #UNKNOWN_SPACE} if it does not say
  */
 public record MemberStatus(
         Role role,
@@ -49,7 +50,11 @@ public record MemberStatus(
         Duration syncTime,
         @Nullable Integrity integrity,
         Candidacy candidacy,
-        boolean hangs) {
+        boolean hangs,
+        long freeBytes) {
+
+    /** The {@link #freeBytes} of a member that does not respond, or of a build before 0.10.0. */
+    public static final long UNKNOWN_SPACE = Long.MAX_VALUE;
 
     /**
      * The prefix of a {@link #fault} that is not a hanging disk. The text must never change: members before 0.9.0 match
@@ -86,7 +91,8 @@ public record MemberStatus(
                 Duration.ZERO,
                 null,
                 Candidacy.DEFAULT,
-                false);
+                false,
+                UNKNOWN_SPACE);
     }
 
     /**
@@ -134,7 +140,8 @@ public record MemberStatus(
                         syncTime,
                         integrity,
                         candidacy,
-                        hangs);
+                        hangs,
+                        freeBytes);
     }
 
     /** Whether it has found corruption that is not repaired yet. */
@@ -171,7 +178,8 @@ public record MemberStatus(
                 Duration.ZERO,
                 new Integrity(Integrity.Check.NONE, true, null),
                 Candidacy.DEFAULT,
-                false);
+                false,
+                UNKNOWN_SPACE);
     }
 
     /** The status of a member that did not respond. */

@@ -2,14 +2,20 @@ package io.trivet.server.raft.read;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.statemachine.Store;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** How far this node has applied the log, for the reads that wait for it. Thread-safe. */
 public final class AppliedProgress {
     private final AppliedWaiters revisions;
     private final AppliedWaiters indexes;
+    private final Scheduler scheduler;
+    private final Store store;
+    private final AtomicLong longEntryProgress = new AtomicLong();
     private volatile long raftApplied;
 
     public AppliedProgress(Scheduler scheduler, Store store) {
+        this.scheduler = scheduler;
+        this.store = store;
         revisions = new AppliedWaiters(scheduler, "revision", store::revision);
         indexes = new AppliedWaiters(scheduler, "index", () -> Math.max(store.appliedIndex(), raftApplied));
     }
@@ -29,9 +35,10 @@ public final class AppliedProgress {
         indexes.wake();
     }
 
-    /** When this node last applied an entry, by {@link Scheduler#nanoTime}. */
+    /** When this node last applied an entry, by {@link Scheduler#nanoTime}; now, if a long one has advanced since the last call. */
     public long advancedAt() {
-        return indexes.advancedAt();
+        long progress = store.longEntryProgress();
+        return progress > longEntryProgress.getAndSet(progress) ? scheduler.nanoTime() : indexes.advancedAt();
     }
 
     AppliedWaiters revisions() {

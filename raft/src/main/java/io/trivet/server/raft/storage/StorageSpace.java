@@ -75,6 +75,7 @@ public final class StorageSpace implements AutoCloseable {
     private volatile boolean tight;
     private volatile long storeBytes;
     private volatile long reserve;
+    private volatile long lastFreeBytes;
     private volatile long mergedTables;
     private long mergedSoFar; // used only by the reclaimer
     private long flushed; // used only by the reclaimer
@@ -184,6 +185,11 @@ public final class StorageSpace implements AutoCloseable {
         return disk.freeBytes();
     }
 
+    /** {@link #freeBytes} at the last check. Never waits for the disk. */
+    public long lastFreeBytes() {
+        return lastFreeBytes;
+    }
+
     /** How much has to stay free beside a store of some size. */
     private static long reserveBeside(long storeBytes, Limits limits, LogDisk disk) {
         long configured = Math.min(limits.minFreeDiskBytes(), disk.totalBytes() / PART_OF_DISK);
@@ -216,6 +222,7 @@ public final class StorageSpace implements AutoCloseable {
         }
         tight = !found.isEmpty() || free < kept + kept / 4 || taken > max - max / MARGIN;
         reserve = kept;
+        lastFreeBytes = free;
         shortage = found;
         if (!wasShort && !found.isEmpty()) {
             LOG.warn("this node has no space for more data: {}", found);

@@ -4,6 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.CachedRaftState;
+import io.trivet.server.raft.membership.ClusterSpace;
 import io.trivet.server.raft.membership.LeaderDrain;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
@@ -12,6 +13,7 @@ import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
@@ -33,6 +35,7 @@ public final class RaftSender implements WriteSender {
     private final ClusterClock clock;
     private final LeaderDrain drain;
     private final SpaceGate space;
+    private final ClusterSpace disks;
     private final QueueMetrics metrics;
 
     public RaftSender(RaftContext context, Store store, ClusterClock clock, QueueMetrics metrics) {
@@ -44,6 +47,7 @@ public final class RaftSender implements WriteSender {
         this.clock = clock;
         this.drain = context.drain();
         this.space = new SpaceGate(context.space(), store);
+        this.disks = context.space();
         this.metrics = metrics;
     }
 
@@ -66,9 +70,19 @@ public final class RaftSender implements WriteSender {
 
     private CompletableFuture<List<Outcome>> appendEntry(List<Write> writes) {
         int level = store.level();
-        byte[] entry = ProposalCodec.encode(clock.stamp(writes, System.currentTimeMillis(), level), level);
+        byte[] entry = ProposalCodec.encode(clock.stamp(withinDisks(writes), System.currentTimeMillis(), level), level);
         metrics.appending(writes.size());
         return node.append(entry);
+    }
+
+    /** Limits a large transaction, which is alone in its entry, to the space that the members have for its history. */
+    private List<Write> withinDisks(List<Write> writes) {
+        Write first = writes.get(0);
+        if (writes.size() == 1 && first.command() instanceof Command.Transaction transaction && transaction.isLarge()) {
+            Command limited = transaction.large(disks.historyBytes());
+            return List.of(new Write(limited, first.token(), first.idempotencyKey(), first.lock()));
+        }
+        return writes;
     }
 
     @Override

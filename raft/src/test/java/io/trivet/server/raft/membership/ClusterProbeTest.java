@@ -115,7 +115,8 @@ class ClusterProbeTest {
                 Duration.ZERO,
                 null,
                 Candidacy.DEFAULT,
-                false);
+                false,
+                MemberStatus.UNKNOWN_SPACE);
     }
 
     private static ClusterStatus combine(MemberStatus... statuses) {

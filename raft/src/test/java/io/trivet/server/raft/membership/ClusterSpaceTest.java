@@ -7,10 +7,13 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.Statuses;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ClusterSpaceTest implements OwnCondition {
@@ -63,6 +66,46 @@ class ClusterSpaceTest implements OwnCondition {
         level = 1;
         own = "its disk is full";
         assertEquals("", look());
+    }
+
+    @Test
+    void when_anEntryWritesHistory_then_itGetsHalfOfTheFullestDisk() {
+        leadership.started(1);
+        look();
+        assertEquals(500, space.historyBytes(), "a member that does not say has no say");
+        other = withFreeBytes(600);
+        look();
+        assertEquals(300, space.historyBytes());
+        other = withFreeBytes(0);
+        look();
+        assertEquals(1, space.historyBytes(), "0 would make it an ordinary transaction");
+    }
+
+    private static MemberStatus withFreeBytes(long bytes) {
+        return new MemberStatus(
+                Role.FOLLOWER,
+                1,
+                "n1",
+                1,
+                1,
+                0,
+                "test",
+                2,
+                2,
+                "",
+                Loading.NONE,
+                Map.of(),
+                "",
+                Duration.ZERO,
+                null,
+                MemberStatus.Candidacy.DEFAULT,
+                false,
+                bytes);
+    }
+
+    @Override
+    public long freeBytes() {
+        return 1_000;
     }
 
     @Override

@@ -104,7 +104,8 @@ class LeaderAccessTest {
                         Duration.ZERO,
                         null,
                         new MemberStatus.Candidacy(50, unreachable, "", word.startsWith("X")),
-                        false);
+                        false,
+                        MemberStatus.UNKNOWN_SPACE);
         return new MemberView(new NodeConfig.Member(String.valueOf(number), address, address), false, status, 0);
     }
 }

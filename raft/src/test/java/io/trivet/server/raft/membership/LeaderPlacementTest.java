@@ -73,7 +73,8 @@ class LeaderPlacementTest {
                     syncTime,
                     integrity,
                     new Candidacy(priority, unreachable, "", false),
-                    false);
+                    false,
+                    MemberStatus.UNKNOWN_SPACE);
         }
     }
 

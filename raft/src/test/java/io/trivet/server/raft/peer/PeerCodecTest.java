@@ -101,8 +101,14 @@ class PeerCodecTest {
                                 "did it",
                                 "aside-1")),
                 new Candidacy(90, List.of("node3", "node4"), "node1 has a slow disk", true),
-                true);
+                true,
+                11);
         assertEquals(status, PeerCodec.decodeStatus(PeerCodec.encode(status)));
+        assertEquals(
+                MemberStatus.UNKNOWN_SPACE,
+                PeerCodec.decodeStatus(without(Long.BYTES, PeerCodec.encode(status)))
+                        .freeBytes(),
+                "of 0.9.0");
         assertEquals(MemberStatus.UNREACHABLE, PeerCodec.decodeStatus(PeerCodec.encode(MemberStatus.UNREACHABLE)));
     }
 
@@ -110,8 +116,10 @@ class PeerCodecTest {
     void when_aMemberHasAFault_then_aFieldSaysWhetherItHangs_andTheWordsDoForOlderMembers() throws IOException {
         Integrity integrity = new Integrity(Integrity.Check.NONE, true, null);
         for (String fault : List.of("", "its disk hangs", "its data is damaged: a bit")) {
-            byte[] bytes =
-                    PeerCodec.encode(Statuses.follower(1, "", Loading.NONE, Map.of(), fault, Duration.ZERO, integrity));
+            byte[] bytes = without(
+                    Long.BYTES,
+                    PeerCodec.encode(
+                            Statuses.follower(1, "", Loading.NONE, Map.of(), fault, Duration.ZERO, integrity)));
             assertEquals(
                     !fault.contains("hangs"),
                     PeerCodec.decodeStatus(without(2, bytes)).canAcknowledge(),
@@ -139,9 +147,9 @@ class PeerCodecTest {
     void when_aStatusHasNoCandidacy_then_thePriorityIsTheDefault() throws IOException {
         MemberStatus status = MemberStatus.inRepair(MemberStatus.CORRUPT + "a bit", Loading.NONE);
         byte[] bytes = PeerCodec.encode(status);
-        int length = 2 * Integer.BYTES + Short.BYTES + 2;
+        int length = 2 * Integer.BYTES + Short.BYTES + 2 + Long.BYTES;
         assertEquals(
-                "00000032" + "00000000" + "0000" + "0000",
+                "00000032" + "00000000" + "0000" + "0000" + "7fffffffffffffff",
                 HexFormat.of().formatHex(bytes, bytes.length - length, bytes.length));
         assertEquals(status, PeerCodec.decodeStatus(without(length, bytes)));
     }

@@ -34,7 +34,8 @@ public final class Statuses {
                 syncTime,
                 integrity,
                 MemberStatus.Candidacy.DEFAULT,
-                !fault.isEmpty() && !fault.startsWith(MemberStatus.CORRUPT));
+                !fault.isEmpty() && !fault.startsWith(MemberStatus.CORRUPT),
+                MemberStatus.UNKNOWN_SPACE);
     }
 
     /** That of a follower that begins to load a snapshot. */
