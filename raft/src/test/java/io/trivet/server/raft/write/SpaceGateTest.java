@@ -50,6 +50,11 @@ class SpaceGateTest implements OwnCondition {
     }
 
     @Override
+    public long freeBytes() {
+        return 0;
+    }
+
+    @Override
     public boolean compactionFreesSpace() {
         return compactionFreesSpace;
     }

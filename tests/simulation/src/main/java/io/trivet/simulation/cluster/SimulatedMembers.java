@@ -145,7 +145,8 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
                 Duration.ZERO,
                 null,
                 new MemberStatus.Candidacy(0, unreachable, "", other.isCutOff()),
-                false);
+                false,
+                MemberStatus.UNKNOWN_SPACE);
     }
 
     @Override
