@@ -116,6 +116,32 @@ class OlderReleaseTest {
         }
     }
 
+    @Test
+    void when_theLevelIsHeld_then_aLargeDeletionIsRefusedWhole() throws Exception {
+        TestNode.deleteTree(folder.resolve("killed"));
+        unpack("/data-0.7.0.zip");
+        List<String> settings = new ArrayList<>(List.of(identity("killed", "seventh-release")));
+        String root = "r".repeat(40);
+        settings.addAll(List.of("raft.hold_level=true", "auth.root_token=" + root));
+        try (TestNode node = new TestNode(folder.resolve("config"), settings.toArray(String[]::new))) {
+            node.awaitReady();
+            String[] asRoot = {"Authorization", "Bearer " + root};
+            for (int i = 0; i < 65; i++) {
+                assertEquals(
+                        201,
+                        node.send("PUT", "/v1/kv/~" + i, "x".repeat(1 << 20), asRoot)
+                                .statusCode());
+            }
+
+            String refusal = node.send(
+                            "POST", "/v3/kv/deleterange", "{\"key\":\"fg==\",\"range_end\":\"fw==\"}", asRoot)
+                    .body();
+
+            assertTrue(refusal.contains("upgrade node1; or delete a part at a time"), refusal);
+            assertEquals(200, node.send("HEAD", "/v1/kv/~0", "", asRoot).statusCode());
+        }
+    }
+
     private String[] identity(String data, String clusterId) throws Exception {
         return new String[] {
             "data_dir=" + folder.resolve(data),

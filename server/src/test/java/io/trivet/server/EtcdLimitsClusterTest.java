@@ -24,9 +24,6 @@ import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdLimitsClusterTest {
     private static final int MAX_WATCHES = 20;
 
-    /** More than one revision can delete. */
+    /** More than a transaction can hold in memory. */
     private static final int RECORDS = 110_000;
 
     private static final int FIRST = 1_000_000;
@@ -67,49 +64,72 @@ class EtcdLimitsClusterTest {
     }
 
     @Test
-    void when_theClientOfALargeDeletionHasLeft_then_itIsDoneToItsEnd() throws Exception {
-        try (RawGrpc client = new RawGrpc(cluster.port(1))) {
-            fill(client, "left/");
-            client.next(delete(client, "left/", "1m")); // it has a millisecond, and is told that this is over
+    void when_aLargeRangeIsDeleted_then_readersAndWatchesOfBothApisSeeOneRevision() throws Exception {
+        try (RawGrpc client = new RawGrpc(cluster.port(1));
+                RawGrpc other = new RawGrpc(cluster.port(2))) {
+            fill(client, "large/");
+            int live = watch(other, "large/", 0);
+            long before = other.put(put("other"));
+
+            int call = client.request(RawGrpc.DELETE, deletion("large/").build());
+            Poll.until(() -> {
+                long count = count(other, "large/", 0);
+                assertTrue(count == RECORDS || count == 0, count + " records");
+                return count == 0;
+            });
+
+            DeleteRangeResponse deleted = client.next(call).as(DeleteRangeResponse.parser());
+            assertEquals(RECORDS, deleted.getDeleted());
+            assertEquals(before + 1, deleted.getHeader().getRevision());
+            assertEquals(RECORDS, count(client, "large/", before));
+            requireAllDeleted(other.next(live).as(WatchResponse.parser()), before + 1);
+            requireAllDeleted(client.next(watch(client, "large/", before)).as(WatchResponse.parser()), before + 1);
+            String events = cluster.ask(
+                            0, "GET", "/v1/watch?prefix=large/&from=" + before + "&until=" + (before + 1), "")
+                    .text();
+            assertEquals(RECORDS, events.split("\"delete\"", -1).length - 1);
         }
-        try (RawGrpc client = new RawGrpc(cluster.port(2))) {
-            Poll.until(() -> keys(client, "left/", 1).isEmpty());
+    }
+
+    private static void requireAllDeleted(WatchResponse message, long revision) {
+        assertEquals(RECORDS, message.getEventsCount());
+        message.getEventsList()
+                .forEach(event -> assertEquals(revision, event.getKv().getModRevision()));
+    }
+
+    @Test
+    void when_aTransactionDeletesALargeRange_then_itsOtherOperationsSeeThat() throws Exception {
+        try (RawGrpc client = new RawGrpc(cluster.port(1))) {
+            fill(client, "both/");
+            long before = client.put(put("other"));
+
+            TxnResponse done = client.call(
+                    "/etcdserverpb.KV/Txn",
+                    TxnRequest.newBuilder()
+                            .addSuccess(RequestOp.newBuilder()
+                                    .setRequestDeleteRange(deletion("both/").setPrevKv(true)))
+                            .addSuccess(RequestOp.newBuilder().setRequestPut(put("other")))
+                            .addSuccess(RequestOp.newBuilder().setRequestRange(counting("both/", 0)))
+                            .build(),
+                    TxnResponse.parser());
+
+            assertEquals(before + 1, done.getHeader().getRevision());
+            assertEquals(RECORDS, done.getResponses(0).getResponseDeleteRange().getPrevKvsCount());
+            assertEquals(0, done.getResponses(2).getResponseRange().getCount());
         }
     }
 
     @Test
-    void when_leadersChangeAndRecordsAreWrittenDuringALargeDeletion_then_exactlyTheOldOnesGo() throws Exception {
-        int attempt = 0;
-        while (!disturbDeletion("busy" + attempt + "/")) {
-            assertTrue(++attempt < 5, "each deletion has ended before it was disturbed");
-        }
-    }
-
-    /** Returns whether the deletion was still under way behind the writes and a change of the leader. */
-    private static boolean disturbDeletion(String prefix) throws Exception {
-        try (RawGrpc client = new RawGrpc(cluster.port(1));
-                RawGrpc other = new RawGrpc(cluster.port(2))) {
-            fill(client, prefix);
-            int watch = other.begin(RawGrpc.WATCH);
-            other.send(watch, watchOf(prefix + FIRST));
-            other.next(watch);
-            int call = delete(client, prefix, "1M");
-            other.next(watch);
-
-            Set<String> written = new TreeSet<>(List.of(prefix + FIRST));
-            IntStream.range(0, 300).forEach(i -> written.add(prefix + (FIRST + RECORDS - 7 * i) + "+"));
-            transact(other, List.copyOf(written));
-            for (int i = 0; i < 2; i++) { // one of them does not lead
-                cluster.ask(i, "POST", "/v1/cluster/leader", "{\"to\":\"n" + i + "\"}");
+    void when_theDeletedRecordsDoNotFitIntoTheResponse_then_theRefusalNamesTheWayOn() throws Exception {
+        try (RawGrpc client = new RawGrpc(cluster.port(1))) {
+            for (int i = 0; i < 17; i++) {
+                client.put(RawGrpc.putOf("long/" + i, "x".repeat(1 << 20)));
             }
-            String last = prefix + (FIRST + RECORDS / 2) + "+";
-            written.add(last);
-            long disturbed = other.put(put(last));
-
-            DeleteRangeResponse deleted = client.next(call).as(DeleteRangeResponse.parser());
-            assertEquals(RECORDS, deleted.getDeleted());
-            assertEquals(written, keys(other, prefix, 1_000));
-            return deleted.getHeader().getRevision() > disturbed;
+            String refusal = client.next(client.request(
+                            RawGrpc.DELETE, deletion("long/").setPrevKv(true).build()))
+                    .end();
+            assertTrue(refusal.contains("delete without prev_kv"), refusal);
+            assertEquals(17, count(client, "long/", 0));
         }
     }
 
@@ -164,26 +184,32 @@ class EtcdLimitsClusterTest {
         return PutRequest.newBuilder().setKey(bytes(key)).build();
     }
 
-    private static int delete(RawGrpc client, String prefix, String timeout) throws IOException {
-        return client.request(
-                RawGrpc.DELETE,
-                DeleteRangeRequest.newBuilder()
-                        .setKey(bytes(prefix))
-                        .setRangeEnd(end(prefix))
-                        .build(),
-                "grpc-timeout",
-                timeout);
+    private static DeleteRangeRequest.Builder deletion(String prefix) {
+        return DeleteRangeRequest.newBuilder().setKey(bytes(prefix)).setRangeEnd(end(prefix));
     }
 
-    private static Set<String> keys(RawGrpc client, String prefix, int limit) throws IOException {
-        RangeRequest range = RangeRequest.newBuilder()
+    private static int watch(RawGrpc client, String prefix, long from) throws IOException {
+        WatchRequest.Builder watch = watchOf(prefix).toBuilder();
+        watch.getCreateRequestBuilder().setRangeEnd(end(prefix)).setStartRevision(from);
+        int call = client.begin(RawGrpc.WATCH);
+        client.send(call, watch.build());
+        client.next(call);
+        return call;
+    }
+
+    private static RangeRequest counting(String prefix, long revision) {
+        return RangeRequest.newBuilder()
                 .setKey(bytes(prefix))
                 .setRangeEnd(end(prefix))
-                .setLimit(limit)
+                .setRevision(revision)
+                .setCountOnly(true)
+                .setSerializable(revision == 0)
                 .build();
-        return client.call(RawGrpc.RANGE, range, RangeResponse.parser()).getKvsList().stream()
-                .map(record -> record.getKey().toStringUtf8())
-                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static long count(RawGrpc client, String prefix, long revision) throws IOException {
+        return client.call(RawGrpc.RANGE, counting(prefix, revision), RangeResponse.parser())
+                .getCount();
     }
 
     private static ByteString end(String prefix) {

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 final class EtcdWrites {
     private final ClientWrites writes;
     private final ClusterService cluster;
+    private final RangeDeletions deletions = new RangeDeletions(this::inTurn);
 
     EtcdWrites(ClientWrites writes, ClusterService cluster) {
         this.writes = writes;
@@ -42,11 +43,6 @@ final class EtcdWrites {
                 .thenApply(result -> (Outcome.Transacted) ErrorResponses.requirePossible(result));
     }
 
-    /** Like {@link #transact}, but reports an impossible transaction as an outcome, not as a failure. */
-    CompletableFuture<Outcome> outcome(Request request, Command.Transaction transaction) {
-        return outcome(request, transaction, Consistency.LINEARIZABLE);
-    }
-
     private CompletableFuture<Outcome> outcome(
             Request request, Command.Transaction transaction, Consistency consistency) {
         request.setSubjects(() -> subjects(transaction));
@@ -58,9 +54,11 @@ final class EtcdWrites {
         Command.Transaction whole = cluster.hasLevel(Level.PROTOBUF_RESPONSES) ? transaction.inProtobuf() : transaction;
         Command.Transaction withoutElse = whole.withoutElse();
         boolean readsOtherwise = whole.otherwise().stream().noneMatch(Operation::isWrite);
-        return readsOtherwise && !whole.sharesEntry() && withoutElse.isWrite() && withoutElse.sharesEntry()
-                ? writeWithoutElseFirst(request, whole, withoutElse)
-                : inTurn(request, whole);
+        CompletableFuture<Outcome> first =
+                readsOtherwise && !whole.sharesEntry() && withoutElse.isWrite() && withoutElse.sharesEntry()
+                        ? writeWithoutElseFirst(request, whole, withoutElse)
+                        : inTurn(request, whole);
+        return first.thenCompose(outcome -> deletions.finish(request, whole, outcome));
     }
 
     /**

@@ -50,7 +50,6 @@ final class KvCalls {
     private final KeyValueService keys;
     private final ListService lists;
     private final EtcdWrites writes;
-    private final RangeDeletions deletions;
     private final ResponseHeaders headers;
     private final LongRange.Context longRanges;
 
@@ -58,7 +57,6 @@ final class KvCalls {
         this.keys = services.keys();
         this.lists = services.lists();
         this.writes = writes;
-        this.deletions = new RangeDeletions(services, writes);
         this.headers = headers;
         PartMemory kept = new PartMemory(keys.memory().budget().keptPartBytes());
         this.longRanges = new LongRange.Context(
@@ -130,14 +128,6 @@ final class KvCalls {
 
     private CompletableFuture<DeleteRangeResponse> delete(Request request, DeleteRangeRequest message) {
         Operation delete = new Transactions(request).delete(message);
-        if (delete instanceof Operation.DeleteRange all && !all.returnsRecords()) {
-            return deletions
-                    .delete(request, all.range())
-                    .thenApply(deleted -> DeleteRangeResponse.newBuilder()
-                            .setHeader(headers.at(deleted.revision()))
-                            .setDeleted(deleted.records())
-                            .build());
-        }
         return transact(
                 request,
                 delete,

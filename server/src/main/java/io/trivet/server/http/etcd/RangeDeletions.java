@@ -1,71 +1,78 @@
 package io.trivet.server.http.etcd;
 
-import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
-import io.trivet.server.failure.FailureException;
-import io.trivet.server.http.access.Services;
-import io.trivet.server.http.access.StepwiseDeletion;
-import io.trivet.server.http.message.ErrorResponses;
+import io.trivet.server.http.etcd.rpc.GrpcStatus;
+import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import io.trivet.server.http.message.Request;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Operation;
-import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.Outcome;
-import java.util.List;
+import io.trivet.statemachine.outcome.Outcome.Reason;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 
-/** Deletes the records of ranges: at one revision, or in steps where they are too many for that. Thread-safe. */
+/**
+ * Lets etcd's transactions delete ranges of any size. One that was rejected for its size has changed nothing, and is
+ * proposed again as a {@linkplain Command.Transaction#historyBytes large} one. So only those need the newest level, the
+ * longest timeout and a check of the disks, and only they send live watches to the store. Thread-safe.
+ */
 final class RangeDeletions {
-    /**
-     * The limit of concurrent stepwise deletions. Each holds the keys of a step in memory, and continues after its
-     * client has disconnected.
-     */
-    private static final int MAX_IN_STEPS = 16;
+    private static final String IN_PARTS = "delete a part at a time, as trivet delete --prefix --limit does";
 
-    private final Services services;
-    private final EtcdWrites writes;
-    private final Semaphore inSteps = new Semaphore(MAX_IN_STEPS);
+    private final BiFunction<Request, Command, CompletableFuture<Outcome>> writes;
 
-    RangeDeletions(Services services, EtcdWrites writes) {
-        this.services = services;
+    RangeDeletions(BiFunction<Request, Command, CompletableFuture<Outcome>> writes) {
         this.writes = writes;
     }
 
-    /**
-     * Completes with the last revision and the number of deleted records. The request's timeout limits the wait for the
-     * first outcome, and the maximum timeout limits the wait for the steps. Neither stops the deletion.
-     */
-    CompletableFuture<Outcome.RecordsDeleted> delete(Request request, KeyRange range) {
-        Request withMaxTimeout = request.withTimeout(request.limits().maxTimeout());
-        Operation all = new Operation.DeleteRange(range, 0);
-        CompletableFuture<Outcome> first =
-                writes.outcome(withMaxTimeout, new Command.Transaction(List.of(), List.of(all), List.of()));
-        CompletableFuture<Outcome.RecordsDeleted> whole =
-                first.thenCompose(outcome -> StepwiseDeletion.isTooLarge(outcome)
-                        ? inSteps(withMaxTimeout, range, outcome.revision())
-                        : CompletableFuture.completedFuture(atOnce(outcome)));
-        return inTime(request, first).thenCompose(begun -> inTime(withMaxTimeout, whole));
-    }
-
-    private static Outcome.RecordsDeleted atOnce(Outcome outcome) {
-        Outcome.Transacted done = (Outcome.Transacted) ErrorResponses.requirePossible(outcome);
-        return new Outcome.RecordsDeleted(
-                done.revision(), ((OperationResult.Deleted) done.results().get(0)).count());
-    }
-
-    private CompletableFuture<Outcome.RecordsDeleted> inSteps(Request request, KeyRange range, long revision) {
-        if (!inSteps.tryAcquire()) {
-            throw FailureException.unavailable(Failure.Cause.OVERLOADED, "this node deletes too many large ranges");
+    /** Completes with the final outcome of a transaction, given that of its first attempt. */
+    CompletableFuture<Outcome> finish(Request request, Command.Transaction transaction, Outcome first) {
+        if (!isRejected(first, Reason.TOO_LARGE)
+                || transaction.operations().noneMatch(Operation.DeleteRange.class::isInstance)) {
+            return CompletableFuture.completedFuture(explained(transaction, first));
         }
-        return new StepwiseDeletion(services, request, range, revision)
-                .run()
-                .whenComplete((done, failure) -> inSteps.release());
+        // The leader replaces the limit by the space that the members have.
+        return writes.apply(request.withTimeout(request.limits().maxTimeout()), transaction.large(Long.MAX_VALUE))
+                .exceptionally(failure -> {
+                    throw explained(failure);
+                })
+                .thenApply(outcome -> explained(transaction, outcome));
     }
 
-    private <T> CompletableFuture<T> inTime(Request request, CompletableFuture<T> deletion) {
-        return Deadline.after(request.timeout(), services.scheduler())
-                .bound(deletion, () -> FailureException.unknown("the deletion goes on"));
+    private static boolean isRejected(Outcome outcome, Reason reason) {
+        return outcome instanceof Outcome.NotPossible rejected && rejected.reason() == reason;
+    }
+
+    private static Outcome explained(Command.Transaction transaction, Outcome outcome) {
+        if (isRejected(outcome, Reason.ANSWER_TOO_LARGE)
+                && transaction
+                        .operations()
+                        .anyMatch(step -> step instanceof Operation.DeleteRange && step.returnsRecords())) {
+            throw refusal(
+                    Code.INVALID_ARGUMENT,
+                    "the response would have more than 16 MiB; delete without prev_kv, and read the records at the"
+                            + " revision before");
+        }
+        return outcome;
+    }
+
+    /** etcd's own errors would not say what to do. */
+    private static RuntimeException explained(Throwable failure) {
+        Failure.Cause cause = Failure.causeOf(failure);
+        String why = Threads.unwrap(failure).getMessage();
+        if (cause == Failure.Cause.OUT_OF_SPACE) {
+            return refusal(Code.RESOURCE_EXHAUSTED, why + ", and a member's disk is too full for that; " + IN_PARTS);
+        } else if (cause == Failure.Cause.UPGRADE_ALL_MEMBERS || cause == Failure.Cause.MEMBER_UNREACHABLE) {
+            return refusal(
+                    Code.FAILED_PRECONDITION,
+                    "the range has more than 100,000 records or 64 MiB, and " + why + "; or " + IN_PARTS);
+        }
+        return new CompletionException(Threads.unwrap(failure));
+    }
+
+    private static RuntimeException refusal(Code code, String why) {
+        return new GrpcStatus(code, "etcdserver: nothing was deleted: " + why).exception();
     }
 }

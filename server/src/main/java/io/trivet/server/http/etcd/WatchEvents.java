@@ -8,6 +8,8 @@ import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchCreateRequest.FilterType;
 import io.trivet.etcd.WatchResponse;
+import io.trivet.server.failure.Failure;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.etcd.rpc.MessageStream;
 import io.trivet.server.service.watch.ChangeSet;
 import io.trivet.server.service.watch.Watch;
@@ -31,6 +33,9 @@ final class WatchEvents {
      * message. A client that keeps up gets each revision in its own message, as from etcd.
      */
     private static final int MESSAGE_BYTES = 1 << 20;
+
+    /** The limit on the events of one message. Protobuf allows 2 GiB, including the other fields. */
+    private static final long MAX_EVENT_BYTES = Integer.MAX_VALUE - (1 << 10);
 
     private final long id;
     private final WatchCreateRequest createRequest;
@@ -102,9 +107,10 @@ final class WatchEvents {
      * The next message; null when there is nothing yet.
      *
      * @param ready as in {@link Watch#poll}
-     * @throws io.trivet.server.failure.FailureException when the watch has failed
+     * @throws FailureException when the watch has failed
      */
-    @Nullable WatchResponse next(Runnable ready) {
+    @Nullable
+    WatchResponse next(Runnable ready) {
         List<Event> events = new ArrayList<>();
         int bytes = 0;
         long revision = 0;
@@ -139,6 +145,10 @@ final class WatchEvents {
             return false;
         }
         boolean isMeasured = length.isDone();
+        if (isMeasured && length.join() > MAX_EVENT_BYTES && !isFragmented()) {
+            // The client lists again. After any other error it would resume the watch at this revision for ever.
+            throw new FailureException(new Failure.Compacted(longRevision, "its events do not fit into a message"));
+        }
         awaitsMemory = isMeasured && !stream.reserve(bytes);
         return isMeasured && !awaitsMemory;
     }

@@ -15,7 +15,6 @@ import io.trivet.etcd.LockResponse;
 import io.trivet.etcd.PutResponse;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.etcd.WatchResponse;
-import io.trivet.testing.Poll;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -145,12 +144,8 @@ final class Neighbours implements AutoCloseable {
         }
     }
 
-    /**
-     * The client of a deletion that is too large for one revision leaves, and writes the last record anew.
-     *
-     * @return whether the deletion went on after that write
-     */
-    boolean leaveADeletion(String prefix) {
+    /** The client of a large deletion leaves once it has the first event, and writes the last record anew. */
+    void leaveADeletion(String prefix) {
         for (int first = FIRST_KEY; first < FIRST_KEY + MANY_RECORDS; first += PUTS_AT_ONCE) {
             String puts = IntStream.range(first, first + PUTS_AT_ONCE)
                     .mapToObj(i -> "success { request_put { key: '" + prefix + "/" + i + "' } }")
@@ -168,10 +163,10 @@ final class Neighbours implements AutoCloseable {
             }
         }
         PutResponse written = (PutResponse) Clients.call(anybody, "Put", "key: " + last);
-        Poll.until("the old records are deleted", () -> count(from + last) == 0);
+        assertEquals(0, count(from + last));
         RangeResponse left = (RangeResponse) Clients.call(anybody, "Range", range);
         assertEquals(1, left.getCount());
-        return left.getHeader().getRevision() > written.getHeader().getRevision();
+        assertEquals(written.getHeader().getRevision(), left.getHeader().getRevision());
     }
 
     private long count(String range) {
