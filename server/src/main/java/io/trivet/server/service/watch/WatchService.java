@@ -47,7 +47,10 @@ public final class WatchService implements AutoCloseable {
     /** When {@link #checkLeader} ran last. Used by its thread alone. */
     private long checkedAt;
 
-    /** Since when this process has run without a pause, such as SIGSTOP, during which it could not reach a leader. */
+    /** {@link Store#longEntryProgress} at that time. */
+    private long longEntryProgress;
+
+    /** Since when this node could have confirmed a leader: it was neither paused, as by SIGSTOP, nor busy with one long entry. */
     private volatile long awakeSince;
 
     /**
@@ -205,9 +208,11 @@ public final class WatchService implements AutoCloseable {
      */
     private void checkLeader() {
         long now = scheduler.nanoTime();
-        if (now - checkedAt > 2 * CHECK_INTERVAL.toNanos()) {
+        long progress = store.longEntryProgress();
+        if (now - checkedAt > 2 * CHECK_INTERVAL.toNanos() || progress > longEntryProgress) {
             awakeSince = now;
         }
+        longEntryProgress = progress;
         checkedAt = now;
         open.forEach((watch, terms) -> {
             if (lacksLeader(terms)) {
