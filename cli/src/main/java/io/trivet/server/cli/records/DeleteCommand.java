@@ -3,6 +3,7 @@ package io.trivet.server.cli.records;
 import io.trivet.client.ConditionFailedException;
 import io.trivet.client.Range;
 import io.trivet.client.TrivetClient;
+import io.trivet.client.TrivetException;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.text.Text;
 import java.io.IOException;
@@ -16,12 +17,22 @@ import picocli.CommandLine.Parameters;
         name = "delete",
         description = "Deletes a key, or all keys with a prefix. Exits with 0 even if there is nothing to delete.")
 final class DeleteCommand extends RecordCommand {
+    /** The most keys that a node deletes in one call. */
+    private static final int MAX_KEYS = 100_000;
+
     @Parameters(paramLabel = "KEY", description = "such as config/db")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String key;
 
     @Option(names = "--prefix", description = "delete all keys with the prefix KEY, atomically")
     private boolean isPrefix;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description =
+                    "with --prefix: delete only the first N keys. One call deletes at most 100,000 keys or 64 MiB")
+    private @Nullable Integer limit;
 
     @Option(
             names = "--if-revision",
@@ -40,15 +51,26 @@ final class DeleteCommand extends RecordCommand {
     protected ExitCode run(TrivetClient client) throws IOException {
         if (isPrefix && revision != null) {
             throw misuse("--if-revision is for one key, and not for a prefix");
+        } else if (limit != null && !isPrefix) {
+            throw misuse("--limit is for a prefix: add --prefix");
+        } else if (limit != null && (limit < 1 || limit > MAX_KEYS)) {
+            throw misuse("--limit must be from 1 to " + MAX_KEYS);
         } else if (key.isEmpty()) {
             throw misuse("KEY is empty"); // an unset variable must not empty a store
         }
         long deleted;
         try {
-            deleted = isPrefix ? client.delete(Range.prefix(key)) : deleteOne(client);
+            deleted = isPrefix ? deletePrefix(client) : deleteOne(client);
         } catch (ConditionFailedException e) {
             warn("nothing is deleted: " + Text.line(key) + " has another revision by now");
             return ExitCode.NEGATIVE;
+        } catch (TrivetException e) {
+            if (!"range_too_large".equals(e.code())) {
+                throw e;
+            }
+            warn("nothing is deleted: one call deletes at most 100,000 keys or 64 MiB; repeat it with "
+                    + (limit == null ? "--limit 5000" : "a lower --limit") + " until it deletes none");
+            return ExitCode.CLUSTER;
         }
         if (isJson) {
             terminal.println("{\"deleted\":" + deleted + "}");
@@ -56,6 +78,10 @@ final class DeleteCommand extends RecordCommand {
             terminal.println(deleted == 1 ? "1 record deleted" : deleted + " records deleted");
         }
         return ExitCode.OK;
+    }
+
+    private long deletePrefix(TrivetClient client) {
+        return limit == null ? client.delete(Range.prefix(key)) : client.deleteFirst(limit, Range.prefix(key));
     }
 
     private long deleteOne(TrivetClient client) {
