@@ -193,6 +193,21 @@ class RecordCommandTest {
     }
 
     @Test
+    void when_aPrefixIsTooLargeForOneCall_then_theAdvisedLimitDeletesItInParts() {
+        for (int i = 10; i < 75; i++) {
+            out("put", "large/" + i, "x".repeat(1 << 20));
+        }
+        run("delete", "large/", "--prefix").fails(9, "nothing is deleted", "--limit 5000");
+        run("delete", "large/", "--prefix", "--limit", "5000").fails(9, "a lower --limit");
+        run("delete", "large/", "--prefix", "--limit", "0").fails(2, "from 1 to");
+        run("delete", "large/10", "--limit", "1").fails(2, "add --prefix");
+
+        assertEquals("{\"deleted\":63}\n", out("delete", "large/", "--prefix", "--limit", "63", "--json"));
+        assertEquals("large/73\nlarge/74\n", out("list", "large/", "--keys"));
+        assertEquals("{\"deleted\":2}\n", out("delete", "large/", "--prefix", "--limit", "63", "--json"));
+    }
+
+    @Test
     void when_keysAreListed_then_theFormIsTheOneAskedFor() {
         out("put", "list/a/1", "one");
         out("put", "list/a/2\n", "two\tlines\n");
