@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -219,13 +220,39 @@ class HttpTransactionTest {
         assertEquals("0", none.headers().firstValue("Kv-Deleted").orElseThrow());
         assertEquals(before + 2, revision(none));
         assertEquals(200, send("GET", "/v1/kv/$other", "").statusCode());
-        for (String nothing : new String[] {"", "?prefix=", "?start=", "?start=&end=", "?limit=5"}) {
+        for (String nothing : new String[] {"", "?prefix=", "?start=", "?start=&end=", "?start=&end=$z", "?limit=5"}) {
             HttpResponse<String> refused = send("DELETE", "/v1/kv" + nothing, "");
             assertEquals(400, refused.statusCode());
             assertEquals(
                     "missing_parameter",
                     JSON.readTree(refused.body()).get("code").textValue());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"start", "start_base64"})
+    void when_aDeletionInATransactionHasAnEmptyStart_then_itIsRefused(String field) throws Exception {
+        send("PUT", "/v1/kv/$a", "v");
+        String body = "{'else':[{'op':'delete','" + field + "':'','end':'$z'}]}";
+        HttpResponse<String> refused = send("POST", "/v1/txn", body.replace('\'', '"'));
+        assertEquals(400, refused.statusCode());
+        assertTrue(refused.body().contains("start is empty"), refused.body());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"config/db", "config/db1", "config/%44B", "caf%C3%A9", "cafe%CC%81", "%E9%85%8D%E7%BD%AE"})
+    void when_aPostNamesAKey_then_nothingIsWritten_andTheErrorNamesPut(String key) throws Exception {
+        long before = revision(send("PUT", "/v1/kv/$" + key, "old"));
+        HttpResponse<String> refused = send("POST", "/v1/kv/$" + key, "new");
+        assertEquals(400, refused.statusCode());
+        assertTrue(refused.body().contains("-X PUT"), refused.body());
+        assertEquals(before, revision(send("GET", "/v1/kv/$" + key, "")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"job-", "job_", "job.", "job:", "job%00", "job%FF"})
+    void when_aPrefixEndsInASeparator_then_aPostAppends(String start) throws Exception {
+        assertEquals(201, send("POST", "/v1/kv/$" + start, "1").statusCode());
     }
 
     @Test
@@ -245,7 +272,7 @@ class HttpTransactionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"POST, /v1/txn, {}", "POST, /v1/kv/$a, x", "DELETE, /v1/kv?prefix=$, ''"})
+    @CsvSource({"POST, /v1/txn, {}", "POST, /v1/kv/$a/, x", "DELETE, /v1/kv?prefix=$, ''"})
     void when_aCallHasNoConditions_then_theyAreRefused(String method, String path, String body) throws Exception {
         HttpResponse<String> refused = send(method, path, body, "If-None-Match", "*");
         assertEquals(400, refused.statusCode());

@@ -180,6 +180,8 @@ public final class TransactionJson {
             return new Operation.Delete(key(json), previous);
         } else if (json.bytes("key") != null) {
             throw json.wrong("key", "does not go with a range");
+        } else if (range.start().length == 0 && json.bytes("start") != null) {
+            throw json.wrong("start", "is empty; to delete from the first key on, say \"start\":\"\\u0000\"");
         } else if (range.start().length == 0 && range.end() == null) {
             throw json.wrong("prefix", "is empty, which would delete everything; for that say \"start\":\"\\u0000\"");
         }

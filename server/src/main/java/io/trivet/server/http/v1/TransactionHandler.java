@@ -1,5 +1,7 @@
 package io.trivet.server.http.v1;
 
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.EntityTags;
 import io.trivet.server.http.message.ErrorResponses;
@@ -27,6 +29,9 @@ import java.util.function.BiFunction;
 public final class TransactionHandler {
     /** The maximum number of records that one revision may delete. */
     private static final int MAX_DELETED = 100_000;
+
+    /** A last character that is a letter, a letter's accent or a digit, in any script. */
+    private static final Pattern WORD_END = Pattern.compile("[\\p{L}\\p{M}\\p{N}]\\z");
 
     private final KeyValueService keys;
     private final ClientWrites writes;
@@ -67,7 +72,11 @@ public final class TransactionHandler {
     /** {@code DELETE /v1/kv}: deletes all records of a range, at one revision. */
     public CompletableFuture<Response> deleteRange(Request request) {
         KeyRange range = ListHandler.range(request.parameters());
-        if (range.start().length == 0 && range.end() == null) { // otherwise an unset shell variable could empty a store
+        // Otherwise an unset shell variable could empty a store.
+        if (range.start().length == 0 && request.parameters().bytes("start") != null) {
+            throw ErrorResponses.badRequest(
+                    "missing_parameter", "start is empty; to delete from the first key on, say start=%00");
+        } else if (range.start().length == 0 && range.end() == null) {
             throw ErrorResponses.badRequest(
                     "missing_parameter", "say what to delete: prefix, start or end; start=%00 deletes everything");
         }
@@ -85,14 +94,26 @@ public final class TransactionHandler {
      * written.
      */
     public CompletableFuture<Response> append(Request request) {
+        byte[] prefix = request.prefix();
+        if (endsInWord(prefix)) {
+            throw ErrorResponses.badRequest(
+                    "invalid_parameter",
+                    "to write this key, send a PUT (curl -X PUT); a POST generates a new key, and needs a prefix that"
+                            + " ends in a separator such as / or -");
+        }
         Operation append = new Operation.Append(
-                request.prefix(), request.body(), KvHandler.contentType(request), Lifetimes.of(request));
+                prefix, request.body(), KvHandler.contentType(request), Lifetimes.of(request));
         return run(request, one(append), (done, headers) -> {
             byte[] key = ((OperationResult.Appended) done.results().get(0)).key();
             headers.put("ETag", EntityTags.of(done.revision()));
             headers.put("Location", "/v1/kv/" + PercentEncoding.encodePath(key));
             return Response.empty(201, headers);
         });
+    }
+
+    /** Whether a path looks like a whole key. Such a POST is what {@code curl -d} sends without {@code -X PUT}. */
+    private static boolean endsInWord(byte[] prefix) {
+        return WORD_END.matcher(new String(prefix, StandardCharsets.UTF_8)).find();
     }
 
     private static Command.Transaction one(Operation operation) {
