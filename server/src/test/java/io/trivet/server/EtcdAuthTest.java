@@ -150,6 +150,20 @@ class EtcdAuthTest {
         }
     }
 
+    @Test
+    void when_theTokenIsGatewayMetadata_then_itIdentifiesTheUser() throws Exception {
+        try (TestNode node = TestNode.ready(folder)) {
+            makeUsers(node, "");
+            call(node, "", "auth/enable", "{}");
+            String ann = login(node, "ann", "a");
+            for (String header : new String[] {"Grpc-Metadata-Token", "grpc-metadata-authorization"}) {
+                assertEquals(200, node.send("POST", "/v3/kv/put", "{\"key\":\"Yg==\"}", header, ann).statusCode());
+                assertEquals(403, node.send("POST", "/v3/kv/put", "{\"key\":\"eg==\"}", header, ann).statusCode());
+                assertEquals(401, node.send("POST", "/v3/kv/put", "{\"key\":\"Yg==\"}", header, "x").statusCode());
+            }
+        }
+    }
+
     private static HttpResponse<String> as(String token, TestNode node, String method, String path) {
         return node.send(method, path, null, "Authorization", "Bearer " + token);
     }

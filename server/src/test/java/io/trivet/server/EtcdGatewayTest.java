@@ -285,10 +285,13 @@ class EtcdGatewayTest {
     void when_aRevisionIsCompacted_then_allCallsAgreeOnIt(@TempDir Path other) throws Exception {
         try (TestNode own = TestNode.ready(other)) {
             BiFunction<String, Integer, String> ask = (path, revision) -> own.send(
-                            "POST", "/v3/" + path, "{\"key\":\"aw==\",\"revision\":" + revision + "}")
+                            "POST",
+                            "/v3/" + path,
+                            "{" + (path.equals("kv/range") ? "\"key\":\"aw==\"," : "") + "\"revision\":" + revision + "}")
                     .body();
             for (int revision = 2; revision <= 5; revision++) {
-                assertEquals(revision, revision(JSON.readTree(ask.apply("kv/put", 0))));
+                String put = own.send("POST", "/v3/kv/put", "{\"key\":\"aw==\"}").body();
+                assertEquals(revision, revision(JSON.readTree(put)));
             }
             assertEquals(-1, compactedIn(ask.apply("maintenance/hashkv", 0)));
             for (int compacted : List.of(2, 4, 5)) {
@@ -315,6 +318,74 @@ class EtcdGatewayTest {
             assertTrue(response.body().contains("no such JSON"), response.body());
             assertFalse(response.body().contains("com.google"), response.body());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'target':'value','value':'<x>'               | compare[0].target must be one of VERSION, CREATE, MOD, VALUE, LEASE
+            'target':7                                   | compare[0].target must be one of
+            'target':['MOD']                             | compare[0].target must be one of
+            'target':'MOD','result':'not_equal'          | compare[0].result must be one of EQUAL
+            'target':'MOD','result':'!='                 | compare[0].result must be one of EQUAL
+            'value':'<x>'                                | compare[0] has value, which needs the target VALUE
+            'target':null,'mod_revision':7               | compare[0] has mod_revision, which needs the target MOD
+            'target':'MOD','createRevision':7            | compare[0] has create_revision, which needs the target CREATE
+            'target':1,'version':0                       | compare[0] has version, which needs the target VERSION
+            'target':'VERSION','lease':7                 | compare[0] has lease, which needs the target LEASE
+            'target':'MOD','mod_revision':0,'version':7  | compare[0] has version, which needs the target VERSION
+            'target':'MOD','modrevision':7               | compare[0].modrevision is not a field of Compare
+            'target':'MOD','mod_revision':7,'mod_revision':0 | Duplicate field 'mod_revision'
+            'result':'EQUAL','range_end':'','rangeEnd':'<z>' | compare[0].rangeEnd is given twice
+            'target':'MOD','mod_revision':[0]            | compare[0].mod_revision must be a single value
+            """)
+    void when_aComparisonDoesNotMeanWhatItSays_then_theWriteIsRefused(String fields, String why) throws Exception {
+        String guarded = "{'compare':[{'key':'<a>'," + fields + "}],'success':[{'request_put':{'key':'<a>'}}]}";
+        assertRefused("kv/txn", guarded, why);
+        assertRefused("kv/txn", "{'success':[{'requestTxn':" + guarded + "}]}", why);
+        assertFalse(call("kv/range", "{'key':'<a>'}").has("kvs"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            kv/txn         | {'compares':[{'key':'<a>'}],'success':[]} | compares is not a field of TxnRequest, which has compare, success, failure
+            kv/txn         | {'success':[{'request_put':{'key':'<a>','ttl':5}}]} | success[0].request_put.ttl is not a field
+            kv/put         | {'key':'<a>','Value':'<1>'}        | Value is not a field
+            kv/put         | {'key':'<a>','value':1234}         | value must be a string
+            kv/put         | {'key':'<a>','value':true}         | value must be a string
+            kv/put         | {'key':'<a>','value':['<1>']}      | value must be a string
+            kv/put         | {'key':'<a>','value':'bar'}        | written in base64
+            kv/put         | {'key':'<a>','value':'secret'}     | written in base64
+            kv/range       | {'key':'<a>','prefix':true}        | prefix is not a field
+            kv/range       | {'key':'<a>','sort_order':'descend'} | sort_order must be one of NONE, ASCEND, DESCEND
+            lease/grant    | {'ttl':60}                         | ttl is not a field
+            lease/keepalive | {'id':7}                          | id is not a field
+            watch          | {'key':'<a>'}                      | key is not a field
+            watch          | {'create_request':{'key':'<a>','filters':['noput']}} | create_request.filters[0] must be one of
+            auth/role/grant | {'name':'r','perm':{'permType':'readwrite','key':'<a>'}} | perm.permType must be one of
+            auth/user/add  | {'name':'u','hashedPassword':'x'}  | hashedPassword is not a field
+            """)
+    void when_aRequestDoesNotMeanWhatItSays_then_itIsRefused(String path, String body, String why) throws Exception {
+        assertRefused(path, body, why);
+    }
+
+    private void assertRefused(String path, String body, String why) throws Exception {
+        HttpResponse<String> response = send(path, body);
+        assertEquals(400, response.statusCode(), response.body());
+        assertTrue(response.body().contains(why), response.body());
+    }
+
+    /** In the forms of PHP's client, lua-resty-etcd, etcd3gw and Patroni. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            auth/role/list | {'php-etcd-client':1}
+            kv/range       | {'key':'<a>','php-etcd-client':1}
+            kv/range       | {'key':'<a>','range_end':null,'limit':0,'sort_order':0,'sort_target':'3','keys_only':false}
+            kv/txn         | {'compare':[{'target':'CREATE','key':'<a>','createRevision':0}],'success':[{'requestPut':{'key':'<a>'}}]}
+            kv/txn         | {'compare':[{'key':'<a>','result':'EQUAL','target':3,'value':''}],'failure':[]}
+            kv/txn         | {'compare':[{'key':'<a>','target':'MOD','mod_revision':'7','value':null}],'failure':null}
+            """)
+    void when_aClientWritesItsOwnDialect_then_itIsServed(String path, String body) throws Exception {
+        call(path, body);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.trivet.server.http.etcd;
 
+import java.util.List;
 import io.trivet.server.auth.Authenticator;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.ClientWrites;
@@ -20,7 +21,6 @@ import io.trivet.server.http.websocket.WebSocketHandshake;
 import io.trivet.server.service.ClusterService;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
-import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import java.util.Map;
@@ -34,7 +34,13 @@ public final class EtcdApi {
      */
     public static final AttachmentKey<Integer> REFUSAL = AttachmentKey.create(Integer.class);
 
-    private static final HttpString TOKEN = new HttpString("token");
+    /** The headers that may have the token, by priority. The gateway's prefix marks a header as gRPC metadata. */
+    private static final List<HttpString> TOKEN_HEADERS = List.of(
+            new HttpString("token"),
+            new HttpString("Grpc-Metadata-Token"),
+            Headers.AUTHORIZATION,
+            new HttpString("Grpc-Metadata-Authorization"));
+
     private static final String BEARER = "Bearer ";
     private static final String GATEWAY = "/v3/";
     private static final String OLD_GATEWAY = "/v3beta/";
@@ -111,9 +117,10 @@ public final class EtcdApi {
 
     /** The token of a request, in the form that {@code Authorization} has elsewhere; null without one. */
     public static @Nullable String credentials(HttpServerExchange exchange) {
-        HeaderMap headers = exchange.getRequestHeaders();
-        String token = headers.getFirst(TOKEN);
-        String header = token == null ? headers.getFirst(Headers.AUTHORIZATION) : token;
+        String header = null;
+        for (HttpString name : TOKEN_HEADERS) {
+            header = header == null ? exchange.getRequestHeaders().getFirst(name) : header;
+        }
         String text = header == null ? WebSocketHandshake.token(exchange) : header;
         return text == null || text.regionMatches(true, 0, BEARER, 0, BEARER.length()) ? text : BEARER + text;
     }

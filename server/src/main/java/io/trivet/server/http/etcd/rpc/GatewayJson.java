@@ -1,14 +1,11 @@
 package io.trivet.server.http.etcd.rpc;
 
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.CharMatcher;
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -21,12 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Messages as JSON, in the form that etcd's gateway reads and writes: bytes in base64, and long numbers as text. Stateless. */
 public final class GatewayJson {
-    private static final ObjectReader READER = new ObjectMapper().readerFor(JsonNode.class);
-    private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
+    private static final ObjectReader READER = new ObjectMapper().readerFor(JsonNode.class).with(StreamReadFeature.STRICT_DUPLICATE_DETECTION);
+    private static final JsonFormat.Parser PARSER = JsonFormat.parser();
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
-
-    private static final CharMatcher LINE_BREAKS = CharMatcher.anyOf("\r\n");
 
     private GatewayJson() {}
 
@@ -46,7 +41,7 @@ public final class GatewayJson {
             while (values.hasNextValue()) {
                 Message.Builder message = prototype.newBuilderForType();
                 JsonNode json = values.nextValue();
-                normalizeBase64(json, prototype.getDescriptorForType());
+                GatewayFields.prepare(json, prototype.getDescriptorForType());
                 PARSER.merge(json.toString(), message);
                 @SuppressWarnings("unchecked")
                 M whole = (M) message.build();
@@ -58,33 +53,17 @@ public final class GatewayJson {
         } catch (InvalidProtocolBufferException e) {
             // The base64 decoder throws exactly this class; a malformed number throws a subclass.
             boolean isOfBase64 = e.getCause() != null && e.getCause().getClass() == IllegalArgumentException.class;
-            throw malformed(isOfBase64 ? "keys and values are written in base64" : e.getMessage());
+            throw isOfBase64 ? notBase64() : malformed(e.getMessage());
         } catch (IOException e) {
             throw malformed(String.valueOf(e.getMessage()));
         }
     }
 
-    /**
-     * Base64 may have line breaks and any padding. The parser accepts no line break, and only the exact padding or
-     * none.
-     */
-    private static void normalizeBase64(JsonNode json, Descriptor type) {
-        if (json.isArray()) {
-            json.forEach(element -> normalizeBase64(element, type));
-        } else if (json instanceof ObjectNode object) {
-            for (FieldDescriptor field : type.getFields()) {
-                String name = object.has(field.getName()) ? field.getName() : field.getJsonName();
-                JsonNode value = object.path(name);
-                if (field.getType() == FieldDescriptor.Type.MESSAGE) {
-                    normalizeBase64(value, field.getMessageType());
-                } else if (field.getType() == FieldDescriptor.Type.BYTES && value.isTextual()) {
-                    object.put(name, CharMatcher.is('=').trimTrailingFrom(LINE_BREAKS.removeFrom(value.textValue())));
-                }
-            }
-        }
+    static StatusException notBase64() {
+        return malformed("keys and values are written in base64");
     }
 
-    private static StatusException malformed(@Nullable String why) {
+    static StatusException malformed(@Nullable String why) {
         return new GrpcStatus(Code.INVALID_ARGUMENT, "the body is no such JSON: " + why).exception();
     }
 
