@@ -142,7 +142,7 @@ class LongestKeyTest {
         http.send(HttpRequest.newBuilder(node.uri("/livez")).build(), HttpResponse.BodyHandlers.discarding());
 
         HttpResponse<String> created = http.send(
-                HttpRequest.newBuilder(node.uri("/v1/kv/" + encoded(FIRST.substring(10))))
+                HttpRequest.newBuilder(node.uri("/v1/kv/" + encoded(FIRST.substring(11)) + "-/"))
                         .POST(HttpRequest.BodyPublishers.ofString("new"))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());

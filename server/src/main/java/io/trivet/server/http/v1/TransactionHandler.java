@@ -1,7 +1,5 @@
 package io.trivet.server.http.v1;
 
-import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.EntityTags;
 import io.trivet.server.http.message.ErrorResponses;
@@ -18,12 +16,14 @@ import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.Outcome;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.regex.Pattern;
 
 /** {@code POST /v1/txn}, and the writes that are short forms of a transaction with one operation. */
 public final class TransactionHandler {
@@ -101,8 +101,8 @@ public final class TransactionHandler {
                     "to write this key, send a PUT (curl -X PUT); a POST generates a new key, and needs a prefix that"
                             + " ends in a separator such as / or -");
         }
-        Operation append = new Operation.Append(
-                prefix, request.body(), KvHandler.contentType(request), Lifetimes.of(request));
+        Operation append =
+                new Operation.Append(prefix, request.body(), KvHandler.contentType(request), Lifetimes.of(request));
         return run(request, one(append), (done, headers) -> {
             byte[] key = ((OperationResult.Appended) done.results().get(0)).key();
             headers.put("ETag", EntityTags.of(done.revision()));
