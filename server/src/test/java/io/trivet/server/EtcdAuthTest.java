@@ -157,9 +157,18 @@ class EtcdAuthTest {
             call(node, "", "auth/enable", "{}");
             String ann = login(node, "ann", "a");
             for (String header : new String[] {"Grpc-Metadata-Token", "grpc-metadata-authorization"}) {
-                assertEquals(200, node.send("POST", "/v3/kv/put", "{\"key\":\"Yg==\"}", header, ann).statusCode());
-                assertEquals(403, node.send("POST", "/v3/kv/put", "{\"key\":\"eg==\"}", header, ann).statusCode());
-                assertEquals(401, node.send("POST", "/v3/kv/put", "{\"key\":\"Yg==\"}", header, "x").statusCode());
+                assertEquals(
+                        200,
+                        node.send("POST", "/v3/kv/put", "{\"key\":\"Yg==\"}", header, ann)
+                                .statusCode());
+                assertEquals(
+                        403,
+                        node.send("POST", "/v3/kv/put", "{\"key\":\"eg==\"}", header, ann)
+                                .statusCode());
+                assertEquals(
+                        401,
+                        node.send("POST", "/v3/kv/put", "{\"key\":\"Yg==\"}", header, "x")
+                                .statusCode());
             }
         }
     }

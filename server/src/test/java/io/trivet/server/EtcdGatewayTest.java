@@ -287,10 +287,12 @@ class EtcdGatewayTest {
             BiFunction<String, Integer, String> ask = (path, revision) -> own.send(
                             "POST",
                             "/v3/" + path,
-                            "{" + (path.equals("kv/range") ? "\"key\":\"aw==\"," : "") + "\"revision\":" + revision + "}")
+                            "{" + (path.equals("kv/range") ? "\"key\":\"aw==\"," : "") + "\"revision\":" + revision
+                                    + "}")
                     .body();
             for (int revision = 2; revision <= 5; revision++) {
-                String put = own.send("POST", "/v3/kv/put", "{\"key\":\"aw==\"}").body();
+                String put =
+                        own.send("POST", "/v3/kv/put", "{\"key\":\"aw==\"}").body();
                 assertEquals(revision, revision(JSON.readTree(put)));
             }
             assertEquals(-1, compactedIn(ask.apply("maintenance/hashkv", 0)));

@@ -1,6 +1,5 @@
 package io.trivet.server.http.etcd;
 
-import java.util.List;
 import io.trivet.server.auth.Authenticator;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.http.access.ClientWrites;
@@ -23,6 +22,7 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -125,12 +125,15 @@ record KnownDifference(String script, String call, String field, String etcd, St
                     "open: with several reasons to refuse a transaction, etcd names another one"),
             new KnownDifference("random calls", ANY, "grpc-message", "etcdserver: .*", "etcdserver: .*", "the same"),
             new KnownDifference(
-                    "Unknown names",
-                    ANY,
-                    ANY,
-                    ANY,
-                    ANY,
-                    "open: etcd refuses unknown names of enums, and answers 404 and 405 as text"),
+                    "JSON that does not mean what it says",
+                    "POST .*",
+                    "status",
+                    "200",
+                    "400",
+                    "etcd ignores unknown and repeated fields, unknown numbers of enums, and an operand of another target"),
+            new KnownDifference(
+                    "JSON that does not mean what it says", "POST .*", "body.*", ANY, ANY, "a result beside an error"),
+            new KnownDifference("Unknown names", ANY, ANY, ANY, ANY, "open: etcd answers 404 and 405 as text"),
             new KnownDifference(
                     ANY, "GET /health", "Content-Type", ANY, ANY, "open: etcd sends its JSON as text/plain"));
 
