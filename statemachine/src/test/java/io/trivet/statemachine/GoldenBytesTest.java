@@ -358,6 +358,10 @@ class GoldenBytesTest {
                 new Command.ChangeToken("i", List.of(new Permission(Access.BACKUP, null))));
         requireTimed("05", "13" + id, new Command.DeleteToken("i"));
         requireTimed(
+                "06",
+                "32" + "00000001" + id + ttl,
+                new Command.StoreWallDeadlines(List.of(new Command.StoreWallDeadlines.TokenDeadline("i", 1_000))));
+        requireTimed(
                 "05",
                 "14" + id + version + "0a" + version,
                 new Write(new Command.RenewLease(5), new TokenVersion("i", 5), null, null));

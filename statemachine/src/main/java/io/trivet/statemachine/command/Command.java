@@ -578,6 +578,38 @@ public sealed interface Command {
     }
 
     /**
+     * Stores the wall-clock deadlines of tokens from before {@link Level#WALL_DEADLINES}. Skips a token that is gone, has
+     * no TTL or has such a deadline already. Changes no token's version, and takes no revision.
+     */
+    record StoreWallDeadlines(List<TokenDeadline> deadlines) implements Command {
+        static final int KIND = 50;
+
+        /** @param millis since the epoch */
+        public record TokenDeadline(String id, long millis) {}
+
+        @Override
+        public void write(ByteWriter out) {
+            out.unsignedByte(KIND)
+                    .list(deadlines, (one, to) -> to.text(one.id()).number(one.millis()));
+        }
+
+        static StoreWallDeadlines read(ByteReader in) {
+            return new StoreWallDeadlines(
+                    in.list(Integer.BYTES + Long.BYTES, one -> new TokenDeadline(one.text(), one.number())));
+        }
+
+        @Override
+        public int expectedBytes() {
+            return Write.FIXED_BYTES * (1 + deadlines.size());
+        }
+
+        @Override
+        public int level() {
+            return Level.WALL_DEADLINES;
+        }
+    }
+
+    /**
      * Changes users and roles, unless another change came first. Takes no revision of the store.
      *
      * @param revision the revision of the accounts against which the change was validated

@@ -122,6 +122,9 @@ public final class Level {
     /** The id of a server-sent event names the cluster incarnation, and any member resumes a watch from it. */
     public static final int EVENT_INCARNATION = 11;
 
+    /** A token with a TTL has a deadline by the wall clock, too. */
+    public static final int WALL_DEADLINES = 11;
+
     /** The highest level that this build supports. */
     public static final int NEWEST = LASTING_KEYS;
 
