@@ -1,8 +1,10 @@
 package io.trivet.statemachine;
 
 import io.trivet.statemachine.accounts.Token;
+import io.trivet.statemachine.accounts.WallDeadline;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +22,20 @@ final class TokenChanges {
         ExpiryTime expiry = create.ttlMillis() == 0
                 ? null
                 : ExpiryTime.from(batch.leases().time().millis(), create.ttlMillis());
+        Token token = new Token(create.id(), create.name(), create.hash(), create.allow(), index, create.ttl(), expiry);
+        boolean isStored = batch.level() >= Level.WALL_DEADLINES;
         return written(
-                new Token(create.id(), create.name(), create.hash(), create.allow(), index, create.ttl(), expiry));
+                expiry == null ? token : token.with(new WallDeadline(batch.now() + create.ttlMillis(), isStored)));
+    }
+
+    Outcome store(Command.StoreWallDeadlines command) {
+        for (Command.StoreWallDeadlines.TokenDeadline deadline : command.deadlines()) {
+            Token token = find(deadline.id());
+            if (token != null && token.expiry() != null && !token.storesWallDeadline()) {
+                batch.tokens().put(batch.batch(), token.with(new WallDeadline(deadline.millis(), true)));
+            }
+        }
+        return new Outcome.TokenWritten(batch.state().revision());
     }
 
     Outcome change(Command.ChangeToken change, long index) {

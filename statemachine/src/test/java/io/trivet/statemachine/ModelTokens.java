@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The tokens of a {@link Model}: of each its version, and until when it lasts. */
 final class ModelTokens {
-    record Version(long number, @Nullable ExpiryTime expiry) {}
+    /** @param wallDeadline null unless it is stored */
+    record Version(
+            long number,
+            @Nullable ExpiryTime expiry,
+            @Nullable Long wallDeadline) {}
 
     final Map<String, Version> versions = new TreeMap<>();
     private final Model model;
@@ -31,14 +35,27 @@ final class ModelTokens {
     Outcome create(Command.CreateToken create) {
         expire();
         ExpiryTime expiry = create.ttlMillis() == 0 ? null : ExpiryTime.from(model.leases.time, create.ttlMillis());
-        versions.put(create.id(), new Version(model.index, expiry));
+        Long wallDeadline = expiry == null || model.level < 11 ? null : Long.valueOf(model.clock + create.ttlMillis());
+        versions.put(create.id(), new Version(model.index, expiry, wallDeadline));
         return new Outcome.TokenWritten(model.revision);
     }
 
     Outcome change(Command.ChangeToken change) {
-        return versions.computeIfPresent(change.id(), (id, old) -> new Version(model.index, old.expiry())) == null
+        return versions.computeIfPresent(
+                                change.id(), (id, old) -> new Version(model.index, old.expiry(), old.wallDeadline()))
+                        == null
                 ? notFound()
                 : new Outcome.TokenWritten(model.revision);
+    }
+
+    Outcome store(Command.StoreWallDeadlines command) {
+        command.deadlines()
+                .forEach(one -> versions.computeIfPresent(
+                        one.id(),
+                        (id, old) -> old.expiry() == null || old.wallDeadline() != null
+                                ? old
+                                : new Version(old.number(), old.expiry(), one.millis())));
+        return new Outcome.TokenWritten(model.revision);
     }
 
     Outcome delete(Command.DeleteToken delete) {

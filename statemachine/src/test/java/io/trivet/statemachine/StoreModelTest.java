@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.statemachine.accounts.WallDeadline;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -165,7 +166,11 @@ class StoreModelTest {
                         .map(Lease::expiry)
                         .toList());
         Map<String, ModelTokens.Version> tokens = new TreeMap<>();
-        store.tokens().forEach((id, token) -> tokens.put(id, new ModelTokens.Version(token.version(), token.expiry())));
+        store.tokens().forEach((id, token) -> {
+            WallDeadline wall = token.wallDeadline();
+            Long stored = wall != null && wall.isStored() ? Long.valueOf(wall.millis()) : null;
+            tokens.put(id, new ModelTokens.Version(token.version(), token.expiry(), stored));
+        });
         assertEquals(model.tokens.versions, tokens);
         for (byte[] key : TestLog.KEYS) {
             requireSameReads(store, model, key);

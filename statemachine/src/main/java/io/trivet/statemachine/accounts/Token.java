@@ -8,6 +8,7 @@ import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.StoreException;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param allow its own permissions; see {@link Accounts#permissions} for a user
  * @param version the index of the log entry that created or last changed it
  * @param ttl its TTL as its creator wrote it; empty if it never expires
- * @param expiry when it expires; null for never
+ * @param expiry when it expires by the cluster's time; null for never
+ * @param wallDeadline when it expires by the wall clock; null for never, or if that is not known yet
  * @param login the password and roles of a user; null for any other token
  */
 public record Token(
@@ -29,11 +31,15 @@ public record Token(
         long version,
         String ttl,
         @Nullable ExpiryTime expiry,
+        @Nullable WallDeadline wallDeadline,
         @Nullable Login login) {
     private static final int VERSION = 1;
 
     /** The format version of tokens that are users. */
     private static final int USER = 2;
+
+    /** The format version of tokens whose row ends with a wall-clock deadline. */
+    private static final int WITH_WALL_DEADLINE = 3;
 
     static final int FIXED_BYTES = 128;
 
@@ -46,17 +52,35 @@ public record Token(
             long version,
             String ttl,
             @Nullable ExpiryTime expiry) {
-        this(id, name, hash, allow, version, ttl, expiry, null);
+        this(id, name, hash, allow, version, ttl, expiry, null, null);
     }
 
     /** Creates a token that is a user. */
     public Token(String id, String name, byte[] hash, Login login, long version) {
-        this(id, name, hash, List.of(), version, "", null, login);
+        this(id, name, hash, List.of(), version, "", null, null, login);
     }
 
     /** Returns a copy with other permissions and a new version. */
     public Token with(List<Permission> others, long changed) {
-        return new Token(id, name, hash, others, changed, ttl, expiry);
+        return new Token(id, name, hash, others, changed, ttl, expiry, wallDeadline, null);
+    }
+
+    /** Returns a copy with another wall-clock deadline, and the same version. */
+    public Token with(WallDeadline deadline) {
+        return new Token(id, name, hash, allow, version, ttl, expiry, deadline, login);
+    }
+
+    /** Whether its row has a wall-clock deadline. */
+    public boolean storesWallDeadline() {
+        return wallDeadline != null && wallDeadline.isStored();
+    }
+
+    /** The milliseconds until it expires by either clock; 0 if it has expired, {@link Long#MAX_VALUE} if it never does. */
+    public long remainingMillis(LongSupplier clusterMillis, LongSupplier wallMillis) {
+        long left = expiry == null ? Long.MAX_VALUE : expiry.left(clusterMillis.getAsLong());
+        return wallDeadline == null
+                ? left
+                : Math.min(left, Math.max(0, wallDeadline.millis() - wallMillis.getAsLong()));
     }
 
     /** About how much memory it takes. */
@@ -82,7 +106,7 @@ public record Token(
 
     byte[] encode() {
         ByteWriter out = new ByteWriter(bytes())
-                .unsignedByte(login == null ? VERSION : USER)
+                .unsignedByte(login != null ? USER : storesWallDeadline() ? WITH_WALL_DEADLINE : VERSION)
                 .text(name)
                 .bytes(hash)
                 .number(version)
@@ -94,6 +118,8 @@ public record Token(
         out.list(allow, Permission::write);
         if (login != null) {
             login.write(out);
+        } else if (wallDeadline != null && wallDeadline.isStored()) {
+            out.number(wallDeadline.millis());
         }
         return out.toBytes();
     }
@@ -101,7 +127,7 @@ public record Token(
     /** @throws StoreException when the bytes are of a newer format or malformed */
     static Token decode(String id, byte[] row) {
         ByteReader in = new ByteReader(row, "token");
-        int format = in.version(USER);
+        int format = in.version(WITH_WALL_DEADLINE);
         String name = in.text();
         byte[] hash = in.bytes();
         long version = in.counter();
@@ -109,7 +135,8 @@ public record Token(
         ExpiryTime expiry = in.unsignedByte() == 0 ? null : ExpiryTime.read(in);
         List<Permission> allow = in.list(Permission.MIN_BYTES, Permission::read);
         Login login = format == USER ? Login.read(in) : null;
+        WallDeadline deadline = format == WITH_WALL_DEADLINE ? new WallDeadline(in.number(), true) : null;
         in.end();
-        return new Token(id, name, hash, List.copyOf(allow), version, ttl, expiry, login);
+        return new Token(id, name, hash, List.copyOf(allow), version, ttl, expiry, deadline, login);
     }
 }

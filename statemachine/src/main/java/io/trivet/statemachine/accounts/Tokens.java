@@ -6,6 +6,7 @@ import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.storage.ClusterTime;
@@ -64,6 +65,20 @@ public final class Tokens {
         }
     }
 
+    /**
+     * Gives each token whose row has no wall-clock deadline an estimate, from the two clocks of the store's last entry. That
+     * must happen before another entry is applied, whose wall clock would include the time in which no member ran.
+     */
+    public void estimateWallDeadlines(long wallMillis, ClusterTime time) {
+        for (Token token : List.copyOf(tokens.values())) {
+            ExpiryTime expiry = token.expiry();
+            if (expiry != null && token.wallDeadline() == null) {
+                long millis = wallMillis + expiry.deadline() - time.millis();
+                replace(token.id(), token.with(new WallDeadline(millis, false)));
+            }
+        }
+    }
+
     private static byte[] row(byte kind, String id) {
         return Meta.rowKey(kind, id.getBytes(StandardCharsets.UTF_8));
     }
@@ -102,6 +117,7 @@ public final class Tokens {
     private static boolean isOfCluster(Command command) {
         return command instanceof Command.Expire
                 || command instanceof Command.KeepWaiting
+                || command instanceof Command.StoreWallDeadlines
                 || (command instanceof Command.Compact compact && compact.revision() == 0)
                 || command instanceof Command.ChangeMembers
                 || command instanceof Command.RaiseLevel;
