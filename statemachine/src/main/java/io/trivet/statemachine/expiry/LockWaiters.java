@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,7 @@ public final class LockWaiters {
 
     private final Map<ByteBuffer, Map<ByteBuffer, Waiter>> queues = new HashMap<>();
     private long last;
-    private int waiters;
+    private final AtomicInteger waiters = new AtomicInteger();
     private long bytes;
 
     private static final class Waiter {
@@ -63,7 +64,8 @@ public final class LockWaiters {
         final int bytes;
 
         /** The token that authorizes the request; null if it needs no token of the store. */
-        @Nullable TokenVersion token;
+        @Nullable
+        TokenVersion token;
 
         long refreshedAt;
 
@@ -126,8 +128,13 @@ public final class LockWaiters {
     private void enqueue(byte[] key, Waiter waiter) {
         queues.computeIfAbsent(ByteBuffer.wrap(key), absent -> new LinkedHashMap<>())
                 .put(ByteBuffer.wrap(waiter.request.ticket()), waiter);
-        waiters++;
+        waiters.incrementAndGet();
         bytes += waiter.bytes;
+    }
+
+    /** The number of waiters for all locks. Any thread. */
+    public int count() {
+        return waiters.get();
     }
 
     private Map<ByteBuffer, Waiter> queue(byte[] key) {
@@ -153,7 +160,7 @@ public final class LockWaiters {
             queue(key).values().removeIf(waiter -> isGone(waiter, time) && drop(batch, waiter));
         }
         Waiter waiter = new Waiter(last + 1, key, request, token, time.millis());
-        if (waiters == MAX_WAITERS || bytes + waiter.bytes > MAX_BYTES) {
+        if (count() == MAX_WAITERS || bytes + waiter.bytes > MAX_BYTES) {
             return false;
         }
         last++;
@@ -213,7 +220,7 @@ public final class LockWaiters {
     private boolean drop(Batch batch, Waiter waiter) {
         batch.delete(Family.META, Meta.rowKey(WAITER, waiter.number));
         batch.delete(Family.META, Meta.rowKey(REFRESHED, waiter.number));
-        waiters--;
+        waiters.decrementAndGet();
         bytes -= waiter.bytes;
         return true;
     }
@@ -223,7 +230,7 @@ public final class LockWaiters {
      * again: if it does not, the lock soon goes to the next.
      */
     public @Nullable Next next(Batch batch, byte[] key, ClusterTime time, Predicate<TokenVersion> isCurrent) {
-        if (waiters == 0) {
+        if (count() == 0) {
             return null;
         }
         Map<ByteBuffer, Waiter> queue = queue(key);
