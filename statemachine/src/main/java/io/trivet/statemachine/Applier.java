@@ -67,6 +67,7 @@ final class Applier {
         this.outcomes = new KeptOutcomes(database, published.level(), MAX_OUTCOMES, MAX_OUTCOME_BYTES);
         this.waiters = new LockWaiters(database);
         this.tokens = new Tokens(database);
+        tokens.estimateWallDeadlines(published.state().wallMillis(), leases.time());
         published.publish(tokens.all());
     }
 
@@ -118,6 +119,11 @@ final class Applier {
 
     private ApplyBatch batch(Runnable progress) {
         return new ApplyBatch(database, latest, published, outcomes, leases, waiters, tokens, progress);
+    }
+
+    /** See {@link LockWaiters#count}. */
+    int lockWaiters() {
+        return waiters.count();
     }
 
     /** See {@link KeptOutcomes#oldestMillis}. */
@@ -317,6 +323,8 @@ final class Applier {
             return new TokenChanges(pending).change(change, index);
         } else if (command instanceof Command.DeleteToken delete) {
             return new TokenChanges(pending).delete(delete);
+        } else if (command instanceof Command.StoreWallDeadlines deadlines) {
+            return new TokenChanges(pending).store(deadlines);
         } else if (command instanceof Command.ChangeAccounts change) {
             return new AccountChanges(pending).change(change, index);
         } else if (command instanceof Command.ChangeMembers change) {

@@ -155,6 +155,8 @@ final class Model {
             return tokens.change(change);
         } else if (command instanceof Command.DeleteToken delete) {
             return tokens.delete(delete);
+        } else if (command instanceof Command.StoreWallDeadlines deadlines) {
+            return tokens.store(deadlines);
         } else if (command instanceof Command.RaiseLevel raise) {
             level = Math.max(level, raise.level());
             revision = level >= 5 ? Math.max(1, revision) : revision;

@@ -81,6 +81,9 @@ final class RandomCommands {
         String token = "t" + random.nextInt(3);
         if (random.nextInt(4) == 0) {
             return new Command.DeleteToken(token);
+        } else if (level >= Level.WALL_DEADLINES && random.nextInt(3) == 0) {
+            return new Command.StoreWallDeadlines(
+                    List.of(new Command.StoreWallDeadlines.TokenDeadline(token, storeClock)));
         }
         Access access = level >= Level.BACKUP_PERMISSION && random.nextBoolean() ? Access.BACKUP : Access.READ;
         List<Permission> allow = List.of(new Permission(access, random.nextBoolean(), randomKey()));
