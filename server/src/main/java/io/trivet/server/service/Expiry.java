@@ -7,11 +7,17 @@ import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.accounts.Token;
+import io.trivet.statemachine.accounts.WallDeadline;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Command.StoreWallDeadlines.TokenDeadline;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.expiry.ExpiryRows.Due;
 import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -85,7 +91,9 @@ public final class Expiry implements AutoCloseable {
                 .thenComposeAsync(
                         outcome -> {
                             hasBegun = true;
-                            expired.increment((double) ((Outcome.RecordsDeleted) outcome).records());
+                            if (outcome instanceof Outcome.RecordsDeleted deleted) {
+                                expired.increment((double) deleted.records());
+                            }
                             return expireNext(); // there may be more
                         },
                         timer);
@@ -101,7 +109,21 @@ public final class Expiry implements AutoCloseable {
         long now = log.clusterMillis();
         boolean isSilent = due.next() < Long.MAX_VALUE && (!hasBegun || now - due.time() >= MAX_SILENCE_MILLIS);
         boolean isDue = !due.isEmpty() || now > due.next() || store.hasOverdueOutcomes(now);
-        return isDue || isSilent ? new Command.Expire(due.keys(), due.leases()) : null;
+        return isDue || isSilent ? new Command.Expire(due.keys(), due.leases()) : wallDeadlines();
+    }
+
+    /** Returns the command that stores this node's estimates for tokens of older releases; null if none is left. */
+    private @Nullable Command wallDeadlines() {
+        List<TokenDeadline> estimates = new ArrayList<>();
+        for (Token token : store.tokens().values()) {
+            WallDeadline deadline = token.wallDeadline();
+            if (deadline != null && !deadline.isStored()) {
+                estimates.add(new TokenDeadline(token.id(), deadline.millis()));
+            }
+        }
+        return estimates.isEmpty() || store.level() < Level.WALL_DEADLINES
+                ? null
+                : new Command.StoreWallDeadlines(estimates);
     }
 
     /**

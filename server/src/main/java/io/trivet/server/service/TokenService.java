@@ -9,6 +9,7 @@ import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +21,15 @@ import org.jspecify.annotations.Nullable;
 public final class TokenService {
     private final KeyValueService keys;
     private final Store store;
+    private final InstantSource wallClock;
 
     public TokenService(KeyValueService keys, Store store) {
+        this(keys, store, InstantSource.system());
+    }
+
+    /** @param wallClock can end a token before the cluster's time does, but never later */
+    public TokenService(KeyValueService keys, Store store, InstantSource wallClock) {
+        this.wallClock = wallClock;
         this.keys = keys;
         this.store = store;
     }
@@ -48,8 +56,8 @@ public final class TokenService {
         return TokenVersion.ofRoot(store.level());
     }
 
-    /** The milliseconds until a token expires; 0 if it has expired, {@link Long#MAX_VALUE} if it never does. */
+    /** See {@link Token#remainingMillis}. */
     public long remainingMillis(Token token) {
-        return token.expiry() == null ? Long.MAX_VALUE : token.expiry().left(keys.clusterMillis());
+        return token.remainingMillis(keys::clusterMillis, wallClock::millis);
     }
 }

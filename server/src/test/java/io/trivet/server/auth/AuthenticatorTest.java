@@ -33,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +62,10 @@ class AuthenticatorTest {
     private final List<Supplier<Command>> unapplied = new ArrayList<>();
     private @Nullable FailureException withoutQuorum;
     private long clusterMillis;
+
+    /** The log's entries have the wall clock 0. */
+    private long wallMillis;
+
     private AppliedLog log;
 
     @AutoClose
@@ -98,7 +103,7 @@ class AuthenticatorTest {
 
     private void start(String... settings) throws ConfigException {
         configure(settings);
-        authenticator.use(new TokenService(log.service(clock, 10), store));
+        authenticator.use(new TokenService(log.service(clock, 10), store, () -> Instant.ofEpochMilli(wallMillis)));
     }
 
     /** The cluster commits a command that this node does not have yet. */
@@ -230,6 +235,23 @@ class AuthenticatorTest {
         clusterMillis = 1_000;
         assertTrue(app.hasLostAccess() && !app.isCurrent());
         assertFails(Failure.Unauthenticated.class, withToken(SECRET, false));
+    }
+
+    @Test
+    void when_theClustersTimeHasStoodStill_then_aTokenEndsByTheWallClock() throws Exception {
+        start("auth.root_token=" + ROOT_TOKEN);
+        commitToken(1_000);
+        commit(new Command.ChangeToken(ID, List.of(READ)));
+        wallMillis = 999;
+        Authorization app = withToken(SECRET, false).join();
+        assertEquals(SECRET, login("app", SECRET).join());
+
+        wallMillis = 1_000;
+        assertTrue(app.hasLostAccess() && !app.isCurrent() && !app.lasting().mayStillRead(KeyRange.ALL));
+        assertFails(Failure.Unauthenticated.class, withToken(SECRET, false));
+        assertFails(Failure.Unauthenticated.class, login("app", SECRET));
+        assertFails(Failure.Forbidden.class, withCertificate("app", false));
+        assertTrue(store.accounts().allow(app.token(), store.time()), "the wall clock decides nothing in the store");
     }
 
     @Test

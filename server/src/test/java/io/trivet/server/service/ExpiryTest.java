@@ -9,12 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.accounts.Token;
+import io.trivet.statemachine.accounts.WallDeadline;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
+import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
+import io.trivet.statemachine.command.Proposal;
+import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.testing.RecordedLog;
@@ -24,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -82,6 +88,39 @@ class ExpiryTest {
         log.leader = false;
         expireAt(2_000);
         assertEquals(1, store.keys(), "only a leader ends anything");
+    }
+
+    @Test
+    void when_anOlderReleaseHasMadeAToken_then_itsWallDeadlineSurvivesOutagesAndTheUpgrade() {
+        long created = 50 * DAY;
+        apply(created, new Command.RaiseLevel(Level.WALL_DEADLINES - 1));
+        apply(created, new Command.CreateToken("t", "", new byte[1], List.of(), 20_000, "20s"));
+        apply(created, new Command.CreateToken("forever", "", new byte[1], List.of(), 0, ""));
+        restart();
+        apply(created + DAY, new Command.Expire(List.of(), List.of()));
+        expireAt(1_000);
+        assertEquals(new WallDeadline(created + 20_000, false), token("t").wallDeadline());
+
+        apply(created + DAY, new Command.RaiseLevel(Level.WALL_DEADLINES));
+        expireAt(1_000);
+        restart();
+        assertEquals(new WallDeadline(created + 20_000, true), token("t").wallDeadline());
+        assertEquals(2, token("t").version(), "its watches go on");
+        assertNull(token("forever").wallDeadline());
+    }
+
+    private Token token(String id) {
+        return Objects.requireNonNull(store.tokens().get(id));
+    }
+
+    private void apply(long wallMillis, Command command) {
+        byte[] entry = ProposalCodec.encode(new Proposal(wallMillis, log.now, List.of(new Write(command))));
+        store.apply(List.of(new Entry(store.appliedIndex() + 1, log.term, ByteBuffer.wrap(entry))));
+    }
+
+    private void restart() {
+        close();
+        open();
     }
 
     @Test

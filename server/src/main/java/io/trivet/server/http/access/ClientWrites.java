@@ -2,6 +2,7 @@ package io.trivet.server.http.access;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.auth.CommandAccess;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.LockGuard;
 import io.trivet.server.http.message.Request;
@@ -87,6 +88,9 @@ public final class ClientWrites {
     /** Runs the call if the token permits the write. */
     private <T> CompletableFuture<T> whenAllowed(Request request, Write write, Supplier<CompletableFuture<T>> call) {
         request.authorization().require(write);
+        if (!request.authorization().isCurrent()) { // replicas do not see that a token has expired by the wall clock
+            return CompletableFuture.failedFuture(FailureException.tokenInvalidated());
+        }
         Set<Long> touched = CommandAccess.leases(write.command());
         if (touched.isEmpty() || request.authorization().allowsAll()) {
             return call.get();
