@@ -40,6 +40,11 @@ class SpaceTest {
                 String status = node.send("GET", "/v1/cluster", null).body();
                 assertTrue(status.contains("\"shortage\":\"its store takes "), status);
 
+                String lock = "{\"ttl\":\"1m\",\"value\":\"%s\"}";
+                assertEquals(507, node.status("POST", "/v1/locks/job", lock.formatted("x".repeat(VALUE_CHARACTERS))));
+                assertEquals(200, node.status("POST", "/v1/locks/job", lock.formatted("host-1")));
+                assertEquals(204, node.status("DELETE", "/v1/kv/job", null));
+
                 String usage = node.send("GET", "/v1/usage", null).body();
                 assertTrue(usage.contains("{\"prefix\":\"large/\",\"keys\":" + keys + ","), usage);
                 assertEquals(200, node.status("GET", "/v1/kv/large/0", null));
