@@ -39,6 +39,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AsyncTrivetClient {
     private static final String RECORDS = "/v1/kv";
+
+    /** A node takes a POST to a prefix with such an end for a mistaken PUT. A transaction can append to any prefix. */
+    private static final Pattern WORD_END = Pattern.compile("[\\p{L}\\p{M}\\p{N}]\\z");
+
     private static final String ARCHIVE = "/v1/archive";
     private static final String CLUSTER = "/v1/cluster";
     private static final String TAKEOVER = CLUSTER + "/takeover";
@@ -186,6 +191,13 @@ public final class AsyncTrivetClient {
 
     private CompletableFuture<String> append(String prefix, byte[] value, String type, Consumer<WriteOptions> options) {
         WriteOptions chosen = filled(new WriteOptions(), options).contentTypeOr(type);
+        if (WORD_END.matcher(prefix).find()) {
+            Operation<String> append = Operation.append(prefix, value, chosen::moveRecordOptionsTo);
+            Transaction one = Transaction.when().then(append);
+            return exchange(
+                    write("POST", "/v1/txn", chosen).body(one.json()),
+                    response -> new TransactionResult(one, Json.body(done(response))).get(append));
+        }
         Call call = write("POST", RECORDS + "/" + Json.path(prefix), chosen).body(value);
         return exchange(call, response -> {
             String location = done(response).headers().firstValue("Location").orElse("");

@@ -42,7 +42,7 @@ public final class Range {
         return new Range(null, Objects.requireNonNull(start, "start"), null);
     }
 
-    /** Returns the keys from {@code start}, inclusive, to {@code end}, exclusive. */
+    /** Returns the keys from {@code start}, inclusive, to {@code end}, exclusive. A deletion refuses an empty start. */
     public static Range between(String start, String end) {
         return new Range(null, Objects.requireNonNull(start, "start"), Objects.requireNonNull(end, "end"));
     }

@@ -3,6 +3,7 @@ package io.trivet.client;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.client.http.Call;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -119,6 +120,16 @@ public final class WriteOptions {
     WriteOptions contentTypeOr(String type) {
         headers.putIfAbsent("Content-Type", type);
         return this;
+    }
+
+    /** Moves the options that describe the record to those of an operation, and keeps those of the request. */
+    void moveRecordOptionsTo(WriteOptions operation) {
+        for (String name : List.of("Content-Type", "Kv-Ttl", "Kv-Lease")) {
+            String value = headers.remove(name);
+            if (value != null) {
+                operation.header(name, value);
+            }
+        }
     }
 
     /** @param isRepeated whether the client retries writes; otherwise it generates no key */

@@ -34,7 +34,7 @@ class ArgumentsTest {
     static Stream<BiFunction<AsyncTrivetClient, byte[], CompletableFuture<?>>> callsWithBytes() {
         return Stream.of(
                 (client, bytes) -> client.put("a", bytes),
-                (client, bytes) -> client.append("a", bytes),
+                (client, bytes) -> client.append("a/", bytes),
                 AsyncTrivetClient::transact);
     }
 

@@ -26,6 +26,7 @@ import io.trivet.client.TrivetException;
 import io.trivet.client.Watch;
 import io.trivet.client.WatchEvent;
 import io.trivet.client.WatchEvent.Type;
+import io.trivet.client.WriteOptions;
 import io.trivet.client.admin.ClusterHistory;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
@@ -45,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -404,6 +406,20 @@ class JavaClientTest {
         assertTrue(client.renewLease(lease.id()));
         lease.close();
         assertFalse(client.renewLease(lease.id()));
+    }
+
+    @Test
+    void when_aPrefixEndsInALetter_then_appendWorksWithAllItsOptions() {
+        try (Lease lease = client.lease(Duration.ofMinutes(5))) {
+            Consumer<WriteOptions> options =
+                    o -> o.lease(lease).contentType("image/png").idempotencyKey("word-end");
+            String key = client.append("word/job", NO_TEXT, options);
+            assertTrue(key.matches("word/job[0-9]{20}"), key);
+            assertEquals(key, client.append("word/job", NO_TEXT, options));
+            KeyValue appended = client.get(key).orElseThrow();
+            assertArrayEquals(NO_TEXT, appended.value());
+            assertEquals(List.of(lease.id(), "image/png"), List.of(appended.lease(), appended.contentType()));
+        }
     }
 
     @Test
