@@ -125,6 +125,9 @@ public final class Level {
     /** A token with a TTL has a deadline by the wall clock, too. */
     public static final int WALL_DEADLINES = 11;
 
+    /** No leader gives a vote to a member after the entry that removes it. */
+    public static final int NO_LATE_VOTES = 11;
+
     /** The highest level that this build supports. */
     public static final int NEWEST = LASTING_KEYS;
 
