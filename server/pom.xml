@@ -278,6 +278,7 @@
                 <class>io.trivet.server.raft.membership.Electorate</class>
                 <class>io.trivet.server.folder.IdentityRules</class>
                 <class>io.trivet.server.raft.membership.JoinRules</class>
+                <class>io.trivet.server.raft.belonging.BelongingRules</class>
                 <class>io.trivet.server.raft.rejoin.Rejoins</class>
                 <class>io.trivet.server.raft.membership.MemberChanges</class>
                 <class>io.trivet.server.raft.membership.VoterReconciler</class>
@@ -312,6 +313,7 @@
                 <test>io.trivet.server.raft.membership.MemberChangesTest</test>
                 <test>io.trivet.server.raft.membership.LeaderAccessTest</test>
                 <test>io.trivet.server.raft.membership.VoterReconcilerTest</test>
+                <test>io.trivet.server.raft.belonging.BelongingRulesTest</test>
                 <test>io.trivet.server.raft.rejoin.RejoinsTest</test>
                 <test>io.trivet.server.raft.jraft.DivergenceCheckTest</test>
                 <test>io.trivet.server.raft.takeover.TakeoverPlanTest</test>

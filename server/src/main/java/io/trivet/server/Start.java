@@ -154,13 +154,13 @@ final class Start {
         return Admission.await(node, recovered.store(), recovered.space(), recovered.position());
     }
 
-    /** 5. Starts JRaft, asks whether others have taken over, installs the guards, and only then votes and serves. */
+    /** 5. Starts JRaft, asks whether it still belongs to the cluster, installs the guards, and only then votes and serves. */
     private ClusterService run(Local local, Recovered recovered, Admission admitted) throws IOException {
         RaftService raft;
         try {
             raft = new RaftService(
                     local.node(), admitted, () -> ConfiguredFiles.obstacle(config), local.listeners()::recordRejoin);
-            raft.askForSuccessor();
+            raft.checkBelonging();
             raft.takePart(raft.guards());
         } catch (RuntimeException e) { // JRaft throws many kinds, and each means that its files cannot be used
             throw refusal(e);

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.log.LogRecord;
 import io.trivet.server.log.SegmentedLog;
-import io.trivet.server.raft.membership.RemovalMonitor;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.Voters;
 import io.trivet.server.raft.storage.EntryCodec;
@@ -68,7 +67,7 @@ class InterruptedRemovalTest extends ChangingCluster {
             apply(store, new Command.ChangeMembers(after));
         }
 
-        try (RecordedLog log = new RecordedLog(RemovalMonitor.class)) {
+        try (RecordedLog log = new RecordedLog("io.trivet.server.raft.BelongingCheck")) {
             start("n2", BOTH);
             String waits =
                     "n2 knows no leader: cannot connect to " + address("n1").raft();

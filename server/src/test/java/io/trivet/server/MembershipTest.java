@@ -205,6 +205,16 @@ class MembershipTest extends ChangingCluster {
     }
 
     @Test
+    void when_aNewNodeLacksTheRootToken_then_itDoesNotJoin() throws Exception {
+        settings.add("auth.root_token=the-root-token-of-this-test");
+        start("n1", "n1");
+        awaitReady("n1");
+        settings.clear();
+        String refusal = refusal("n2", "n1", "n2");
+        assertTrue(refusal.contains("n1 requires tokens"), refusal);
+    }
+
+    @Test
     void when_theClusterIsNewerThanThisBuild_then_theNodeEnds() throws Exception {
         Member n1 = new Member("n1", "one", address("n1").raft(), "127.0.0.1:1");
         Incarnation formation = new Incarnation("f", List.of(n1));

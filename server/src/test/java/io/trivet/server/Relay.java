@@ -19,6 +19,7 @@ final class Relay implements AutoCloseable {
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream dropped = new ByteArrayOutputStream();
     private final Supplier<OutputStream> copies;
+    private final Supplier<OutputStream> responseCopies;
     private volatile boolean isFrozen;
     private int next;
 
@@ -29,7 +30,14 @@ final class Relay implements AutoCloseable {
 
     /** @param copies for each connection, receives what the client sends, before the node does */
     Relay(List<Integer> nodes, Supplier<OutputStream> copies) throws IOException {
+        this(nodes, copies, OutputStream::nullOutputStream);
+    }
+
+    /** @param responseCopies for each connection, receives what the node sends, before the client does */
+    Relay(List<Integer> nodes, Supplier<OutputStream> copies, Supplier<OutputStream> responseCopies)
+            throws IOException {
         this.copies = copies;
+        this.responseCopies = responseCopies;
         this.nodes = nodes;
         this.server = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
         OwnThread.run(this::accept);
@@ -66,15 +74,26 @@ final class Relay implements AutoCloseable {
     private void accept() {
         try {
             while (true) {
-                Socket client = server.accept();
-                Socket node = new Socket(InetAddress.getLoopbackAddress(), nodes.get(next++ % nodes.size()));
-                sockets.addAll(List.of(client, node));
-                OwnThread.run(() -> pump(client, node, copies.get()));
-                OwnThread.run(() -> pump(node, client, OutputStream.nullOutputStream()));
+                connect(server.accept());
             }
         } catch (IOException e) {
             return; // closed
         }
+    }
+
+    private void connect(Socket client) {
+        Socket node;
+        try {
+            node = new Socket(InetAddress.getLoopbackAddress(), nodes.get(next++ % nodes.size()));
+        } catch (IOException e) { // the node does not listen yet
+            close(client);
+            return;
+        }
+        sockets.addAll(List.of(client, node));
+        OutputStream sent = copies.get();
+        OutputStream received = responseCopies.get();
+        OwnThread.run(() -> pump(client, node, sent));
+        OwnThread.run(() -> pump(node, client, received));
     }
 
     private void pump(Socket from, Socket to, OutputStream copy) {

@@ -8,6 +8,7 @@ import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.ClusterJoin;
+import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.Introduction;
@@ -19,6 +20,8 @@ import io.trivet.server.raft.rejoin.Rejoins;
 import io.trivet.server.raft.repair.Donor;
 import io.trivet.server.raft.takeover.Takeovers;
 import io.trivet.server.raft.write.WriteQueue;
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.command.Write;
@@ -34,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -69,35 +73,47 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             Rejoins rejoins,
             Takeovers takeovers,
             PeerReports reports,
-            NodeIdentity identity) {
+            NodeIdentity identity,
+            BooleanSupplier requiresTokens) {
         /**
          * Introduces this node to one that is not part of the cluster yet, or perhaps not any more. Does not wait for a first
          * leader: when a cluster has just been formed, the members that ask have to vote for it. Nor does it wait for a
          * quorum until the deadline, as the sender is to learn that there is none.
          */
         CompletableFuture<Introduction> introduction(Deadline deadline) {
+            // Read before the barrier, which then covers all that leaders of earlier releases have appended.
+            boolean excludesLateVotes = context.leadership().isEstablished()
+                    || context.status().get().clusterLevel() >= Level.NO_LATE_VOTES;
             return context.leadership().term() == 0
-                    ? CompletableFuture.completedFuture(introduction(false))
+                    ? CompletableFuture.completedFuture(introduction(false, false))
                     : reads.readBarrier(deadline.withTimeToRespond(), Runnable::run)
-                            .handle((confirmed, failure) -> introduction(failure == null && !isVoterLeaving()));
+                            .handle((confirmed, failure) -> introduction(failure == null, excludesLateVotes));
+        }
+
+        private Introduction introduction(boolean hasQuorum, boolean excludesLateVotes) {
+            Membership membership = context.members().current();
+            return new Introduction(
+                    identity,
+                    membership,
+                    context.status().get().clusterLevel(),
+                    hasQuorum && holdsAllVotes(membership),
+                    context.members().appliedTerm(),
+                    Objects.requireNonNullElse(admin.leader(), ""),
+                    excludesLateVotes,
+                    requiresTokens.getAsBoolean());
         }
 
         /**
-         * Whether a removed member still has its vote. A removed node exits when its removal is confirmed, but until it
-         * has lost its vote, the quorum may need it.
+         * Whether no removed member has its vote any more, so that no quorum needs one. While a batch is applied, the store is ahead of
+         * Raft's applied index.
          */
-        private boolean isVoterLeaving() {
-            return !context.node().appliedVoters().all().stream().allMatch(context.members()::has);
-        }
-
-        private Introduction introduction(boolean confirmed) {
-            return new Introduction(
-                    identity,
-                    context.members().current(),
-                    context.status().get().clusterLevel(),
-                    confirmed,
-                    context.members().appliedTerm(),
-                    Objects.requireNonNullElse(admin.leader(), ""));
+        private boolean holdsAllVotes(Membership membership) {
+            long applied = Math.max(
+                    context.node().appliedIndex(), context.status().get().appliedIndex());
+            return membership.members().stream()
+                    .map(Members::raft)
+                    .toList()
+                    .containsAll(context.node().votersAt(applied).all());
         }
     }
 

@@ -25,7 +25,6 @@ import io.trivet.server.raft.membership.LeaderAccess;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
-import io.trivet.server.raft.membership.RemovalMonitor;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.LeaderConnection;
@@ -75,7 +74,6 @@ public final class RaftService implements ClusterContact, SpaceLeft {
 
     private static final Duration SNAPSHOT_CHECK_INTERVAL = Duration.ofMillis(500);
     private static final Duration VOTER_CHECK_INTERVAL = Duration.ofMillis(200);
-    private static final Duration REMOVAL_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
     /**
@@ -314,9 +312,9 @@ public final class RaftService implements ClusterContact, SpaceLeft {
         }
     }
 
-    /** See {@link Takeovers#start}. */
-    public void askForSuccessor() {
-        takeovers.start(this::leaveRaft);
+    /** See {@link BelongingCheck#start}. */
+    public void checkBelonging() {
+        local.opened(new BelongingCheck(local, context, ownLog, takeovers)).start(this::leaveRaft);
     }
 
     private void leaveRaft() {
@@ -368,13 +366,13 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                         rejoins,
                         takeovers,
                         reports,
-                        local.directory().identity()));
+                        local.directory().identity(),
+                        () -> config.auth().isOn() && !store.accounts().isOn()));
         elections.started();
 
         memberThread.every(VOTER_CHECK_INTERVAL, admin.voters());
         reads.keepFresh(config.raft().freshnessProbeInterval(), timer);
         timer.every(KEEP_ALIVE, network::keepAlive);
-        timer.every(REMOVAL_CHECK_INTERVAL, new RemovalMonitor(context, local.directory(), timer, local.fatal()));
         monitorMembers(scheduleSnapshots(), guards.replicas());
         monitorDisk();
         local.opened(this::stopWork);

@@ -7,20 +7,28 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.Corruption;
 import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.folder.IdentityRules;
+import io.trivet.server.folder.Incarnation;
+import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.folder.RepairHistory;
+import io.trivet.server.raft.belonging.BelongingPoll;
+import io.trivet.server.raft.belonging.BelongingRules;
+import io.trivet.server.raft.belonging.Report;
+import io.trivet.server.raft.belonging.Report.Peer;
+import io.trivet.server.raft.belonging.Verdict;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
+import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.repair.Inspection;
 import io.trivet.server.raft.repair.KnownMembers;
 import io.trivet.server.raft.repair.Position;
 import io.trivet.server.raft.repair.Rebuild;
 import io.trivet.server.raft.repair.RepairRules;
 import io.trivet.server.raft.repair.SecondCopies;
-import io.trivet.server.raft.takeover.Standing;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +37,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +68,9 @@ public final class SelfRepair {
 
     /** The first corruption found, which messages name. */
     private final Corruption corruption;
+
+    /** The instances that members have reported as removed, which get no data. */
+    private final Set<String> removed = ConcurrentHashMap.newKeySet();
 
     private volatile String doing = "";
 
@@ -120,14 +132,49 @@ public final class SelfRepair {
     private @Nullable Repair rebuild() throws IOException, InterruptedException {
         PeerService peers = new PeerService(config, directory);
         try (MemberNetwork members = local.network(peers)) {
-            Standing standing = new Standing(scheduler, directory, members.transport(), known.all(), known.ofLastRun());
-            standing.ask();
-            members.giveDataTo(instance -> !standing.wasRemoved(instance));
-            return rebuild(peers, members, standing);
+            askMembers(members.transport());
+            members.giveDataTo(instance -> !removed.contains(instance));
+            return rebuild(peers, members);
         }
     }
 
-    private @Nullable Repair rebuild(PeerService peers, MemberNetwork members, Standing standing)
+    /**
+     * Asks whether this node still belongs to the cluster. Blocks for seconds while a member is silent.
+     *
+     * @throws Refusal when it was removed, which is recorded in its data directory
+     */
+    private Verdict askMembers(PeerTransport transport) throws IOException {
+        NodeIdentity self = directory.identity();
+        BelongingRules belonging = new BelongingRules(
+                Objects.requireNonNull(self.incarnation()),
+                self.instance(),
+                config.self().raft(),
+                List.copyOf(removed),
+                false);
+        List<Peer> peers = known.all().stream()
+                .map(address -> new Peer(address, known.ofLastRun().contains(address)))
+                .toList();
+        List<Report> reports = new BelongingPoll(scheduler, transport, belonging, peers)
+                .ask(peers, BelongingPoll.TIMEOUT, presence -> false)
+                .join();
+        removed.addAll(belonging.removedInstances(reports));
+        Verdict verdict = belonging.decide(reports);
+        if (verdict instanceof Verdict.Removed) {
+            directory.leave(self.with(NodeIdentity.State.REMOVED, self.origin()));
+            throw IdentityRules.removed(self);
+        }
+        return verdict;
+    }
+
+    /** A takeover is not recorded: without its store, the node may trust a member that was removed. So each start asks again. */
+    private Refusal refusalAfter(Incarnation successor) {
+        NodeIdentity self = directory.identity();
+        return successor.hasFounder(self.instance())
+                ? rules.notDuringTakeover(corruption)
+                : IdentityRules.leftOut(self.admitted(successor), directory.root());
+    }
+
+    private @Nullable Repair rebuild(PeerService peers, MemberNetwork members)
             throws IOException, InterruptedException {
         String group =
                 Objects.requireNonNull(directory.identity().incarnation()).groupId(config.clusterId());
@@ -147,13 +194,13 @@ public final class SelfRepair {
                 Loading loading = rebuild.loading();
                 local.waiting().accept(loading.totalBytes() == 0 ? doing : doing + "; loading its data, " + loading);
             });
-            return repeat(rebuild, standing);
+            return repeat(rebuild, members.transport());
         } finally {
             donations.shutdown();
         }
     }
 
-    private @Nullable Repair repeat(Rebuild rebuild, Standing standing) throws IOException, InterruptedException {
+    private @Nullable Repair repeat(Rebuild rebuild, PeerTransport transport) throws IOException, InterruptedException {
         Set<String> logged = new HashSet<>();
         Duration pause = FIRST_PAUSE;
         Deadline adviceAt = Deadline.after(ADVICE_DELAY, scheduler);
@@ -174,9 +221,8 @@ public final class SelfRepair {
                 adviceAt = Deadline.after(ADVICE_DELAY, scheduler);
                 report(REPAIRS);
             } else {
-                standing.ask();
-                if (standing.hasMissedTakeover()) {
-                    throw rules.notDuringTakeover(corruption);
+                if (askMembers(transport) instanceof Verdict.TakenOver takenOver) {
+                    throw refusalAfter(takenOver.successor());
                 }
                 report(REPAIRS + ", and waits " + rebuild.waitsFor() + (adviceAt.hasPassed() ? rules.advice() : ""));
             }

@@ -44,6 +44,7 @@ enum Sabotage {
     VOTES_TOO_EARLY(VotesTooEarly.class, "io.trivet.server.raft.repair.RepairPlan", named("silentVoters")),
     UNNOTICED_LOSS(UnnoticedLoss.class, "io.trivet.server.raft.repair.Inspection", named("proofOfLoss")),
     ADMITTED_EARLY(AdmittedEarly.class, "io.trivet.server.raft.membership.VoterReconciler", named("countsOn")),
+    LATE_VOTE(LateVote.class, "io.trivet.server.raft.membership.VoterReconciler", named("isVoter")),
     NO_FENCE(NoFence.class, "io.trivet.server.folder.Fence", isConstructor()),
     REMOVED_VOTER(RemovedVoter.class, "io.trivet.server.raft.membership.Members", named("standsWith")),
     UNARCHIVED_ENTRY(UnarchivedEntry.class, "io.trivet.client.admin.LogPage", isConstructor()),

@@ -1,14 +1,21 @@
 package com.alipay.sofa.jraft.core;
 
+import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.Iterator;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.CRC64;
 import com.alipay.sofa.jraft.util.CrcUtil;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
+import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.invoke.VarHandle;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
 
@@ -28,6 +35,10 @@ public final class Internals {
     private static final VarHandle ENTRIES_END = field(IteratorImpl.class, "committedIndex", long.class);
     private static final VarHandle ENTRIES_INDEX = field(IteratorImpl.class, "currentIndex", long.class);
     private static final VarHandle CHECKSUMS = field(CrcUtil.class, "CRC_64_THREAD_LOCAL", ThreadLocal.class);
+    private static final Class<?> CHANGE_TYPE = nested(NodeImpl.class, "ConfigurationCtx");
+    private static final VarHandle CHANGE = field(NodeImpl.class, "confCtx", CHANGE_TYPE);
+    private static final VarHandle CATCHING_UP = field(CHANGE_TYPE, "addingPeers", List.class);
+    private static final MethodHandle END_CHANGE = method(CHANGE_TYPE, "reset", Status.class);
 
     private Internals() {}
 
@@ -43,6 +54,22 @@ public final class Internals {
             throw new IllegalStateException(
                     "this version of JRaft has no " + type.getSimpleName() + " " + owner.getSimpleName() + "." + name,
                     e);
+        }
+    }
+
+    private static Class<?> nested(Class<?> owner, String name) {
+        try {
+            return MethodHandles.lookup().findClass(owner.getName() + "$" + name);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of JRaft has no class " + name, e);
+        }
+    }
+
+    private static MethodHandle method(Class<?> owner, String name, Class<?> parameter) {
+        try {
+            return MethodHandles.lookup().findVirtual(owner, name, MethodType.methodType(void.class, parameter));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of JRaft has no " + owner.getSimpleName() + "." + name, e);
         }
     }
 
@@ -83,6 +110,42 @@ public final class Internals {
                     CONFIGURATION.set(node, joint);
                 }
             }
+        } finally {
+            node.writeLock.unlock();
+        }
+    }
+
+    /** Like {@link NodeImpl#addPeer}, which would also carry out what a leader has decided in an earlier term. */
+    public static void addPeerInTerm(NodeImpl node, long term, PeerId peer, Closure done) {
+        node.writeLock.lock();
+        try {
+            if (node.getCurrentTerm() == term) {
+                node.addPeer(peer, done);
+                return;
+            }
+        } finally {
+            node.writeLock.unlock();
+        }
+        done.run(new Status(RaftError.EPERM, "the leader has changed"));
+    }
+
+    /**
+     * Ends an {@code addPeer} that has appended nothing yet, as JRaft does when the peer falls silent. It has no public way to do so, and
+     * ignores a late acknowledgement afterwards.
+     *
+     * @return whether the peer was still catching up
+     */
+    public static boolean cancelCatchUp(NodeImpl node, PeerId peer) {
+        node.writeLock.lock();
+        try {
+            Object change = CHANGE.get(node);
+            boolean isCatchingUp = ((List<?>) CATCHING_UP.get(change)).contains(peer);
+            if (isCatchingUp) {
+                END_CHANGE.invoke(change, new Status(RaftError.ECANCELED, "the members have changed"));
+            }
+            return isCatchingUp;
+        } catch (Throwable e) {
+            throw new IllegalStateException("JRaft cannot end the catch-up of " + peer, e);
         } finally {
             node.writeLock.unlock();
         }

@@ -148,8 +148,18 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
     }
 
     @Override
-    public Voters appliedVoters() {
-        return voters(Internals.log(node).getConfiguration(appliedIndex()));
+    public Voters votersAt(long index) {
+        return voters(Internals.log(node).getConfiguration(index));
+    }
+
+    @Override
+    public boolean isConfiguredAt(long index) {
+        try {
+            ConfigurationEntry configuration = Internals.log(node).getConfiguration(index);
+            return configuration.contains(node.getServerId()) || configuration.containsLearner(node.getServerId());
+        } catch (IllegalArgumentException e) { // the index is before the snapshot
+            return false;
+        }
     }
 
     private static Voters voters(ConfigurationEntry voters) {
@@ -201,9 +211,14 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Void> addVoter(Address member, int margin) {
+    public CompletableFuture<Void> addVoter(Address member, int margin, long term) {
         node.getOptions().setCatchupMargin(margin);
-        return change(done -> node.addPeer(PeerIds.of(member), done));
+        return change(done -> Internals.addPeerInTerm(node, term, PeerIds.of(member), done));
+    }
+
+    @Override
+    public boolean cancelCatchUp(Address member) {
+        return Internals.cancelCatchUp(node, PeerIds.of(member));
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class ClusterAdmin {
                 context.drain(),
                 proposer,
                 thread);
-        changes = new MemberChanges(members, level, context.leadership(), voters, context.probe(), proposer, thread);
+        changes = new MemberChanges(members, level, context.leadership(), voters, context.probe(), thread);
         transfer = new LeadershipTransfer(context.node(), context.raftState(), context.drain(), thread);
         router = new AdminRouter(context, level, store, changes, transfer);
     }

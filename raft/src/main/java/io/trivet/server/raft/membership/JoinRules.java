@@ -84,12 +84,13 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         // A rejoin makes the leader raise the level.
         boolean rejoins =
                 config.cluster().rejoins() && (!config.raft().holdLevel() || introduction.level() >= Level.REJOINS);
-        if (introduction.hasRemoved(self.instance())) {
+        boolean isFounder = incarnation.members().stream().anyMatch(this::isThis);
+        if (!isFounder && introduction.hasRemoved(self.instance())) { // a founder may still have its vote
             throw IdentityRules.removed(self);
         } else if (introduction.level() > Level.NEWEST) {
             throw Reason.OTHER_FORMAT.because("the cluster of " + source.id() + " has level " + introduction.level()
                     + ", this build understands up to " + Level.NEWEST + ": upgrade this node");
-        } else if (incarnation.members().stream().anyMatch(this::isThis)) {
+        } else if (isFounder) {
             return Step.done(self.admitted(incarnation), "");
         } else if (isThis(known)) {
             return Step.done(
@@ -100,6 +101,11 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
             throw Reason.WRONG_RESTORE.because(source.id() + " is part of a running cluster " + config.clusterId()
                     + ", but this node was restored from a backup: stop all nodes and restore all of them from the same"
                     + " file, or start this one with an empty data directory");
+        } else if (introduction.requiresTokens() && !config.auth().isOn()) {
+            throw Reason.CONFIGURATION.because(
+                    source.id() + " requires tokens, but this node has no root token, and would let"
+                            + " every client in: set auth.root_token_file as on " + source.id() + " ("
+                            + Installation.file("docs/tokens.md") + ")");
         } else if (known == null) {
             return Step.waiting("waits to be added: the cluster of " + source.id() + " has no member " + self.nodeId()
                     + "; add it with this command, and with --observer if it is not to vote: "
@@ -296,7 +302,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
 
     /**
      * Refuses a member that has moved. A node whose store has its removal starts, as its vote may still be needed.
-     * {@link RemovalMonitor} stops it later.
+     * {@code BelongingRules} decides when it exits.
      *
      * @param members as this node's store has them
      */

@@ -35,7 +35,6 @@ public final class MemberChanges {
     private final Leadership leadership;
     private final VoterReconciler reconciler;
     private final ClusterLevel.Probe probe;
-    private final Proposer proposer;
     private final Executor thread;
     private String lastRefusal = "";
 
@@ -46,14 +45,12 @@ public final class MemberChanges {
             Leadership leadership,
             VoterReconciler reconciler,
             ClusterLevel.Probe probe,
-            Proposer proposer,
             Executor thread) {
         this.members = members;
         this.level = level;
         this.leadership = leadership;
         this.reconciler = reconciler;
         this.probe = probe;
-        this.proposer = proposer;
         this.thread = thread;
     }
 
@@ -261,18 +258,20 @@ public final class MemberChanges {
     /** @param except a member that may still be about to get or lose its vote */
     private void requireNoOtherChange(Membership now, String except) {
         Set<Address> voting = reconciler.currentVoters();
+        Set<Address> leaving = reconciler.currentAndLeavingVoters();
         for (Member member : now.members()) {
             if (member.observer() && !member.id().equals(except)) {
                 continue;
             }
+            leaving.remove(Members.raft(member));
             boolean keepsVote =
-                    voting.remove(Members.raft(member)) && !member.instance().isEmpty();
+                    voting.contains(Members.raft(member)) && !member.instance().isEmpty();
             if (!keepsVote && !member.id().equals(except)) {
                 throw MemberRefusal.CHANGE_UNDER_WAY.because(
                         member.id() + " was added and has not caught up yet; wait for it, or remove it");
             }
         }
-        if (!voting.isEmpty()) {
+        if (!leaving.isEmpty()) {
             throw MemberRefusal.CHANGE_UNDER_WAY.because("a member is just losing its vote");
         }
     }
@@ -298,11 +297,10 @@ public final class MemberChanges {
     }
 
     private CompletableFuture<Void> change(Membership next, Deadline deadline) {
-        Command.ChangeMembers command = new Command.ChangeMembers(next);
-        if (command.level() > level.current()) {
+        if (new Command.ChangeMembers(next).level() > level.current()) {
             throw FailureException.noLeader("this node does not lead yet");
         }
-        return proposer.proposeHere(command, deadline).thenAccept(outcome -> {
+        return reconciler.propose(next, deadline).thenAccept(outcome -> {
             if (outcome instanceof Outcome.MembersChanged changed && !changed.changed()) {
                 throw MemberRefusal.CHANGE_UNDER_WAY.because("another change came first");
             }

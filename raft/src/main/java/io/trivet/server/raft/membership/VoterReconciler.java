@@ -11,8 +11,11 @@ import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -26,6 +29,10 @@ import org.slf4j.LoggerFactory;
  * caught up (4.2.1); JRaft takes care of that. If a leader dies halfway, the next one does the rest. A member without
  * an instance has no place in the configuration.
  *
+ * <p>No configuration gives a member its vote after the entry that removes or demotes it: a removed node exits, and the quorum would
+ * lack it for good. JRaft appends that configuration whenever the member has caught up. So each change of the members goes through
+ * {@link #propose}, which ends the catch-up first.
+ *
  * <p>Observers are JRaft's learners. One that gets a vote, or loses it, is first removed and then added again: if both
  * happened in one step, JRaft would stop the replication to it.
  *
@@ -38,6 +45,9 @@ public final class VoterReconciler implements Runnable {
     private static final Duration PROPOSAL = Duration.ofSeconds(5);
     private static final Duration DRAIN = Duration.ofSeconds(2);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(5);
+
+    /** For an entry whose outcome matters for as long as it is in flight. Raft ends that when its leader steps down. */
+    private static final Duration NO_TIMEOUT = Duration.ofDays(365);
 
     /** A new voter may lack at most this many entries, and at most 1/MARGIN_PART of the log. */
     private static final int MAX_MARGIN = 1_000;
@@ -55,6 +65,11 @@ public final class VoterReconciler implements Runnable {
     private volatile @Nullable Electorate electorate;
     private CompletableFuture<Void> step = CompletableFuture.completedFuture(null);
     private @Nullable Member newVoter;
+    private boolean isStepCancelled;
+
+    /** The lists of members that are in flight. */
+    private final List<Membership> proposed = new ArrayList<>();
+
     private CompletableFuture<?> reminder = CompletableFuture.completedFuture(null);
     private long retryAt;
     private String lastWarning = "";
@@ -85,6 +100,11 @@ public final class VoterReconciler implements Runnable {
      */
     Set<Address> currentVoters() {
         return node.configured(false);
+    }
+
+    /** The voters of the log's last configuration, with those that it is removing. Waits for JRaft's lock. */
+    Set<Address> currentAndLeavingVoters() {
+        return new HashSet<>(node.voters().all());
     }
 
     /**
@@ -126,16 +146,44 @@ public final class VoterReconciler implements Runnable {
         return voters;
     }
 
+    /**
+     * Appends the entry with the next members. Until it is applied or lost, a member that is no voter there gets no vote.
+     *
+     * @return as {@link Proposer#proposeHere}
+     */
+    CompletableFuture<Outcome> propose(Membership next, Deadline deadline) {
+        return deadline.bound(
+                CompletableFuture.completedFuture(next).thenComposeAsync(this::append, thread),
+                () -> FailureException.unknown("the change of the members was not committed in time"));
+    }
+
+    private CompletableFuture<Outcome> append(Membership next) {
+        if (newVoter != null && !isVoter(next, newVoter)) {
+            isStepCancelled |= node.cancelCatchUp(Members.raft(newVoter));
+        }
+        CompletableFuture<Outcome> outcome =
+                proposer.proposeHere(new Command.ChangeMembers(next), Deadline.after(NO_TIMEOUT, scheduler));
+        proposed.add(next);
+        outcome.whenCompleteAsync((applied, lost) -> proposed.remove(next), thread);
+        return outcome;
+    }
+
+    private static boolean isVoter(Membership members, Member member) {
+        return members.members().stream()
+                .anyMatch(listed -> listed.instance().equals(member.instance()) && !listed.observer());
+    }
+
     /** Compares JRaft's configuration with the members in the log, and adds or removes one voter if they differ. */
     @Override
     public void run() {
+        long term = leadership.leadingTerm();
         Set<Address> voters = readVoters();
         if (voters != null && !step.isDone()) {
             remind();
         } else if (voters != null) {
             try {
                 if (scheduler.nanoTime() - retryAt >= 0) {
-                    CompletableFuture<Void> next = next(source.current(), voters);
+                    CompletableFuture<Void> next = next(source.current(), voters, term);
                     if (next == null) {
                         lastWarning = "";
                     } else {
@@ -179,7 +227,8 @@ public final class VoterReconciler implements Runnable {
         }
         try {
             // A leader that has removed its own vote does not lead any more.
-            if (!leadership.hasVote(peer) || !currentVoters().contains(peer)) {
+            if ((peer.equals(node.self()) && !leadership.hasVote(peer))
+                    || !currentVoters().contains(peer)) {
                 removed.complete(null);
                 return;
             }
@@ -234,12 +283,14 @@ public final class VoterReconciler implements Runnable {
     }
 
     private void stepCompleted(@Nullable Void done, @Nullable Throwable failure) {
+        Throwable problem = isStepCancelled ? null : failure;
+        isStepCancelled = false;
         newVoter = null;
         countVoters();
-        if (failure != null) {
+        if (problem != null) {
             retryAt = scheduler.nanoTime() + PAUSE_AFTER_FAILURE.toNanos();
         }
-        warnOnce(failure == null ? "" : String.valueOf(Threads.unwrap(failure).getMessage()));
+        warnOnce(problem == null ? "" : String.valueOf(Threads.unwrap(problem).getMessage()));
     }
 
     /** Logs one line for each new problem. */
@@ -250,8 +301,12 @@ public final class VoterReconciler implements Runnable {
         lastWarning = now;
     }
 
-    /** Begins the next step; null when there is none. */
-    private @Nullable CompletableFuture<Void> next(Membership members, Set<Address> voters) {
+    /**
+     * Begins the next step; null when there is none.
+     *
+     * @param term the term that this node led before it read the members
+     */
+    private @Nullable CompletableFuture<Void> next(Membership members, Set<Address> voters, long term) {
         if (members.index() == 0) {
             return proposer.proposeHere(new Command.ChangeMembers(members), Deadline.after(PROPOSAL, scheduler))
                     .thenAccept(outcome -> {});
@@ -271,11 +326,16 @@ public final class VoterReconciler implements Runnable {
         for (Member member : members.members()) {
             if (!member.instance().isEmpty()
                     && !(member.observer() ? observers : voters).contains(Members.raft(member))
-                    && (member.observer() || source.statusOf(member).role() != Role.UNREACHABLE)) {
-                return member.observer() ? addObserver(member) : addVoter(member);
+                    && (member.observer() || mayGetVote(member))) {
+                return member.observer() ? addObserver(member) : addVoter(member, term);
             }
         }
         return null;
+    }
+
+    private boolean mayGetVote(Member member) {
+        return proposed.stream().allMatch(next -> isVoter(next, member))
+                && source.statusOf(member).role() != Role.UNREACHABLE;
     }
 
     private CompletableFuture<Void> removeObserver(Address peer, Membership members) {
@@ -300,12 +360,12 @@ public final class VoterReconciler implements Runnable {
         return logged("taking the vote of " + peer, node.removeVoter(peer));
     }
 
-    private CompletableFuture<Void> addVoter(Member member) {
+    private CompletableFuture<Void> addVoter(Member member, long term) {
         newVoter = member;
         // While the log is short, JRaft's margin is all of it. The vote of a member without any data would count at
         // once: a leader that was alone could commit nothing until the other has received everything.
         int margin = (int) Math.min(MAX_MARGIN, node.lastIndex() / MARGIN_PART);
-        return logged("giving " + member.id() + " a vote", node.addVoter(Members.raft(member), margin));
+        return logged("giving " + member.id() + " a vote", node.addVoter(Members.raft(member), margin, term));
     }
 
     private static CompletableFuture<Void> logged(String what, CompletableFuture<Void> change) {

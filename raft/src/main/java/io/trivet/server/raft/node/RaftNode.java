@@ -59,11 +59,14 @@ public interface RaftNode extends Reconfigurable {
     /** The applied index. It counts Raft's own entries too, which a state machine does not see. */
     long appliedIndex();
 
+    /** @param index of a committed entry, from {@link #appliedIndex} on */
+    Voters votersAt(long index);
+
     /**
-     * The voters as of {@link #appliedIndex}. No quorum needs a node that is not among them, unless it becomes a voter
-     * again.
+     * Whether this node is a voter or an observer as of a committed entry. If a snapshot has replaced that entry, the result is false, or
+     * that of the snapshot.
      */
-    Voters appliedVoters();
+    boolean isConfiguredAt(long index);
 
     /**
      * @param listener receives the applied index on the apply thread after each batch of entries, but not after a
@@ -82,7 +85,8 @@ public interface RaftNode extends Reconfigurable {
      * @param to null for the voter with the longest log
      * @return null when it has begun
      */
-    @Nullable TransferRefusal transferLeadership(@Nullable Address to);
+    @Nullable
+    TransferRefusal transferLeadership(@Nullable Address to);
 
     /** Asks another voter to start an election, and completes with whether it has. */
     CompletableFuture<Boolean> requestElection(Address voter, long term);

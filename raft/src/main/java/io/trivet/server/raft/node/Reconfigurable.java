@@ -26,8 +26,17 @@ public interface Reconfigurable {
      * Completes when the change is committed. Takes Raft's lock, like all methods that add or remove a member.
      *
      * @param margin how many entries the member may lack when it becomes a voter
+     * @param term the change fails unless this node leads that term
      */
-    CompletableFuture<Void> addVoter(Address member, int margin);
+    CompletableFuture<Void> addVoter(Address member, int margin, long term);
+
+    /**
+     * Makes {@link #addVoter} fail, if the member is still catching up. Either way, the first configuration with its vote is in the log by
+     * now, or never will be. Takes Raft's lock.
+     *
+     * @return whether it was still catching up
+     */
+    boolean cancelCatchUp(Address member);
 
     CompletableFuture<Void> removeVoter(Address member);
 

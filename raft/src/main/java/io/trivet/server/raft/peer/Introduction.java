@@ -15,13 +15,24 @@ import org.jspecify.annotations.Nullable;
  * @param confirmed whether a quorum has confirmed the membership, and only its members vote; otherwise it may be outdated
  * @param term the term of the last entry that it has applied, read after the membership; 0 from a node before 0.8.0
  * @param leader the id of the member that it follows, or its own; empty for none, and from a node before 0.9.0
+ * @param excludesLateVotes whether no leader can still give a vote to an instance that the membership lists as removed; false from a node
+ *     before 0.10.0
+ * @param requiresTokens whether it requires tokens by its own configuration only, which other nodes do not follow; false from a node
+ *     before 0.10.0
  */
 public record Introduction(
-        NodeIdentity identity, Membership membership, int level, boolean confirmed, long term, String leader) {
+        NodeIdentity identity,
+        Membership membership,
+        int level,
+        boolean confirmed,
+        long term,
+        String leader,
+        boolean excludesLateVotes,
+        boolean requiresTokens) {
 
     /** The introduction of a node that knows no leader. */
     public Introduction(NodeIdentity identity, Membership membership, int level, boolean confirmed, long term) {
-        this(identity, membership, level, confirmed, term, "");
+        this(identity, membership, level, confirmed, term, "", false, false);
     }
 
     public boolean isMember() {
@@ -33,7 +44,7 @@ public record Introduction(
     }
 
     /** Whether a quorum of a cluster incarnation has confirmed that it removed an instance. */
-    public boolean provesRemoval(Incarnation of, String instance) {
+    public boolean confirmsRemoval(Incarnation of, String instance) {
         return confirmed && identity.isOf(of) && hasRemoved(instance);
     }
 

@@ -90,7 +90,7 @@ public final class RemovedDirectory {
         Incarnation own = self.incarnation();
         boolean isRemoved = switch (self.state()) {
             case REMOVED -> true;
-            case MEMBER -> own != null && other.provesRemoval(own, self.instance());
+            case MEMBER -> own != null && other.confirmsRemoval(own, self.instance());
             case NEW -> other.hasRemoved(self.instance()); // before it had learned that it was accepted
             case RESTORING, TAKING_OVER, LEFT_OUT, DIVERGED -> false;
         };

@@ -39,8 +39,8 @@ record Coordinator(
      * @param token as in {@link OwnLog#report}
      */
     Incarnation plan(@Nullable Set<String> lost, @Nullable TokenVersion token) {
-        Witnesses witnesses = new Witnesses(members.incarnation(), members.instance(), known.get());
-        Survey.Result survey = Survey.run(scheduler, calls, witnesses, token);
+        Survey.Result survey =
+                Survey.run(scheduler, calls, members.incarnation(), members.instance(), known.get(), token);
         follow(survey.successor());
         if (directory.identity().state() != State.MEMBER) {
             throw overtaken();

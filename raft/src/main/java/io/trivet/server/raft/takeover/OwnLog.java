@@ -71,7 +71,7 @@ public final class OwnLog {
     }
 
     /** Whether this node leads, or is in contact with a leader: its log may still change then. Does not block. */
-    boolean hasLeader() {
+    public boolean hasLeader() {
         long silence = context.scheduler().nanoTime() - connection.lastContactAt();
         return context.node().isLeader()
                 || (!connection.isLost()
@@ -82,7 +82,7 @@ public final class OwnLog {
      * The members as the log has them, including this node. Without a leader that may be more than the store knows.
      * Blocks while it reads the entries between the two, once for each last entry.
      */
-    Membership members() {
+    public Membership members() {
         return hasLeader() ? withSelf(context.members().current()) : loggedMembers();
     }
 
@@ -90,7 +90,7 @@ public final class OwnLog {
      * Like {@link #members()}, but always reads the log: a lone voter that has just elected itself has not applied its
      * log yet.
      */
-    synchronized Membership loggedMembers() {
+    public synchronized Membership loggedMembers() {
         EntryId last = log.last();
         if (!last.equals(membersAt)) {
             LogTail tail = LogTail.read(log, last.index(), store);

@@ -2,6 +2,7 @@ package io.trivet.server.raft.takeover;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.belonging.Presence;
 import io.trivet.server.raft.peer.Question;
 import io.trivet.server.transport.ListenerProbe;
 import io.trivet.server.transport.WrongPeerException;

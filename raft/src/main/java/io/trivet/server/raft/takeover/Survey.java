@@ -4,9 +4,13 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.Incarnation;
+import io.trivet.server.raft.belonging.BelongingRules;
+import io.trivet.server.raft.belonging.Presence;
+import io.trivet.server.raft.belonging.Report;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.Responses;
 import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.TokenVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,18 +66,26 @@ final class Survey {
     }
 
     /**
-     * @param witnesses has the members as this node knows them
+     * @param instance identifies this node's data directory
+     * @param known the members as this node knows them
      * @param token as in {@link OwnLog#report}
      */
-    static Result run(Scheduler scheduler, TakeoverCalls calls, Witnesses witnesses, @Nullable TokenVersion token) {
-        Survey survey = new Survey(scheduler, calls, witnesses.own(), token);
-        Map<Member, Presence> all = new LinkedHashMap<>();
-        List<Member> next = survey.notAsked(witnesses.known().members());
+    static Result run(
+            Scheduler scheduler,
+            TakeoverCalls calls,
+            Incarnation own,
+            String instance,
+            Membership known,
+            @Nullable TokenVersion token) {
+        Survey survey = new Survey(scheduler, calls, own, token);
+        BelongingRules rules = new BelongingRules(own, instance, calls.self(), known.removed(), false);
+        List<Report> all = new ArrayList<>();
+        List<Member> next = survey.notAsked(known.members());
         Incarnation successor = null;
         while (!next.isEmpty() && successor == null) {
             Map<Member, Presence> present = survey.findPresent(next);
-            all.putAll(present);
-            successor = witnesses.successor(all);
+            present.forEach((member, presence) -> all.add(new Report(Report.Peer.of(member, known), presence, null)));
+            successor = rules.successor(all);
             survey.collectReports(present);
             next = survey.reports.isEmpty()
                     ? List.of()

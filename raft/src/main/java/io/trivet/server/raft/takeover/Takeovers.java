@@ -8,6 +8,7 @@ import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.server.raft.belonging.Presence;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's part in takeovers: the entry point of this package, which also responds to the other members.
- * Thread-safe; only {@link #start} blocks.
+ * Thread-safe; nothing blocks.
  */
 public final class Takeovers implements AutoCloseable {
     private static final int MAX_WAITING_SURVEYS = 4;
@@ -34,7 +35,6 @@ public final class Takeovers implements AutoCloseable {
     private final FatalErrorHandler fatal;
     private final Succession succession;
     private final Coordinator coordinator;
-    private final SuccessorMonitor monitor;
 
     /**
      * Runs the surveys, which wait for the other members. Those may be waiting for this node meanwhile, so it responds
@@ -72,25 +72,26 @@ public final class Takeovers implements AutoCloseable {
                 new TakeoverCalls(scheduler, transport::ask, config.self().raft(), this::respond);
         succession = new Succession(directory, calls, disk, fatal);
         coordinator = new Coordinator(scheduler, directory, members, log::members, calls, succession);
-        monitor = new SuccessorMonitor(scheduler, config.nodeId(), members, transport, calls, succession);
     }
 
     /**
-     * Must be called before this node takes part in Raft, so that the lost members elect no leader if they come back together. Blocks for
-     * up to two seconds while a member is silent and none has a leader.
+     * Must be called before this node takes part in Raft.
      *
      * @param leaveRaft stops this node from taking part in its Raft group; runs as soon as a successor is recorded
      * @throws Refusal when a takeover has left this node out
      */
     public void start(Runnable leaveRaft) {
-        monitor.askAll(log.loggedMembers()).join();
         IdentityRules.requireIncluded(directory.identity(), directory.root());
         succession.noted().thenRun(leaveRaft);
         succession.whenDone(
                 State.LEFT_OUT,
                 () -> fatal.removed(String.valueOf(IdentityRules.leftOut(directory.identity(), directory.root())
                         .getMessage())));
-        disk.every(SuccessorMonitor.INTERVAL, () -> monitor.check(log.members(), log.hasLeader()));
+    }
+
+    /** Records the incarnation that has taken over, unless this node has left its own already. */
+    public CompletableFuture<Void> follow(Incarnation successor) {
+        return succession.follow(successor);
     }
 
     /** @param restart runs when this node has recorded a takeover that includes it; must not block */
@@ -141,7 +142,7 @@ public final class Takeovers implements AutoCloseable {
                                 .encode());
             case TAKE_OVER ->
                 Tasks.on(disk, () -> NodeIdentity.decode(body))
-                        .thenCompose(this::follow)
+                        .thenCompose(this::notified)
                         .thenApply(done -> presence());
             default -> CompletableFuture.completedFuture(presence());
         };
@@ -152,7 +153,7 @@ public final class Takeovers implements AutoCloseable {
      * Follows a takeover, with two exceptions: the source decides nothing if it has found a leader since the survey,
      * and a removed sender has no say.
      */
-    private CompletableFuture<Void> follow(NodeIdentity bearer) {
+    private CompletableFuture<Void> notified(NodeIdentity bearer) {
         Incarnation planned = Objects.requireNonNull(bearer.incarnation());
         boolean isRemoved = members.current().removed().contains(bearer.instance());
         return isRemoved || (planned.hasSource(directory.identity().nodeId()) && log.hasLeader())

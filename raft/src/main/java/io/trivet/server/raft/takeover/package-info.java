@@ -6,8 +6,8 @@
  *       {@code TakeoverPlan} plans a new cluster incarnation from it, or refuses.
  *   <li>The member with the newest log writes the incarnation into its data directory ({@code Succession}). That is the
  *       decision.
- *   <li>It notifies the others. A member that misses this finds it out by asking ({@code SuccessorMonitor}), and so
- *       does one that is left out. {@code Witnesses} decides which members it trusts.
+ *   <li>It notifies the others. A member that misses this finds it out by asking, and so does one that is left out: see
+ *       the package {@code belonging}.
  *   <li>Each member restarts its parts. {@code LogFork} appends the new cluster's first entries on the member with the newest log.
  *   <li>Raft does the rest: only that member can be elected, and it sends the others what they lack.
  * </ol>

@@ -86,7 +86,8 @@ class JoinRulesTest {
 
     private static Introduction running(long index, Member first, int level, boolean isConfirmed, String leader) {
         Membership members = new Membership(index, List.of(first, member(2), member(3), member(4)), List.of("removed"));
-        return new Introduction(empty("n2", "i2").admitted(FORMED), members, level, isConfirmed, 7, leader);
+        return new Introduction(
+                empty("n2", "i2").admitted(FORMED), members, level, isConfirmed, 7, leader, true, false);
     }
 
     private static Introduction running(Member first, boolean isConfirmed) {
@@ -203,6 +204,26 @@ class JoinRulesTest {
 
         self = empty("n1", "removed");
         assertRefused(Reason.REMOVED, () -> next(running(VACANT, true)));
+    }
+
+    @Test
+    void when_theClusterRequiresTokens_then_aNodeJoinsOnlyWithARootToken() throws Exception {
+        Introduction open = running(VACANT, true);
+        Introduction guarded =
+                new Introduction(open.identity(), open.membership(), open.level(), true, 7, "n2", true, true);
+        assertRefused(Reason.CONFIGURATION, () -> next(guarded));
+
+        settings.add("auth.root_token=the-root-token-of-this-test");
+        assertEquals(next(open), next(guarded));
+    }
+
+    /** It has had its vote since the cluster was formed, and may have it still. */
+    @Test
+    void when_aFounderWasRemovedBeforeItLearnedOfTheCluster_then_itIsAdmitted() throws Exception {
+        self = empty("n1", member(1).instance());
+        Membership members = new Membership(5, List.of(member(2), member(3)), List.of(self.instance()));
+        Introduction other = new Introduction(empty("n2", "i2").admitted(FORMED), members, Level.NEWEST, false, 7);
+        assertEquals(self.admitted(FORMED), next(other).admitted());
     }
 
     @Test

@@ -78,6 +78,18 @@ class MemberChangesTest {
         assertEquals(List.of(), cluster.current().removed());
     }
 
+    /** Once the address has another member, nobody connects to the old one, whose vote the joint configuration needs. */
+    @Test
+    void when_aRemovedVoterIsInAJointConfiguration_then_itsAddressIsNotAddedAgainYet() throws Exception {
+        form(2);
+        List<NodeConfig.Address> both = cluster.node.voting;
+        assertOutcome("done", remove("n2"));
+        cluster.node.votingBefore = both;
+        assertOutcome("change_under_way: a member is just losing its vote", add(member(2)));
+        cluster.node.votingBefore = List.of();
+        assertOutcome("done", add(member(2)));
+    }
+
     @Test
     void when_aNameOrAnAddressIsTaken_then_noMemberIsAdded() throws Exception {
         form(3);

@@ -57,7 +57,7 @@ public final class PlayedMembers implements MemberSource, ClusterLevel.Probe, Au
 
     final PlayedNode node = new PlayedNode(Members.raft(member(1))) {
         @Override
-        public CompletableFuture<Void> addVoter(Address member, int margin) {
+        public CompletableFuture<Void> addVoter(Address member, int margin, long term) {
             voting = Stream.concat(voting.stream(), Stream.of(member)).toList();
             return CompletableFuture.completedFuture(null);
         }
@@ -95,7 +95,7 @@ public final class PlayedMembers implements MemberSource, ClusterLevel.Probe, Au
         };
         level = new ClusterLevel(clock, store, leadership, this, proposer);
         voters = new VoterReconciler(clock, node, this, leadership, new LeaderDrain(clock), proposer, Runnable::run);
-        changes = new MemberChanges(members, level, leadership, voters, this, proposer, Runnable::run);
+        changes = new MemberChanges(members, level, leadership, voters, this, Runnable::run);
         node.leads = true;
         node.voting = founders.stream().map(Members::raft).toList();
         leadership.started(1);

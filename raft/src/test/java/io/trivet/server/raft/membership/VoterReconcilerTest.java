@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
@@ -16,6 +17,7 @@ import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which steps the leader takes, and the result that the caller receives. */
 class VoterReconcilerTest implements MemberSource {
@@ -39,15 +43,25 @@ class VoterReconcilerTest implements MemberSource {
 
     private Membership desired = membership("n1", "n2");
     private int catchUpMargin;
+    private long catchUpTerm;
+    private Runnable duringStatus = () -> {};
+    private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
     private long appliedThere = 5_000;
     private boolean reachable = true;
 
     private final PlayedNode node = new PlayedNode(PEER1) {
         @Override
-        public CompletableFuture<Void> addVoter(Address member, int margin) {
+        public CompletableFuture<Void> addVoter(Address member, int margin, long term) {
             catchUpMargin = margin;
+            catchUpTerm = term;
             return step("addVoter", member);
+        }
+
+        @Override
+        public boolean cancelCatchUp(Address member) {
+            steps.add("cancel " + member + " after " + proposed.size() + " entries");
+            return !voting.contains(member);
         }
 
         @Override
@@ -74,7 +88,7 @@ class VoterReconcilerTest implements MemberSource {
             drain,
             (command, deadline) -> {
                 proposed.add(command);
-                return new CompletableFuture<>();
+                return deadline.bound(outcome, () -> FailureException.unknown("late"));
             },
             Runnable::run);
 
@@ -85,6 +99,7 @@ class VoterReconcilerTest implements MemberSource {
 
     @Override
     public MemberStatus statusOf(Member member) {
+        duringStatus.run();
         return reachable
                 ? new MemberStatus(Role.LEARNER, 1, "n1", appliedThere, appliedThere, 0, "test", 1, 1, "")
                 : MemberStatus.UNREACHABLE;
@@ -305,6 +320,74 @@ class VoterReconcilerTest implements MemberSource {
         assertTrue(reconciler.countsOn(PEER3));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void when_aMemberIsRemovedOrDemotedWhileItCatchesUp_then_thatEndsBeforeTheEntry_andIsNoFailure(boolean isDemoted) {
+        desired = membership("n1", "n2", "n3");
+        reconciler.run();
+        List<Member> next = new ArrayList<>(membership("n1", "n2").members());
+        if (isDemoted) {
+            next.add(desired.member("n3").observing(true));
+        }
+        reconciler.propose(new Membership(7, next, List.of()), soon());
+        assertEquals(List.of("addVoter 127.0.0.1:3", "cancel 127.0.0.1:3 after 0 entries"), steps);
+        assertEquals(1, proposed.size());
+
+        fail("the members have changed");
+        outcome.completeExceptionally(FailureException.unknown("the entry is lost"));
+        reconciler.run();
+        assertEquals("addVoter 127.0.0.1:3", steps.get(2));
+        fail("it does not catch up");
+        reconciler.run();
+        assertEquals(3, steps.size());
+    }
+
+    @Test
+    void when_anotherChangeIsProposed_then_theCatchUpContinues() {
+        desired = membership("n1", "n2", "n3");
+        reconciler.run();
+        reconciler.propose(desired, soon());
+        assertEquals(List.of("addVoter 127.0.0.1:3"), steps);
+    }
+
+    /** The entry may still be committed when its client has given up. */
+    @Test
+    void when_aRemovalIsInFlight_then_itsMemberGetsNoVote_evenAfterTheDeadline() {
+        desired = membership("n1", "n2", "n3");
+        CompletableFuture<Outcome> removal = reconciler.propose(membership("n1", "n2"), soon());
+        clock.advance(Duration.ofHours(1));
+        assertTrue(removal.isDone());
+        assertUnknown(removal);
+        reconciler.run();
+        assertEquals(List.of(), steps);
+    }
+
+    /** Another leader may have removed the member in between. */
+    @Test
+    void when_theTermChangesWhileAStepIsChosen_then_theVoteIsAskedForInTheOldTerm() {
+        desired = membership("n1", "n2", "n3");
+        duringStatus = () -> leadership.started(3);
+        reconciler.run();
+        assertEquals(1, catchUpTerm);
+    }
+
+    /** The next leader may finish the change that gives it a vote, and its node has to run until that is taken again. */
+    @Test
+    void when_leadershipIsLostWhileARemovedMemberGetsItsVote_then_theOutcomeIsUnknown() {
+        leadership.votersCommitted(List.of(PEER1, PEER2));
+        desired = membership("n1", "n2", "n3");
+        reconciler.run();
+        desired = membership("n1", "n2");
+        CompletableFuture<Void> removed = reconciler.ensureRemoved(PEER3);
+        node.leads = false;
+        fail("Leader stepped down");
+        assertUnknown(removed);
+    }
+
+    private Deadline soon() {
+        return Deadline.after(Duration.ofSeconds(1), clock);
+    }
+
     @Test
     void when_theLogHasNoMembersYet_then_theyAreProposedOnce() {
         desired = new Membership(0, desired.members(), List.of());
@@ -319,7 +402,7 @@ class VoterReconcilerTest implements MemberSource {
         assertUnknown(reconciler.ensureVotes(PEER3));
     }
 
-    private static void assertUnknown(CompletableFuture<Void> future) {
+    private static void assertUnknown(CompletableFuture<?> future) {
         CompletionException failure = assertThrows(CompletionException.class, future::join);
         assertInstanceOf(Failure.Unknown.class, Failure.of(failure.getCause()));
     }

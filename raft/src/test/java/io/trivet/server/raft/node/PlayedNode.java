@@ -21,6 +21,7 @@ public class PlayedNode implements RaftNode, RaftLog {
     public volatile long applied;
     public volatile long lastIndex;
     public volatile List<Address> voting = List.of();
+    public volatile List<Address> votingBefore = List.of();
     public volatile List<Address> observing = List.of();
 
     public PlayedNode(Address self) {
@@ -51,12 +52,17 @@ public class PlayedNode implements RaftNode, RaftLog {
 
     @Override
     public Voters voters() {
-        return new Voters(voting, List.of());
+        return new Voters(voting, votingBefore);
     }
 
     @Override
-    public Voters appliedVoters() {
+    public Voters votersAt(long index) {
         return voters();
+    }
+
+    @Override
+    public boolean isConfiguredAt(long index) {
+        throw new UnsupportedOperationException();
     }
 
     @Override
@@ -98,7 +104,12 @@ public class PlayedNode implements RaftNode, RaftLog {
     }
 
     @Override
-    public CompletableFuture<Void> addVoter(Address member, int margin) {
+    public CompletableFuture<Void> addVoter(Address member, int margin, long term) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean cancelCatchUp(Address member) {
         throw new UnsupportedOperationException();
     }
 

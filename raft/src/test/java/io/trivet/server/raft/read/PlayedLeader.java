@@ -30,7 +30,7 @@ final class PlayedLeader implements MemberSource {
 
     final PlayedNode node = new PlayedNode(peers(1).get(0)) {
         @Override
-        public CompletableFuture<Void> addVoter(Address member, int margin) {
+        public CompletableFuture<Void> addVoter(Address member, int margin, long term) {
             return new CompletableFuture<>();
         }
 

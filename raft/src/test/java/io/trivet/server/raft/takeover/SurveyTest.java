@@ -51,8 +51,7 @@ class SurveyTest {
                     (kind, body) -> new CompletableFuture<>());
             Membership known = new Membership(5, List.of(silent, restarting), List.of());
 
-            Survey.Result found =
-                    Survey.run(SystemScheduler.INSTANCE, calls, new Witnesses(OWN, "of self", known), null);
+            Survey.Result found = Survey.run(SystemScheduler.INSTANCE, calls, OWN, "of self", known, null);
 
             assertEquals(List.of("restarting"), found.starting());
             assertEquals(Map.of("silent", "timed out"), found.troubles());
@@ -78,8 +77,7 @@ class SurveyTest {
                     (kind, body) -> new CompletableFuture<>());
             Membership known = new Membership(5, List.of(gone, moved), List.of());
 
-            Survey.Result found =
-                    Survey.run(SystemScheduler.INSTANCE, calls, new Witnesses(OWN, "of self", known), null);
+            Survey.Result found = Survey.run(SystemScheduler.INSTANCE, calls, OWN, "of self", known, null);
 
             assertEquals(List.of("moved"), found.unwilling());
         }

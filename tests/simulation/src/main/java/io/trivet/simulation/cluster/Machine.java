@@ -126,6 +126,13 @@ public final class Machine {
         loop.trace("n" + member.id(), what);
     }
 
+    /** Fails the run. The exception is thrown on the loop, because a future would swallow it. */
+    void fail(String violation) {
+        loop.after(0, () -> {
+            throw new IllegalStateException(violation);
+        });
+    }
+
     public boolean isOn() {
         return process != null;
     }
@@ -230,7 +237,8 @@ public final class Machine {
                 files);
     }
 
-    @Nullable CompletableFuture<Void> accept(Newcomer newcomer) {
+    @Nullable
+    CompletableFuture<Void> accept(Newcomer newcomer) {
         return members == null || process == null
                 ? null
                 : members.rejoins().accept(newcomer, Deadline.after(Duration.ofSeconds(2), process));

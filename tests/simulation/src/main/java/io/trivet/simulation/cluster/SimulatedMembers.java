@@ -75,7 +75,7 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
                 new LeaderDrain(scheduler),
                 log.proposer(),
                 thread);
-        changes = new MemberChanges(members, log.level(), log.leadership(), voters, this, log.proposer(), thread);
+        changes = new MemberChanges(members, log.level(), log.leadership(), voters, this, thread);
         rejoins = new Rejoins(scheduler, config, members, log.leadership(), log.level(), changes, this, id -> {
             machine.trace("lets " + id + " rejoin");
             return true;
@@ -200,6 +200,15 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
         if (listed != null && !listed.instance().isEmpty() && !listed.instance().equals(instance)) {
             throw new IllegalStateException(
                     "two instances vote as " + listed.id() + ": " + instance + " in place of " + listed.instance());
+        }
+    }
+
+    @Override
+    public void givesVote(Address voter) {
+        if (logged().get(0).members().stream()
+                .noneMatch(listed ->
+                        Members.raft(listed).equals(voter) && !listed.instance().isEmpty() && !listed.observer())) {
+            machine.fail("a member gets a vote after the entry that takes it away: " + voter);
         }
     }
 

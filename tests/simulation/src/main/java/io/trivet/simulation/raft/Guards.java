@@ -1,5 +1,6 @@
 package io.trivet.simulation.raft;
 
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.read.Confirmations;
 
@@ -20,4 +21,7 @@ public interface Guards {
 
     /** Called when the member counts a vote. */
     void counts(RaftMember voter, String instance);
+
+    /** Called before the leader appends the first configuration in which an address votes. */
+    void givesVote(Address voter);
 }

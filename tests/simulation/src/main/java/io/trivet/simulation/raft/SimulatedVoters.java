@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Changes a simulated leader's configuration in JRaft's stages: catch up, joint, stable. */
 public final class SimulatedVoters implements Reconfigurable {
@@ -20,6 +21,7 @@ public final class SimulatedVoters implements Reconfigurable {
 
     private final SimulatedScheduler scheduler;
     private final RaftMember member;
+    private @Nullable Address catchingUp;
 
     public SimulatedVoters(SimulatedScheduler scheduler, RaftMember member) {
         this.scheduler = scheduler;
@@ -54,14 +56,36 @@ public final class SimulatedVoters implements Reconfigurable {
     }
 
     @Override
-    public CompletableFuture<Void> addVoter(Address added, int margin) {
+    public CompletableFuture<Void> addVoter(Address added, int margin, long term) {
+        if (!member.isLeader() || member.term() != term) {
+            return failure("the leader has changed");
+        }
         Deadline deadline = Deadline.after(RaftMember.ELECTION_TIMEOUT, scheduler);
+        member.trace("begins the catch-up of n" + member.at(added).id());
         member.replication().catchUp(added);
-        return await(member.term(), () -> member.replication().lag(added) <= margin || deadline.hasPassed())
-                .thenCompose(ended -> deadline.hasPassed()
-                        ? failure("it does not catch up")
-                        : changeVoters(with(voters().current(), added)))
-                .whenComplete((done, failure) -> member.replication().catchUp(null));
+        catchingUp = added;
+        return await(
+                        term,
+                        () -> catchingUp == null || member.replication().lag(added) <= margin || deadline.hasPassed())
+                .thenCompose(ended -> {
+                    if (catchingUp == null || deadline.hasPassed()) {
+                        return failure("it does not catch up");
+                    }
+                    catchingUp = null;
+                    member.guards().givesVote(added);
+                    return changeVoters(with(voters().current(), added));
+                })
+                .whenComplete((done, failure) -> {
+                    catchingUp = null;
+                    member.replication().catchUp(null);
+                });
+    }
+
+    @Override
+    public boolean cancelCatchUp(Address added) {
+        boolean isCatchingUp = added.equals(catchingUp);
+        catchingUp = null;
+        return isCatchingUp;
     }
 
     @Override

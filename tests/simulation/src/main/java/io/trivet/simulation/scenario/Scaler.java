@@ -18,8 +18,7 @@ final class Scaler {
                 Objects.requireNonNull(cluster.machine(leader).members());
         NodeConfig.Member configured = cluster.machine(id).config().self();
         Member listed = members.current().member(configured.id());
-        Deadline deadline =
-                Deadline.after(Duration.ofSeconds(2), cluster.running(leader).scheduler());
+        Deadline deadline = deadline(cluster, leader);
         if (listed == null) {
             if (isWanted) {
                 members.changes()
@@ -37,5 +36,17 @@ final class Scaler {
         } else if (!isWanted || (listed.observer() && !listed.instance().isEmpty())) {
             members.changes().observe(listed.id(), !isWanted, deadline);
         }
+    }
+
+    /** Asks a node to remove a member in one step, as {@code trivet member remove} does. */
+    static void remove(Cluster cluster, int asked, int id) {
+        SimulatedMembers members = cluster.machine(asked).members();
+        if (members != null) {
+            members.changes().remove(cluster.machine(id).config().nodeId(), deadline(cluster, asked));
+        }
+    }
+
+    private static Deadline deadline(Cluster cluster, int asked) {
+        return Deadline.after(Duration.ofSeconds(2), cluster.running(asked).scheduler());
     }
 }

@@ -29,8 +29,9 @@ public final class Volumes implements Scenario {
     private static final Duration OUTAGE = Duration.ofSeconds(4);
     private static final Duration LONGEST_SLEEP = Duration.ofSeconds(12);
     private static final Duration LEADERLESS_TIMEOUT = Duration.ofSeconds(7);
+    private static final String CATCH_UP = "begins the catch-up of ";
     private static final Pattern STEP =
-            Pattern.compile("lets n|appends entry \\d+: ChangeMembers|configures|joins as|moves its data");
+            Pattern.compile("lets n|appends entry \\d+: ChangeMembers|configures|joins as|moves its data|" + CATCH_UP);
 
     /** The nodes that should not be members. */
     private final BitSet surplus = new BitSet();
@@ -60,7 +61,7 @@ public final class Volumes implements Scenario {
     public void step(Run run, Random random) {
         int size = run.cluster().size();
         int id = random.nextInt(size);
-        switch (random.nextInt(9)) {
+        switch (random.nextInt(10)) {
             case 0, 1 -> {
                 IntStream.range(0, size).forEach(other -> surplus.set(other, other != id && random.nextInt(3) == 0));
             }
@@ -74,6 +75,7 @@ public final class Volumes implements Scenario {
                                         ? Objects.requireNonNullElse(
                                                 run.cluster().leader(), id)
                                         : id);
+            case 6 -> removeDuringCatchUp(run, id, random);
             default -> {
                 loseVolume(run, id);
                 int[] steps = {random.nextInt(8)};
@@ -138,6 +140,16 @@ public final class Volumes implements Scenario {
             stop(run, leader, OUTAGE);
             returnVolume(run, id, random);
         });
+    }
+
+    /** A newcomer is removed just when it is about to get its vote. */
+    private void removeDuringCatchUp(Run run, int id, Random random) {
+        loseVolume(run, id);
+        trap(
+                run,
+                random,
+                (node, line) -> line.equals(CATCH_UP + "n" + id),
+                leader -> Scaler.remove(run.cluster(), leader, id));
     }
 
     private void stop(Run run, int id, Duration time) {

@@ -51,10 +51,11 @@ class SabotageIT {
     @Execution(ExecutionMode.CONCURRENT)
     @CsvSource(delimiter = ';', textBlock = """
                     admitted-early; a newcomer is admitted while its address has a vote
+                    late-vote;      a member gets a vote after the entry that takes it away
                     no-fence;       two instances vote as
                     removed-voter;  two instances vote as
                     """)
-    void when_aRejoinIsSabotaged_then_theCheckForItFindsIt(String sabotage, String violation) {
+    void when_aChangeOfMembersIsSabotaged_then_theCheckForItFindsIt(String sabotage, String violation) {
         assertFound(sabotage, violation, "--members");
     }
 

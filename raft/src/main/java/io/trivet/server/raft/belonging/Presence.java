@@ -1,4 +1,4 @@
-package io.trivet.server.raft.takeover;
+package io.trivet.server.raft.belonging;
 
 import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
@@ -19,20 +19,20 @@ import org.jspecify.annotations.Nullable;
  * @param hasLeader whether it leads, or is in contact with a leader
  * @param removed the instances that its cluster has removed; empty while it starts, and from a node of 0.5.0
  */
-record Presence(NodeIdentity identity, boolean hasLeader, List<String> removed) {
-    static final Question<Presence> QUESTION = new Question<>(PeerRequest.Kind.PRESENCE, Presence::decode);
+public record Presence(NodeIdentity identity, boolean hasLeader, List<String> removed) {
+    public static final Question<Presence> QUESTION = new Question<>(PeerRequest.Kind.PRESENCE, Presence::decode);
 
     private static final int VERSION = 1;
 
     /**
-     * The node's incarnation, if it claims to have taken over from that of the node that asks; see {@link Witnesses}.
+     * The node's incarnation, if it claims to have taken over from that of the node that asks; see {@link BelongingRules}.
      */
-    @Nullable Incarnation successorOf(Incarnation asking, String instance) {
+    public @Nullable Incarnation successorOf(Incarnation asking, String instance) {
         Incarnation own = identity.incarnation();
         return own != null && own.succeeds(asking, instance) ? own : null;
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         return new ByteWriter(1 << 10)
                 .unsignedByte(VERSION)
                 .bytes(encode(identity))
@@ -41,7 +41,7 @@ record Presence(NodeIdentity identity, boolean hasLeader, List<String> removed) 
                 .toBytes();
     }
 
-    static byte[] encode(NodeIdentity identity) {
+    public static byte[] encode(NodeIdentity identity) {
         try {
             return identity.encode();
         } catch (IOException e) { // it is written to memory
@@ -49,7 +49,7 @@ record Presence(NodeIdentity identity, boolean hasLeader, List<String> removed) 
         }
     }
 
-    static Presence decode(byte[] bytes) throws IOException {
+    public static Presence decode(byte[] bytes) throws IOException {
         ByteReader in = new ByteReader(ByteBuffer.wrap(bytes), "a node's presence");
         in.version(VERSION);
         return new Presence(

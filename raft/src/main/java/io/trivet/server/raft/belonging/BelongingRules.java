@@ -1,0 +1,90 @@
+package io.trivet.server.raft.belonging;
+
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.Incarnation;
+import io.trivet.server.raft.membership.Members;
+import io.trivet.server.raft.peer.Introduction;
+import io.trivet.statemachine.command.Member;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether this node still belongs to its cluster incarnation. A node leaves for good, so it leaves only on proof. Pure functions.
+ *
+ * @param own the cluster incarnation of this node
+ * @param instance identifies its data directory
+ * @param address its Raft address
+ * @param removed the instances that it knows as removed
+ * @param isConfiguredSinceRemoval whether it has applied its own removal, and Raft's configuration had it then or later, as a voter or an
+ *     observer. Must be read before the members are asked
+ */
+public record BelongingRules(
+        Incarnation own, String instance, Address address, List<String> removed, boolean isConfiguredSinceRemoval) {
+
+    /** A takeover comes first: a node that it has left out may have the only copy of some writes, and must say so. */
+    public Verdict decide(Collection<Report> reports) {
+        Incarnation successor = successor(reports);
+        if (successor != null) {
+            return new Verdict.TakenOver(successor);
+        }
+        for (Report report : reports) {
+            Introduction introduction = report.introduction();
+            if (introduction != null && provesRemoval(introduction)) {
+                return new Verdict.Removed(introduction.membership());
+            }
+        }
+        return new Verdict.Stays();
+    }
+
+    /*
+     * A confirmed removal shows that the committed configuration lacks this node. No later one may have it either, and Raft gives a vote to
+     * whoever catches up, whatever the members are by then. Each of these excludes that:
+     *
+     * - The leader ends a catch-up before it appends the removal (VoterReconciler). Leaders before 0.10.0 do not.
+     * - The node had a place in the configuration since its removal. It was not catching up then, and no leader begins that for a removed
+     *   instance.
+     * - Its address belongs to another data directory. No member connects to this one any more (IdentityCheck), so it cannot help a quorum.
+     */
+    private boolean provesRemoval(Introduction other) {
+        return other.confirmsRemoval(own, instance)
+                && (other.excludesLateVotes()
+                        || isConfiguredSinceRemoval
+                        || other.membership().members().stream()
+                                .map(Members::raft)
+                                .anyMatch(address::equals));
+    }
+
+    /**
+     * The incarnation that has taken over; null if no claim counts. Only members have a say: a node that the cluster has removed may take
+     * over by itself, as in a drill.
+     */
+    public @Nullable Incarnation successor(Collection<Report> reports) {
+        Set<String> outsiders = removedInstances(reports);
+        for (Report report : reports) {
+            Incarnation claimed = report.presence().successorOf(own, instance);
+            if (claimed != null
+                    && report.from().hasJoined()
+                    && !outsiders.contains(report.presence().identity().instance())
+                    && !claimed.members().stream().map(Member::instance).allMatch(outsiders::contains)) {
+                return claimed;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * The instances that this incarnation has removed, of which this node may have missed some. The list of a successor does not count, as
+     * it also has those that were left out.
+     */
+    public Set<String> removedInstances(Collection<Report> reports) {
+        Set<String> all = new HashSet<>(removed);
+        reports.stream()
+                .map(Report::presence)
+                .filter(presence -> presence.identity().isOf(own))
+                .forEach(presence -> all.addAll(presence.removed()));
+        return all;
+    }
+}

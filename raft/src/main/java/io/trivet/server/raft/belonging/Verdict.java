@@ -1,0 +1,20 @@
+package io.trivet.server.raft.belonging;
+
+import io.trivet.server.folder.Incarnation;
+import io.trivet.statemachine.command.Membership;
+
+/** What {@link BelongingRules} concludes for this node. */
+public sealed interface Verdict {
+    /** The node keeps taking part: it is a member, or a quorum may still need it. */
+    record Stays() implements Verdict {}
+
+    /**
+     * The node was removed, and no quorum will ever need it.
+     *
+     * @param remaining the members, as a quorum has confirmed them
+     */
+    record Removed(Membership remaining) implements Verdict {}
+
+    /** Members have taken over, with this node or without it. */
+    record TakenOver(Incarnation successor) implements Verdict {}
+}

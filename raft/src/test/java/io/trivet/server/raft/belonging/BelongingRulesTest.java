@@ -1,0 +1,159 @@
+package io.trivet.server.raft.belonging;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.folder.Incarnation;
+import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.server.folder.Takeover;
+import io.trivet.server.raft.belonging.Report.Peer;
+import io.trivet.server.raft.peer.Introduction;
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.Membership;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** This node is a1. Its cluster may have removed it, or the observer b may have taken over without it. */
+class BelongingRulesTest {
+
+    private static final Member A2 = member("a2", "of a2");
+    private static final Member B = member("b", "of b");
+    private static final Incarnation OWN = new Incarnation("old", List.of());
+    private static final Incarnation OF_B = new Incarnation(
+            "new",
+            List.of(B),
+            new Takeover(
+                    Instant.EPOCH,
+                    List.of("old"),
+                    "b",
+                    List.of("b"),
+                    List.of("a1"),
+                    List.of("of a1"),
+                    1,
+                    1,
+                    Duration.ZERO,
+                    9,
+                    0,
+                    Map.of()));
+
+    private static Member member(String id, String instance) {
+        return new Member(id, instance, id + ":1", id + ":2");
+    }
+
+    private static Presence presence(String instance, Incarnation incarnation, String... removed) throws IOException {
+        NodeIdentity identity = new NodeIdentity("n", "c", instance, NodeIdentity.EMPTY, State.MEMBER, incarnation);
+        return Presence.decode(new Presence(identity, false, List.of(removed)).encode());
+    }
+
+    private static BelongingRules rules(boolean isConfiguredSinceRemoval, String... removed) {
+        return new BelongingRules(OWN, "of a1", Address.parse("a1:1"), List.of(removed), isConfiguredSinceRemoval);
+    }
+
+    private static Incarnation successor(Map<Member, Presence> responses, String... removed) {
+        Membership known = new Membership(5, List.copyOf(responses.keySet()), List.of(removed));
+        List<Report> reports = responses.entrySet().stream()
+                .map(response -> new Report(Peer.of(response.getKey(), known), response.getValue(), null))
+                .toList();
+        return rules(false, removed).decide(reports) instanceof Verdict.TakenOver takenOver
+                ? takenOver.successor()
+                : null;
+    }
+
+    /** The report of a2. */
+    private static Report report(Incarnation of, Membership members, boolean isConfirmed, boolean excludesLateVotes)
+            throws IOException {
+        Presence presence = presence("of a2", of, members.removed().toArray(String[]::new));
+        return new Report(
+                Peer.of(A2, members),
+                presence,
+                new Introduction(
+                        presence.identity(), members, Level.NEWEST, isConfirmed, 1, "a2", excludesLateVotes, false));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # confirmed, excludes late votes, configured since, address is taken, leaves
+            true,  true,  false, false, true
+            true,  false, true,  false, true
+            true,  false, false, true,  true
+            # A leader of 0.9.0 may be letting it catch up.
+            true,  false, false, false, false
+            false, true,  true,  true,  false
+            """)
+    void when_aMemberListsTheRemoval_then_theNodeLeavesOnlyIfNoConfigurationCanNeedIt(
+            boolean isConfirmed, boolean excludesLateVotes, boolean isConfigured, boolean isTaken, boolean leaves)
+            throws IOException {
+        Membership members = new Membership(5, isTaken ? List.of(A2, member("a1", "")) : List.of(A2), List.of("of a1"));
+        assertEquals(
+                leaves ? new Verdict.Removed(members) : new Verdict.Stays(),
+                rules(isConfigured).decide(List.of(report(OWN, members, isConfirmed, excludesLateVotes))));
+    }
+
+    @Test
+    void when_itsOwnClusterDoesNotConfirmTheRemoval_then_theNodeStays() throws IOException {
+        Membership withoutIt = new Membership(5, List.of(A2), List.of("of a1"));
+        List<Report> reports = List.of(
+                report(OWN, new Membership(5, List.of(A2), List.of("of b")), true, true),
+                report(new Incarnation("restored", List.of()), withoutIt, true, true),
+                new Report(Peer.of(A2, withoutIt), presence("of a2", OWN, "of a1"), null));
+        assertEquals(new Verdict.Stays(), rules(true, "of a1").decide(reports));
+    }
+
+    @Test
+    void when_theNodeIsBothRemovedAndLeftOut_then_theTakeoverCounts() throws IOException {
+        Membership members = new Membership(5, List.of(A2, B), List.of("of a1"));
+        List<Report> reports = List.of(
+                report(OWN, members, true, true), new Report(Peer.of(B, members), presence("of b", OF_B), null));
+        assertEquals(new Verdict.TakenOver(OF_B), rules(false).decide(reports));
+    }
+
+    @Test
+    void when_aNodeHasOnlyItsConfiguration_then_allMembersInItHaveASay() {
+        Member configured = member("b", "");
+        assertTrue(Peer.of(configured, new Membership(0, List.of(configured), List.of()))
+                .hasJoined());
+    }
+
+    @Test
+    void when_anotherIncarnationListsTheSenderAsRemoved_then_thatIsNoObjection() throws IOException {
+        assertEquals(
+                OF_B,
+                successor(Map.of(
+                        B,
+                        presence("of b", OF_B),
+                        A2,
+                        presence("of a2", new Incarnation("other", List.of()), "of b"))));
+    }
+
+    @Test
+    void when_aMemberHasTakenOver_then_itCounts_alsoAfterItWasReplacedThere() throws IOException {
+        assertEquals(OF_B, successor(Map.of(B, presence("of b", OF_B), A2, presence("of a2", OWN))));
+        assertEquals(OF_B, successor(Map.of(B, presence("a later one", OF_B))));
+    }
+
+    @Test
+    void when_theNodeWasRemovedOrHasNotJoined_then_itHasNoSay() throws IOException {
+        assertNull(successor(Map.of(member("b", "a later one"), presence("of b", OF_B)), "of b"));
+        assertNull(successor(Map.of(member("copy", ""), presence("of b", OF_B))));
+    }
+
+    @Test
+    void when_onlyAnotherMemberKnowsOfTheRemoval_then_thatIsEnough() throws IOException {
+        assertNull(successor(Map.of(B, presence("of b", OF_B), A2, presence("of a2", OWN, "of b"))));
+    }
+
+    @Test
+    void when_aMemberHasBelievedTheRemovedNode_then_itDoesNotSpread() throws IOException {
+        assertNull(successor(Map.of(A2, presence("of a2", OF_B)), "of b"));
+    }
+}
