@@ -70,6 +70,12 @@ public final class Torture implements ToolCommand {
     @Option(names = "--at-once", paramLabel = "1.." + FaultPlan.LANES, description = "how many faults may overlap")
     int atOnce = FaultPlan.LANES;
 
+    @Option(
+            names = "--round-trip",
+            paramLabel = "0..400",
+            description = "milliseconds between any two nodes; the election timeout is at least ten times that")
+    int roundTripMillis;
+
     @Option(names = "--tls", description = "the nodes use TLS, for peers and clients")
     boolean tls;
 
@@ -200,7 +206,7 @@ public final class Torture implements ToolCommand {
         return "bin/torture --seconds " + length.toSeconds() + " --seed " + seed + " --nodes " + nodes
                 + (observers > 0 ? " --observers " + observers : "") + " --clients " + clients + " --faults "
                 + (faults.isEmpty() ? NO_FAULTS : String.join(",", faults))
-                + " --at-once " + atOnce + features();
+                + " --at-once " + atOnce + (roundTripMillis > 0 ? " --round-trip " + roundTripMillis : "") + features();
     }
 
     private String features() {

@@ -4,6 +4,7 @@ import io.trivet.testing.Poll;
 import io.trivet.torture.LeaderWatch.LeaderSpan;
 import io.trivet.torture.archive.Archiving;
 import io.trivet.torture.cluster.ClusterSpec;
+import io.trivet.torture.cluster.DelayLine;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Operator;
@@ -115,6 +116,7 @@ final class TortureRun {
         out.println(plan);
         TortureResult result;
         try (LocalCluster cluster = LocalCluster.layOut(options.report(), faults.prepare(spec()))) {
+            delayLinks(cluster);
             prelude.ifPresent(first -> first.prepare(cluster));
             prioritize(cluster);
             cluster.startAll();
@@ -149,6 +151,15 @@ final class TortureRun {
         FaultChoice named = FaultChoice.named(options.faults);
         FaultChoice possible = options.upgrades() ? named.afterAnUpgrade() : named;
         return options.holdLevel ? possible.atAHeldLevel() : possible;
+    }
+
+    private void delayLinks(LocalCluster cluster) {
+        if (options.roundTripMillis > 0) {
+            DelayLine.missing().ifPresent(reason -> {
+                throw new IllegalStateException("--round-trip is not possible: " + reason);
+            });
+            cluster.links().orElseThrow().delayAll(Duration.ofMillis(options.roundTripMillis));
+        }
     }
 
     /** Gives each node a random leader priority. There are few values, so that some nodes are equal. */
@@ -194,6 +205,10 @@ final class TortureRun {
             spec = spec.with("raft.snapshot_log_entries", SNAPSHOT_ENTRIES);
         } else if (options.observers > 0) {
             spec = spec.withOwn(Own.NETWORK);
+        }
+        if (options.roundTripMillis > 0) {
+            int electionMillis = Math.max(1000, 10 * options.roundTripMillis);
+            spec = spec.withOwn(Own.NETWORK).with("raft.election_timeout", electionMillis + "ms");
         }
         String more = System.getenv("TRIVET_JAVA_OPTS");
         return more == null ? spec : spec.withJavaOptions(more);
@@ -285,6 +300,9 @@ final class TortureRun {
         }
         faults.problems()
                 .forEach(problem -> out.println("  not as planned: " + problem)); // the run may not reach its report
+        if (options.roundTripMillis > 0) { // the clients' last steps and the final checks take many round trips
+            cluster.links().orElseThrow().endDelays();
+        }
         Aftermath aftermath = new Aftermath(cluster, history, options.clients);
         long healed = System.nanoTime();
         checks.put(

@@ -34,9 +34,9 @@ class TortureOptionsTest {
     @Test
     void when_everythingIsGiven_then_commandRepeatsIt() throws Exception {
         Torture options = parse(
-                "--seconds 5 --seed 9 --nodes 5 --observers 2 --clients 2 --faults pause --at-once 1 --tls --tokens --etcd --archive --report /r");
+                "--seconds 5 --seed 9 --nodes 5 --observers 2 --clients 2 --faults pause --at-once 1 --round-trip 200 --tls --tokens --etcd --archive --report /r");
         assertEquals(
-                "bin/torture --seconds 5 --seed 9 --nodes 5 --observers 2 --clients 2 --faults pause --at-once 1 --tls --tokens --etcd --archive",
+                "bin/torture --seconds 5 --seed 9 --nodes 5 --observers 2 --clients 2 --faults pause --at-once 1 --round-trip 200 --tls --tokens --etcd --archive",
                 options.command());
         assertEquals(List.of(), parse("--faults none --report /r").faults);
     }

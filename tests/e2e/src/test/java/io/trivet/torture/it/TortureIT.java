@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.statemachine.command.Level;
+import io.trivet.torture.cluster.DelayLine;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.fault.Fault;
 import io.trivet.torture.fault.choice.FaultChoice;
@@ -124,6 +125,23 @@ class TortureIT {
                 "--faults",
                 "partition,pause,transfer",
                 "--etcd");
+    }
+
+    /** With four nodes, a member comes and goes beside one voter, or beside three of which one is down. */
+    @Test
+    @Tag("release:torture")
+    void when_changesOfMembersOverlapOnSlowLinks_then_everyCheckHolds() throws Exception {
+        assumeTrue(DelayLine.missing().isEmpty(), () -> DelayLine.missing().orElseThrow());
+        torture(
+                Seed.ofCommit("TortureIT"),
+                "--nodes",
+                "4",
+                "--seconds",
+                "60",
+                "--round-trip",
+                "200",
+                "--faults",
+                "members-overlap");
     }
 
     /** With an observer behind a lossy line, besides three that vote. Faults for which the plan has no time follow it. */

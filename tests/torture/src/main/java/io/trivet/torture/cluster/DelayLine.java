@@ -40,4 +40,9 @@ public final class DelayLine {
                 host -> script.append("; ip route add " + host + " dev " + DEVICE + " src " + namespaces.host(node)));
         namespaces.inside(node, "sh", "-ec", script.toString());
     }
+
+    /** Ends a node's delay. The packets that it holds are lost. */
+    static void remove(Namespaces namespaces, int node) {
+        namespaces.inside(node, "ip", "link", "del", DEVICE);
+    }
 }

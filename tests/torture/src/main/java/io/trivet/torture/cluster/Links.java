@@ -89,6 +89,20 @@ public final class Links {
         other.forEach(node -> DelayLine.install(namespaces, nodes.indexOf(node), hosts(site), roundTrip.dividedBy(2)));
     }
 
+    /** As {@link #delay}, with each node in a site of its own. */
+    public void delayAll(Duration roundTrip) {
+        for (NodeProcess node : nodes) {
+            List<NodeProcess> others =
+                    nodes.stream().filter(other -> other != node).toList();
+            DelayLine.install(namespaces, nodes.indexOf(node), hosts(others), roundTrip.dividedBy(2));
+        }
+    }
+
+    /** Undoes {@link #delayAll}. */
+    public void endDelays() {
+        nodes.forEach(node -> DelayLine.remove(namespaces, nodes.indexOf(node)));
+    }
+
     /** Measures the shortest of some TCP handshakes with a node that runs, without TLS. */
     public Duration roundTrip(NodeProcess from, NodeProcess to) {
         String curl = "curl -sS --noproxy '*' -o /dev/null -w '%{time_connect}' " + to.http() + "/readyz";

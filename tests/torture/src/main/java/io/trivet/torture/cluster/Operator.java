@@ -26,6 +26,7 @@ public final class Operator {
 
     private static final int TERMINATED = 143;
     private static final int REMOVED = 7;
+    private static final String FOLLOWS = " follows ";
 
     /** The level from which replicas can be compared. */
     private static final int CHECK_LEVEL = 8;
@@ -176,8 +177,14 @@ public final class Operator {
         awaitExit(node, REMOVED);
     }
 
-    /** Empties the data directory of a stopped node, adds it as a member, starts it, and waits until it has its role. */
-    public void add(NodeProcess node, boolean observer) {
+    /** As {@link #add} for a voter, but waits only until the leader begins to send it the log. */
+    public void addUntilCatchUp(NodeProcess node) {
+        long before = node.starts() == 0 ? 0 : node.logged(FOLLOWS);
+        addAndStart(node, false);
+        await(node, "follows a leader", () -> node.logged(FOLLOWS) > before);
+    }
+
+    private void addAndStart(NodeProcess node, boolean observer) {
         node.destroyData();
         call(
                 node + " is added",
@@ -185,6 +192,11 @@ public final class Operator {
                 reply -> reply.ok() || "member_exists".equals(reply.code()));
         memberChanges.incrementAndGet();
         node.start();
+    }
+
+    /** Empties the data directory of a stopped node, adds it as a member, starts it, and waits until it has its role. */
+    public void add(NodeProcess node, boolean observer) {
+        addAndStart(node, observer);
         awaitReady(node);
         if (!observer) {
             await(

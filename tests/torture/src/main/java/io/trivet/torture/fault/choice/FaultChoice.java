@@ -14,6 +14,7 @@ import io.trivet.torture.fault.disk.TwoCorrupt;
 import io.trivet.torture.fault.network.LinkFault;
 import io.trivet.torture.fault.network.WrongNames;
 import io.trivet.torture.fault.operator.MemberChange;
+import io.trivet.torture.fault.operator.OverlappingChanges;
 import io.trivet.torture.fault.operator.Quiet;
 import io.trivet.torture.fault.process.ClockShift;
 import io.trivet.torture.fault.process.Crash;
@@ -53,6 +54,7 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
             RollingRestart.FAULT,
             Transfer.FAULT,
             MemberChange.FAULT,
+            OverlappingChanges.FAULT,
             Quiet.FAULT,
             SnapshotInstall.FAULT,
             DiskFull.FAULT,
