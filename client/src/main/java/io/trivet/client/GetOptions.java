@@ -46,8 +46,7 @@ public final class GetOptions extends ReadOptions<GetOptions> {
         return this;
     }
 
-    @Nullable
-    KeyValue known() {
+    @Nullable KeyValue known() {
         return known;
     }
 

@@ -153,8 +153,7 @@ final class PublishedState {
         accounts = changed;
     }
 
-    @Nullable
-    Migration migration() {
+    @Nullable Migration migration() {
         return migration;
     }
 

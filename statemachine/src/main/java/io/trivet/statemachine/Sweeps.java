@@ -18,15 +18,13 @@ final class Sweeps {
     }
 
     /** The last sweep that begins at or before a key; null when there is none. */
-    @Nullable
-    Sweep upTo(byte[] key) {
+    @Nullable Sweep upTo(byte[] key) {
         Map.Entry<byte[], Sweep> found = byFirst.floorEntry(key);
         return found == null ? null : found.getValue();
     }
 
     /** The sweep that covers a key; null when there is none. */
-    @Nullable
-    Sweep at(byte[] key) {
+    @Nullable Sweep at(byte[] key) {
         Sweep sweep = upTo(key);
         return sweep != null && Arrays.compareUnsigned(key, sweep.last) <= 0 ? sweep : null;
     }

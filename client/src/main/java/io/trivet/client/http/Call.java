@@ -40,16 +40,14 @@ public final class Call {
     boolean hasTimeoutParameter = true;
 
     /** Null unless the call is {@link #hedged}. */
-    @Nullable
-    Duration hedgedTimeout;
+    @Nullable Duration hedgedTimeout;
 
     private boolean isUrgent;
     private @Nullable Predicate<CallResult> isEnough;
     boolean isStreamed;
 
     /** The error code for a cluster that the call is not {@linkplain #boundTo bound to}; null if there is no such cluster. */
-    @Nullable
-    String goneCode;
+    @Nullable String goneCode;
 
     /**
      * @param path percent-encoded

@@ -64,8 +64,7 @@ public final class LockWaiters {
         final int bytes;
 
         /** The token that authorizes the request; null if it needs no token of the store. */
-        @Nullable
-        TokenVersion token;
+        @Nullable TokenVersion token;
 
         long refreshedAt;
 

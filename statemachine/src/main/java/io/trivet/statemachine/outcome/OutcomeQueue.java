@@ -134,8 +134,7 @@ final class OutcomeQueue {
      *
      * @param now the cluster's time, or the store's clock before {@link #followClusterTime}; likewise in {@link #keep}
      */
-    @Nullable
-    Kept find(byte[] key, long now) {
+    @Nullable Kept find(byte[] key, long now) {
         Kept kept = unwritten.get(ByteBuffer.wrap(key));
         if (kept == null) {
             byte[] row = database.get(Family.META, Meta.rowKey(rows.byKey, key));

@@ -237,8 +237,7 @@ public final class Machine {
                 files);
     }
 
-    @Nullable
-    CompletableFuture<Void> accept(Newcomer newcomer) {
+    @Nullable CompletableFuture<Void> accept(Newcomer newcomer) {
         return members == null || process == null
                 ? null
                 : members.rejoins().accept(newcomer, Deadline.after(Duration.ofSeconds(2), process));
