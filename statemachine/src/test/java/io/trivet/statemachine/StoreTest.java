@@ -286,9 +286,9 @@ class StoreTest {
             List<Entry> batch = List.of(
                     entry(2, put("k", "two")),
                     entry(3, new Command.Compact(2)),
-                    new Entry(4, 1, ByteBuffer.wrap(new byte[] {7})));
+                    new Entry(4, 1, ByteBuffer.wrap(new byte[] {8})));
             StoreException failure = assertThrows(StoreException.class, () -> store.apply(batch));
-            assertTrue(failure.getMessage().contains("format version 7"));
+            assertTrue(failure.getMessage().contains("format version 8"));
             assertEquals(1, store.revision());
             assertEquals(1, store.appliedIndex());
             assertEquals("one 1 1 1", at(store, 1));
