@@ -41,7 +41,7 @@ public record BelongingRules(
 
     /*
      * A confirmed removal shows that the committed configuration lacks this node. No later one may have it either, and Raft gives a vote to
-     * whoever catches up, whatever the members are by then. Each of these excludes that:
+     * any node that catches up, whatever the members are by then. Each of these excludes that:
      *
      * - The leader ends a catch-up before it appends the removal (VoterReconciler). Leaders before 0.10.0 do not.
      * - The node had a place in the configuration since its removal. It was not catching up then, and no leader begins that for a removed
