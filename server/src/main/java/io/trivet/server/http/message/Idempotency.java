@@ -4,6 +4,7 @@ import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;
+import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 public final class Idempotency {
     private static final String HEADER = "Idempotency-Key";
     private static final Pattern KEY = Pattern.compile("[!-~]{1,255}");
+
+    /** The limit with which a list that has none is digested. */
+    private static final int DIGESTED_LIMIT = 100;
 
     private Idempotency() {}
 
@@ -44,9 +49,25 @@ public final class Idempotency {
         // The command and the lock hold all that distinguishes a request, except for its method and its sender.
         MessageDigest digest = Sha256.digest();
         digest.update(request.method().getBytes(StandardCharsets.UTF_8));
-        digest.update(ProposalCodec.encode(new Proposal(0, List.of(new Write(command, null, null, lock)))));
+        digest.update(ProposalCodec.encode(new Proposal(0, List.of(new Write(digested(command, request), null, null, lock)))));
         digest.update(request.authorization().caller().token().getBytes(StandardCharsets.UTF_8));
         return new IdempotencyKey(key.getBytes(StandardCharsets.US_ASCII), digest.digest());
+    }
+
+    /** Digests are stored, so a request keeps its digest in every release. */
+    private static Command digested(Command command, Request request) {
+        if (!(command instanceof Command.Transaction transaction) || !transaction.hasRange()) {
+            return command;
+        }
+        int limit = Math.min(request.limits().maxPageEntries(), DIGESTED_LIMIT);
+        UnaryOperator<Operation> limited =
+                operation -> operation instanceof Operation.ListRange list && list.limit() == Integer.MAX_VALUE
+                        ? new Operation.ListRange(list.range(), limit, list.reverse(), list.values())
+                        : operation;
+        return new Command.Transaction(
+                transaction.compare(),
+                transaction.then().stream().map(limited).toList(),
+                transaction.otherwise().stream().map(limited).toList());
     }
 
     /**
