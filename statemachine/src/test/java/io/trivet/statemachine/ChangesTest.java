@@ -35,9 +35,17 @@ class ChangesTest {
     private static final class Heard implements ChangeListener {
         final List<KeyChange> changes = new ArrayList<>();
 
+        /** The revisions of large deletions, whose changes a listener has to read from the store. */
+        final List<Long> unlisted = new ArrayList<>();
+
         @Override
         public void changed(List<KeyChange> more) {
             changes.addAll(more);
+        }
+
+        @Override
+        public void changedMany(long revision) {
+            unlisted.add(revision);
         }
 
         @Override
@@ -66,7 +74,9 @@ class ChangesTest {
                         texts(heard.changes.stream()
                                 .filter(change -> change.revision() >= from && wanted.test(change.key()))
                                 .toList()),
-                        texts(read(store, from, wanted, 1 + random.nextInt(20_000))),
+                        texts(read(store, from, wanted, 1 + random.nextInt(20_000)).stream()
+                                .filter(change -> !heard.unlisted.contains(change.revision()))
+                                .toList()),
                         "from " + from + ", -Dtrivet.seed=" + seed);
             }
         }

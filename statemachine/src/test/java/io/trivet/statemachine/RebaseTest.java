@@ -56,7 +56,7 @@ class RebaseTest {
     }
 
     private static final List<String> OF_DATA = Stream.of(
-                    "kept", "locks", "time", "lease", "waiter", "client-compacted")
+                    "kept", "kept-long", "locks", "time", "lease", "waiter", "client-compacted")
             .map(name -> Rows.hex(name.getBytes(StandardCharsets.US_ASCII)))
             .toList();
 
