@@ -327,6 +327,7 @@ class TransferCommandTest {
             trivet | {"key":"k","value":"blue"}
             trivet | {"key":"k","mod_revision":2,"value":"blue"}
             trivet | [{"key":"k","value":"blue"}]
+            trivet | [{"key":"a/secret","value":"aGVsbG8gd29ybGQ="},{"key":"k","value":"blue"}]
             """)
     void when_aFileDoesNotShowItsFormat_then_theUserMustSayIt(String format, String text) throws Exception {
         assertRefused(text, "--format " + format);
@@ -339,7 +340,7 @@ class TransferCommandTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "[{\"key\":\"k\",\"value\":\"Ymx1ZQ==\"},{\"key\":\"bytes\",\"value\":\"AP8N\"}]",
+                "[{\"key\":\"k\",\"value\":\"Ymx1ZQ==\"},{\"key\":\"bytes\",\"value\":\"AP8=\"}]",
                 "[{\"Key\":\"k\",\"Value\":\"Ymx1\\nZQ==\"},{\"Key\":\"folder/\",\"Value\":null}]",
                 "[{\"key\":\"k\",\"value\":\"blue\",\"content_type\":\"text/plain\"}]",
                 "{\"key\":\"k\",\"value\":\"blue\"}{\"end\":true,\"count\":1}",

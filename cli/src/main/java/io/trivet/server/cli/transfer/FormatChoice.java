@@ -19,9 +19,6 @@ final class FormatChoice {
     /** Settled by an export's last line. */
     private final Doubt encodedLines = new Doubt(UNCLEAR);
 
-    /** Settled by a value in the same array that is evidently encoded. */
-    private final Doubt plainValues = new Doubt(UNCLEAR);
-
     /** Settled by a key in the same array that is no base64. */
     private final Doubt encodedKeys = new Doubt(UNCLEAR);
 
@@ -78,13 +75,11 @@ final class FormatChoice {
     /** An array of keys and values is what {@code consul kv import} reads, but jq also makes one of plain text or of etcd's records. */
     private void inspectElement(FileObject record) throws BadFileException {
         String value = record.has("value") ? record.text("value") : "";
-        if (isEvidentlyEncoded(value)) {
-            plainValues.settle();
-        } else if (FileObject.decoded(value) == null) {
+        if (FileObject.decoded(value) == null) {
             throw record.wrong(
                     "value is no base64, as in an array of Consul. Add --format trivet if the values are text");
-        } else if (!value.isEmpty()) {
-            plainValues.raise(record);
+        } else if (!value.isEmpty() && !isEvidentlyEncoded(value)) { // other values prove nothing: text may hold a secret in base64
+            throw record.wrong(UNCLEAR);
         }
         String key = record.text("key");
         if (isEvidentlyEncoded(key)) {
@@ -105,7 +100,6 @@ final class FormatChoice {
     }
 
     void endArray() throws BadFileException {
-        plainValues.check();
         encodedKeys.check();
     }
 
