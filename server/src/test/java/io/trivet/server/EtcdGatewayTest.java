@@ -317,7 +317,7 @@ class EtcdGatewayTest {
         for (String body : new String[] {"{'key':", "{'key':1.5}", "{'key':'?'}", "{'key':'<a>'}{}", "[1]"}) {
             HttpResponse<String> response = send("kv/range", body);
             assertEquals(400, response.statusCode(), body);
-            assertTrue(response.body().contains("no such JSON"), response.body());
+            assertTrue(response.body().contains("the body is invalid"), response.body());
             assertFalse(response.body().contains("com.google"), response.body());
         }
     }

@@ -65,7 +65,7 @@ public final class GatewayJson {
     }
 
     static StatusException malformed(@Nullable String why) {
-        return new GrpcStatus(Code.INVALID_ARGUMENT, "the body is no such JSON: " + why).exception();
+        return new GrpcStatus(Code.INVALID_ARGUMENT, "the body is invalid: " + why).exception();
     }
 
     public static String text(Message message) {
