@@ -67,11 +67,13 @@ final class Destination implements AutoCloseable {
 
     /**
      * The user that root restores for, as in {@link NodeUser#other}. A directory without a node that has run may be root's only because
-     * a restore was interrupted. Then the data that was moved aside shows the user.
+     * a restore was interrupted. Then the data that was moved aside shows the user. A restore creates no link, and that user
+     * could point one at any directory of root.
      */
     Optional<NodeUser> user() throws BackupException {
         NodeIdentity node = node();
-        List<Path> candidates = new ArrayList<>(node == null || node.state() == State.NEW ? asides() : List.of());
+        boolean mayBeOfRestore = (node == null || node.state() == State.NEW) && !Files.isSymbolicLink(root);
+        List<Path> candidates = new ArrayList<>(mayBeOfRestore ? asides() : List.of());
         candidates.add(root);
         return candidates.stream()
                 .flatMap(path -> NodeUser.other(path).stream())

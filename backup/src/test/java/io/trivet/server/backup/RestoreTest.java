@@ -380,6 +380,22 @@ class RestoreTest {
         assertOwner("nobody", volume);
     }
 
+    /** The node's user may own the parent, and so create both the link and the directory beside it. */
+    @Test
+    void when_aLinkLeadsToADirectoryOfRoot_then_itIsNotGivenAway() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "skipped: only root can give files away");
+        NodeConfig config = config(1);
+        Path home = Files.createDirectory(folder.resolve("home"));
+        Files.createFile(home.resolve(".profile"));
+        Path beside = Files.createDirectories(Path.of(config.dataDir() + ".aside-20270101T000000Z"));
+        new NodeUser("nobody").own(beside);
+        Files.createSymbolicLink(config.dataDir(), home);
+
+        restore(config, false, step -> {});
+
+        assertOwner("root", home);
+    }
+
     private static void assertOwner(String user, Path root) throws IOException {
         try (Stream<Path> tree = Files.walk(root)) {
             for (Path path : tree.toList()) {
