@@ -7,6 +7,7 @@ import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.options.RestoreOptions;
 import io.trivet.server.cli.options.ToolCommand;
+import io.trivet.server.cli.systemd.ServiceMounts;
 import io.trivet.server.config.ConfigException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,6 +57,9 @@ final class RestoreCommand extends ToolCommand {
         List<Restore> members = new ArrayList<>();
         for (Path config : configs) {
             members.add(options.restore(options.node(config), bump, false));
+        }
+        if (!file.toString().equals("-")) {
+            ServiceMounts.requireMounted("the backup", file);
         }
         try (BackupInput input = BackupInput.open(file, null, System.in);
                 ProgressLine progress = new ProgressLine(err())) {

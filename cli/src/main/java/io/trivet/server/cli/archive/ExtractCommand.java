@@ -9,6 +9,7 @@ import io.trivet.server.archive.replay.Session;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.FileTarget;
 import io.trivet.server.backup.Target;
+import io.trivet.server.cli.systemd.ServiceMounts;
 import io.trivet.server.text.Sizes;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
@@ -54,6 +55,7 @@ final class ExtractCommand extends ReplayCommand {
 
     @Override
     void prepare() throws BackupException {
+        ServiceMounts.requireMounted("the backup", file);
         if (point.goals().size() + (isLatest ? 1 : 0) != 1) {
             throw misuse("name the point with exactly one of --at TIME, --revision N and --latest");
         } else if (file.toString().equals("-") || Files.isDirectory(file)) {

@@ -4,7 +4,9 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -123,10 +125,16 @@ public final class ServiceMounts {
                 : main.equals(Long.toString(ProcessHandle.current().pid()));
     }
 
+    /** Any disk may have a name that is invalid in the locale's charset. {@link Path} would refuse the default replacement for that. */
     private static String read(String file) {
         try {
-            return new String(
-                    Files.readAllBytes(Path.of(file)), Charset.forName(System.getProperty("native.encoding")));
+            return Charset.forName(System.getProperty("native.encoding"))
+                    .newDecoder()
+                    .onMalformedInput(CodingErrorAction.REPLACE)
+                    .onUnmappableCharacter(CodingErrorAction.REPLACE)
+                    .replaceWith("?")
+                    .decode(ByteBuffer.wrap(Files.readAllBytes(Path.of(file))))
+                    .toString();
         } catch (IOException e) { // a machine need not have an fstab
             return "";
         }

@@ -2,6 +2,7 @@ package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.testing.FreePorts;
@@ -200,6 +201,35 @@ class ShellScriptIT {
                   trivet get k; printf " $?"
                   trivet get missing; printf " $?"
                   TRIVET_JAVA_OPTS=-Xmx32m trivet get k; printf " $?"'
+                """);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "server --set data_dir=disk/data --config node.yaml",
+                "snapshot save disk --keep 1",
+                "restore disk/old --config node.yaml --set data_dir=restored",
+                "archive extract archive disk/new --latest"
+            })
+    void when_aDiskIsNotMounted_then_nothingBeneathItIsUsed(String command) {
+        Tool tool = bash("""
+                cd "$(mktemp -d -p .)"; cp ../node.yaml .
+                mkdir disk; echo "/dev/sdz $(pwd -P)/disk ext4 nofail" > fstab
+                unshare --map-root-user --mount bash -c 'mount --bind fstab /etc/fstab && trivet COMMAND' 2>&1
+                """.replace("COMMAND", command));
+        assertNotEquals(0, tool.exitCode(), tool::toString);
+        assertTrue(tool.output().contains("disk is not mounted"), tool::toString);
+    }
+
+    @Test
+    void when_theLocaleCannotNameAnotherDisk_then_aBackupIsSaved() {
+        assertEnds(0, "", """
+                cd "$(mktemp -d -p .)"; localedef -i zh_CN -f GBK "$PWD/GBK" || exit
+                export label=$'\\xe6\\x96\\xb0\\xe5\\x8a\\xa0\\xe5\\x8d\\xb7'; mkdir "$label"
+                unshare --map-root-user --mount bash -c '
+                  mount -t tmpfs none "$label" && env LOCPATH="$PWD" LC_ALL=GBK trivet snapshot save beside >&2'
+                code=$?; rmdir "$label"; exit $code
                 """);
     }
 
