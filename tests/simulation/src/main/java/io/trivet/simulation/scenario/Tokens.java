@@ -23,12 +23,16 @@ public final class Tokens implements Scenario {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int HASH_BYTES = 32;
 
+    /** It outlasts a run. Replicas must agree on the deadline, although their wall clocks differ and the level may rise. */
+    private static final Duration TTL = Duration.ofDays(365);
+
     @Override
     public void step(Run run, Random random) {
         int node = random.nextInt(run.cluster().size());
         int next = random.nextInt(run.cluster().size());
         String id = run.name("token");
-        run.once("token " + id, node, new Command.CreateToken(id, id, new byte[HASH_BYTES], List.of(), 0, ""), null)
+        Command create = new Command.CreateToken(id, id, new byte[HASH_BYTES], List.of(), TTL.toMillis(), "8760h");
+        run.once("token " + id, node, create, null)
                 .thenCompose(made -> version(run, node, id))
                 .thenCompose(token -> write(run, node, token, true)
                         .thenCompose(

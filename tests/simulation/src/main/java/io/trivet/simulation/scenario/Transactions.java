@@ -65,7 +65,7 @@ public final class Transactions implements Scenario {
                 transfer(
                         run, node, random.nextInt(ACCOUNTS), 1 + random.nextInt(ACCOUNTS - 1), random.nextInt(BALANCE));
             case 2 -> append(run, node);
-            case 3 -> delete(run, node, 1 + random.nextInt(3));
+            case 3 -> delete(run, node, random.nextInt(3));
             case 4 -> list(run, node, prefix, page, false);
             default -> list(run, node, prefix, page, true);
         }
@@ -117,11 +117,13 @@ public final class Transactions implements Scenario {
                 done -> new Call.Append(Keys.QUEUE, value));
     }
 
+    /** @param limit 0 deletes the whole queue in a large transaction, which is written in steps however short the queue is */
     private static void delete(Run run, int node, int limit) {
         Operation delete = new Operation.DeleteRange(KeyRange.ofPrefix(bytes(Keys.QUEUE)), limit, false);
-        write(run, node, new Command.Transaction(List.of(), List.of(delete), List.of()), done -> {
+        Command.Transaction transaction = new Command.Transaction(List.of(), List.of(delete), List.of());
+        write(run, node, limit == 0 ? transaction.large(Long.MAX_VALUE) : transaction, done -> {
             long deleted = ((OperationResult.Deleted) done.results().get(0)).count();
-            return new Call.Delete(Keys.QUEUE, limit, (int) deleted);
+            return new Call.Delete(Keys.QUEUE, limit == 0 ? Integer.MAX_VALUE : limit, (int) deleted);
         });
     }
 
