@@ -54,9 +54,9 @@ class LocaleCharsetTest {
         return run(charset, false, arguments);
     }
 
-    /** The bytes of the last key in GBK are valid UTF-8 too. */
+    /** The bytes of the last key in GBK are valid UTF-8 too. The keys after it have a surrogate pair. */
     @ParameterizedTest
-    @CsvSource({"GBK, 门", "ISO-8859-1, käse", "GBK, 东京", "GBK, 系统/状态"})
+    @CsvSource({"GBK, 门", "ISO-8859-1, käse", "GBK, 东京", "GBK, 系统/状态", "UTF-8, 😀", "GB18030, 𠮷"})
     void when_aKeyIsPrinted_then_itIsWhatWasTyped(String charset, String name) {
         String key = "typed/" + name;
         run(charset, "put", key, name).succeeds();

@@ -63,7 +63,9 @@ public record LocaleCharset(Charset charset) {
      */
     boolean looksLikeUtf8(String argument) {
         String other = Keys.of(argument.getBytes(charset));
-        return has(argument) && Keys.isText(other) && other.codePointCount(0, other.length()) < argument.length();
+        return has(argument)
+                && Keys.isText(other)
+                && other.codePoints().count() < argument.codePoints().count();
     }
 
     /** An encoder alone cannot tell: some map two characters to the same bytes. */
