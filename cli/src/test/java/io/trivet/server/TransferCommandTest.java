@@ -281,6 +281,7 @@ class TransferCommandTest {
             [\\n{"key":"bad/1","flags":0,"value":"%"}]                  | line 2, record 1 (bad/1): value is no base64
             [{"key":"bad/1","flags":0,"value":"some text"}]            | (bad/1): value is no base64
             [{"key":"bad/1","flags":0}]                                | (bad/1): there is no value
+            [{"key":"bad/1","value":null}]                             | line 1, record 1 (bad/1): no record has a value
             {"header":{},"kvs":[{"key":"YmFkLzE="}]}                   | line 1, record 1 (YmFkLzE=): no record has a value
             {"kvs":[{"key":"YmFkLzE=","value":"YQ=="}]}\\n{"kvs":[{"key":"YmFkLzI="}]} | line 2, record 2 (YmFkLzI=): no record has a value
             trivet-backup 1                                            | trivet restore makes a cluster of it

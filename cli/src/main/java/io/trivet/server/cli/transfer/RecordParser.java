@@ -47,7 +47,7 @@ final class RecordParser {
     private final boolean isPart;
     private final Receiver receiver;
 
-    /** etcd omits an empty value. Settled by a record with a value. */
+    /** etcd omits an empty value, and Consul writes null, as jq does for a missing field. Settled by a record with a value. */
     private final Doubt keysOnly = new Doubt("no record has a value, as after etcdctl get --keys-only."
             + " If they are all empty, give each \"value\":\"\"");
 
@@ -142,9 +142,9 @@ final class RecordParser {
     }
 
     private void record(FileObject object, Format format, Container container) throws IOException, BadFileException {
-        if (format == Format.ETCD && object.has("value")) {
+        if (format != Format.TRIVET && object.has("value")) {
             keysOnly.settle();
-        } else if (format == Format.ETCD) {
+        } else if (format != Format.TRIVET) {
             keysOnly.raise(object);
         }
         receiver.accept(object.toRecord(format), object);
