@@ -135,20 +135,38 @@ public final class AsyncTrivetClient {
 
     public CompletableFuture<Optional<KeyValue>> get(String key, Consumer<GetOptions> options) {
         GetOptions chosen = filled(new GetOptions(), options);
-        Call call = new Call(Kind.READ, "GET", RECORDS + "/" + Json.path(key), chosen.timeoutOr(timeout));
-        chosen.addTo(call);
         KeyValue known = chosen.known();
         if (known != null && !Arrays.equals(Keys.bytes(known.key()), Keys.bytes(key))) {
             throw new IllegalArgumentException("the known record is that of " + known.key() + ", not of " + key);
         }
-        return exchange(call, response -> {
-            if (response.status() == 304) {
-                return Optional.ofNullable(known);
-            } else if (response.code().equals("key_not_found")) {
-                return Optional.empty();
-            }
-            return Optional.of(Json.record(key, ok(response)));
-        });
+        Call call = recordRead(key, chosen);
+        chosen.addConditionsTo(call);
+        if (known == null || known.value().length > 0) {
+            return exchange(
+                    call, response -> response.status() == 304 ? Optional.ofNullable(known) : found(key, response));
+        }
+        Call again = recordRead(key, chosen);
+        return start(() -> getWithValue(key, call, again), unwanted -> {});
+    }
+
+    /** An empty known record may be from a list or watch of only keys. So after a 304 the value is read all the same. */
+    private CompletableFuture<Optional<KeyValue>> getWithValue(String key, Call conditional, Call plain) {
+        CompletableFuture<CallResult> first = transport.send(conditional);
+        CompletableFuture<Optional<KeyValue>> result = first.thenCompose(
+                        response -> response.status() == 304 ? transport.send(plain) : first)
+                .thenApply(response -> found(key, response));
+        result.whenComplete((done, failure) -> first.cancel(false));
+        return result;
+    }
+
+    private Call recordRead(String key, GetOptions options) {
+        Call call = new Call(Kind.READ, "GET", RECORDS + "/" + Json.path(key), options.timeoutOr(timeout));
+        options.addTo(call);
+        return call;
+    }
+
+    private static Optional<KeyValue> found(String key, CallResult response) {
+        return response.code().equals("key_not_found") ? Optional.empty() : Optional.of(Json.record(key, ok(response)));
     }
 
     public CompletableFuture<Long> put(String key, String value) {
@@ -156,7 +174,7 @@ public final class AsyncTrivetClient {
     }
 
     public CompletableFuture<Long> put(String key, String value, Consumer<WriteOptions> options) {
-        return put(key, value.getBytes(StandardCharsets.UTF_8), TEXT, options);
+        return put(key, Keys.bytes(value), TEXT, options);
     }
 
     public CompletableFuture<Long> put(String key, byte[] value) {
@@ -178,7 +196,7 @@ public final class AsyncTrivetClient {
     }
 
     public CompletableFuture<String> append(String prefix, String value, Consumer<WriteOptions> options) {
-        return append(prefix, value.getBytes(StandardCharsets.UTF_8), TEXT, options);
+        return append(prefix, Keys.bytes(value), TEXT, options);
     }
 
     public CompletableFuture<String> append(String prefix, byte[] value) {

@@ -44,7 +44,7 @@ public final class Compare {
 
     /** Holds if the value is this text. */
     public static Compare value(String key, String value) {
-        return new Compare(about(key).put("value", Objects.requireNonNull(value, "value")));
+        return new Compare(Json.put(about(key), "value", Objects.requireNonNull(value, "value")));
     }
 
     /** Holds if the value is these bytes. */

@@ -50,9 +50,8 @@ public final class GetOptions extends ReadOptions<GetOptions> {
         return known;
     }
 
-    @Override
-    void addTo(Call call) {
-        super.addTo(call);
+    /** Adds the known record and the wait. */
+    void addConditionsTo(Call call) {
         if (known != null) {
             call.header("If-None-Match", "\"" + known.modRevision() + "\"");
             if (known.modified() != null) { // another cluster incarnation may have reused the revision

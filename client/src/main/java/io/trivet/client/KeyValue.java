@@ -1,6 +1,5 @@
 package io.trivet.client;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -49,9 +48,9 @@ public record KeyValue(
         return value.clone();
     }
 
-    /** Returns the value, decoded as UTF-8. */
+    /** Returns the value, decoded as UTF-8. Other bytes are represented as in {@link Keys}, so writing the text back keeps them. */
     public String text() {
-        return new String(value, StandardCharsets.UTF_8);
+        return Keys.of(value);
     }
 
     /** Returns whether the other record has the same key, revision and value. */

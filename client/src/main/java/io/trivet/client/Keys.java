@@ -54,7 +54,7 @@ public final class Keys {
             if (character >= ESCAPE + 0x80 && character <= ESCAPE + 0xFF) {
                 bytes.write(character);
             } else if (isSurrogate(character)) {
-                throw new IllegalArgumentException("the key has half of a surrogate pair");
+                throw new IllegalArgumentException("a text has half of a surrogate pair");
             } else {
                 bytes.writeBytes(Character.toString(character).getBytes(StandardCharsets.UTF_8));
             }

@@ -35,7 +35,7 @@ public final class Operation<T> {
     /** Writes text, with a TTL, a lease or a content type. The result is the revision. */
     public static Operation<Long> put(String key, String value, Consumer<WriteOptions> options) {
         Operation<Long> put = put(key, options);
-        put.json.put("value", Objects.requireNonNull(value, "value"));
+        Json.put(put.json, "value", Objects.requireNonNull(value, "value"));
         return put;
     }
 
@@ -64,7 +64,7 @@ public final class Operation<T> {
     /** Appends text, with a TTL, a lease or a content type. The result is the key. */
     public static Operation<String> append(String prefix, String value, Consumer<WriteOptions> options) {
         Operation<String> append = new Operation<>("append", result -> Json.key(result, "key"));
-        append.json.put("value", Objects.requireNonNull(value, "value"));
+        Json.put(append.json, "value", Objects.requireNonNull(value, "value"));
         return written(append, "prefix", prefix, options);
     }
 

@@ -144,6 +144,32 @@ class JavaClientTest {
     }
 
     @Test
+    void when_theKnownRecordWasListedWithoutItsValue_then_theValueIsRead() {
+        client.put("bare/a", "1");
+        KeyValue bare =
+                client.list(Range.prefix("bare/"), o -> o.keysOnly()).items().get(0);
+        assertEquals("1", client.get("bare/a", o -> o.known(bare)).orElseThrow().text());
+        Optional<KeyValue> unchanged = client.get("bare/a", o -> o.known(bare).waitFor(Duration.ofMillis(1)));
+        assertEquals("1", unchanged.orElseThrow().text());
+    }
+
+    @Test
+    void when_aValueIsNotUtf8_then_itsTextIsWrittenBackUnchanged() {
+        byte[] latin = "käse".getBytes(StandardCharsets.ISO_8859_1);
+        client.put("latin/read", latin);
+        String text = client.get("latin/read").orElseThrow().text();
+
+        client.put("latin/put", text);
+        client.append("latin/", text);
+        client.transact(Transaction.when(Compare.value("latin/read", text))
+                .then(Operation.put("latin/txn", text), Operation.append("latin/txn-", text)));
+        List<KeyValue> records = client.list(Range.prefix("latin/")).items();
+        assertEquals(5, records.size());
+        records.forEach(record -> assertArrayEquals(latin, record.value(), record.key()));
+        assertThrows(IllegalArgumentException.class, () -> client.put("latin/half", "😀".substring(0, 1)));
+    }
+
+    @Test
     void when_aListIsLong_then_itsPagesAreOfOneRevision() {
         IntStream.range(0, 25).forEach(i -> client.put("lists/%02d/x".formatted(i), "" + i));
         Page page = client.list(Range.prefix("lists/"), o -> o.limit(10).keysOnly());
