@@ -98,6 +98,9 @@ class MigrateCommandTest {
                 node.send("GET", "/v1/kv?count_only=true", null),
                 node.send("GET", "/v1/kv", null, "Accept", "application/x-ndjson"),
                 node.send("GET", "/v1/locks", null),
+                node.send("GET", "/v1/leases", null),
+                node.send("GET", "/v1/leases/ab", null),
+                node.send("GET", "/v1/usage", null),
                 node.send("GET", "/v1/watch?initial=true&until=now", null),
                 node.send("POST", "/v1/txn", "{\"compare\":[{\"key\":\"2\",\"exists\":true}]}"),
                 node.send("POST", "/v3/kv/range", "{\"key\":\"Mg==\"}"),
@@ -108,6 +111,7 @@ class MigrateCommandTest {
                     refused + " " + refused.body());
         }
         assertEquals(200, node.status("GET", "/v1/kv?consistency=stale", null));
+        assertEquals(200, node.status("GET", "/v1/usage?consistency=stale", null));
         assertEquals(200, node.status("GET", "/readyz", null));
     }
 

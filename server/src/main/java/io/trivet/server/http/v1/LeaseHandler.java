@@ -17,6 +17,7 @@ import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.LeaseService.LeaseKeys;
 import io.trivet.server.service.ListService;
+import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.Permission.Access;
@@ -99,7 +100,10 @@ public final class LeaseHandler {
         long id = id(request);
         return writes.requireReadOfLease(request, id)
                 .thenCompose(allowed -> leases.lease(id, request.timeout(), request.executor()))
-                .thenApply(found -> got(found, request.authorization()));
+                .thenApply(found -> {
+                    keys.requireNoMigration(Consistency.LINEARIZABLE);
+                    return got(found, request.authorization());
+                });
     }
 
     /**
@@ -190,7 +194,10 @@ public final class LeaseHandler {
 
     /** Lists all leases. They are read and sent page by page, however many there are. */
     public CompletableFuture<Response> list(Request request) {
-        return leases.leases(request.timeout(), request.executor()).thenApply(first -> inParts(new AllInParts(first)));
+        return leases.leases(request.timeout(), request.executor()).thenApply(first -> {
+            keys.requireNoMigration(Consistency.LINEARIZABLE);
+            return inParts(new AllInParts(first));
+        });
     }
 
     private final class AllInParts implements Body.Parts {

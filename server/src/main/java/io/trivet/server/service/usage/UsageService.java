@@ -74,7 +74,10 @@ public final class UsageService implements AutoCloseable {
             Duration staleness = keys.staleness();
             return new Scanned(keys.fromStore(() -> report(query, deadline, client)), staleness);
         };
-        return keys.whenFresh(options, thread, Runnable::run, () -> query.readsAll() ? ofAllKeys : ofSomeKeys)
+        return keys.whenFresh(options, thread, Runnable::run, () -> {
+                    keys.requireNoMigration(options.consistency());
+                    return query.readsAll() ? ofAllKeys : ofSomeKeys;
+                })
                 .thenCompose(lane -> keys.counted(deadline.bound(lane.run(scan), UsageService::late)));
     }
 
