@@ -137,7 +137,8 @@ public final class View {
             throw Catalog.choice(candidates.size() + " timelines " + what, candidates);
         } else if (!catalog.whole().stream().allMatch(other -> isHistoryOf(first.id(), other.id()))) {
             throw Catalog.choice(
-                    "that is only in " + first.id() + ", which may be the timeline of a copy of the cluster; an idle original's timeline ends at its last write",
+                    "that is only in " + first.id()
+                            + ", which may be the timeline of a copy of the cluster; an idle original's timeline ends at its last write",
                     catalog.whole());
         }
         return candidates;

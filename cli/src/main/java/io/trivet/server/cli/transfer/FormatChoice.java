@@ -78,7 +78,8 @@ final class FormatChoice {
         if (FileObject.decoded(value) == null) {
             throw record.wrong(
                     "value is no base64, as in an array of Consul. Add --format trivet if the values are text");
-        } else if (!value.isEmpty() && !isEvidentlyEncoded(value)) { // other values prove nothing: text may hold a secret in base64
+        } else if (!value.isEmpty()
+                && !isEvidentlyEncoded(value)) { // other values prove nothing: text may hold a secret in base64
             throw record.wrong(UNCLEAR);
         }
         String key = record.text("key");

@@ -49,7 +49,8 @@ public final class Idempotency {
         // The command and the lock hold all that distinguishes a request, except for its method and its sender.
         MessageDigest digest = Sha256.digest();
         digest.update(request.method().getBytes(StandardCharsets.UTF_8));
-        digest.update(ProposalCodec.encode(new Proposal(0, List.of(new Write(digested(command, request), null, null, lock)))));
+        digest.update(ProposalCodec.encode(
+                new Proposal(0, List.of(new Write(digested(command, request), null, null, lock)))));
         digest.update(request.authorization().caller().token().getBytes(StandardCharsets.UTF_8));
         return new IdempotencyKey(key.getBytes(StandardCharsets.US_ASCII), digest.digest());
     }
