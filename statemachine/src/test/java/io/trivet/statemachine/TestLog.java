@@ -113,9 +113,12 @@ public final class TestLog {
         Write first = write();
         List<Write> writes = new ArrayList<>(List.of(first));
         for (int more = random.nextBoolean() ? 0 : random.nextInt(12); first.sharesEntry() && more > 0; more--) {
+            int level = commands.level();
             Write next = write();
             if (next.sharesEntry()) {
                 writes.add(next);
+            } else {
+                commands.raiseTo(level); // it may have been a raise, which later commands must not rely on
             }
         }
         return writes;
