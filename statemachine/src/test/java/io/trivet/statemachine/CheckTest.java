@@ -31,8 +31,11 @@ class CheckTest {
     @TempDir
     private Path folder;
 
+    /** Opens a store that runs no compaction, which would use the cache, and read or replace the files that a test corrupts. */
     private Store open(String name) {
-        return Store.open(folder.resolve(name), "test", Rows.SMALL);
+        Store store = Store.open(folder.resolve(name), "test", Rows.SMALL);
+        store.limitCompactions(() -> 0);
+        return store;
     }
 
     private static List<Entry> entries() {

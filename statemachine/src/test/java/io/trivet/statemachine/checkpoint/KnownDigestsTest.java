@@ -60,7 +60,8 @@ class KnownDigestsTest {
     @Test
     void when_diskDamagesAKnownFile_then_theNextManifestStillTellsWhatWasWritten() throws IOException {
         try (Store store = Store.open(folder.resolve("store"), "test", Rows.SMALL)) {
-            store.apply(TestLog.of(1, 30).entries); // one file a family: no compaction replaces it
+            store.limitCompactions(() -> 0); // none may replace the file
+            store.apply(TestLog.of(1, 30).entries);
             Path first = checkpoint(store, "first");
             Files.setLastModifiedTime(largestTable(first), LONG_AGO);
             write(first);
@@ -100,6 +101,7 @@ class KnownDigestsTest {
     void when_aManifestIsLearnt_then_itsFilesAreNotReadAgain_unlessAnOlderReleaseMayHaveWrittenIt(int level)
             throws IOException {
         try (Store store = Store.open(folder.resolve("store"), "test", Rows.SMALL)) {
+            store.limitCompactions(() -> 0); // none may replace the file
             store.apply(
                     List.of(TestLog.entry(1, new Command.RaiseLevel(level)), TestLog.entry(2, TestLog.put("k", "v"))));
             Path first = checkpoint(store, "first");
