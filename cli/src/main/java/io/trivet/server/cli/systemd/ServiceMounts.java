@@ -57,7 +57,7 @@ public final class ServiceMounts {
             if (fields.size() > 1
                     && fields.get(1).startsWith("/")
                     && !Path.of(fields.get(0)).equals(Path.of(fields.get(1)))) {
-                expected.add(Path.of(fields.get(1)).normalize());
+                expected.add(Path.of(fields.get(1)));
             }
         }
     }
@@ -142,7 +142,8 @@ public final class ServiceMounts {
 
     void checkMounted(String what, Path given) {
         Path path = resolve(given);
-        for (Path point : expected) {
+        for (Path listed : expected) {
+            Path point = resolve(listed);
             if (path.startsWith(point) && !isMounted(point)) {
                 throw Reason.STORAGE.because(
                         what + " is in " + path + ", but " + point
@@ -170,7 +171,8 @@ public final class ServiceMounts {
     }
 
     /** Why the sandbox does not let the service keep files in a directory; null if it does. */
-    @Nullable String obstacle(String setting, Path given) {
+    @Nullable
+    String obstacle(String setting, Path given) {
         Path directory = resolve(given);
         Mount mount = mountOf(directory);
         String start = setting + " is in " + directory + ", which systemd ";

@@ -92,6 +92,17 @@ class ServiceMountsTest {
     }
 
     @Test
+    void when_fstabNamesAMountPointThroughALink_then_itsTargetMustBeMounted(@TempDir Path folder) throws IOException {
+        Path link = Files.createSymbolicLink(folder.resolve("disks"), Path.of("/m"));
+        String fstab = "/dev/sdb1 " + link.resolve("data") + " ext4 nofail";
+        String root = "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n";
+        Path dataDir = link.resolve("data/trivet");
+
+        assertThrows(Refusal.class, () -> new ServiceMounts(root, fstab).checkData(dataDir));
+        new ServiceMounts(root + "2 1 8:17 / /m/data rw - ext4 /dev/sdb1 rw", fstab).checkData(dataDir);
+    }
+
+    @Test
     void when_aLinkLeadsToAMissingDisk_then_theStartIsRefused(@TempDir Path folder) throws IOException {
         Files.createSymbolicLink(folder.resolve("disk"), Path.of("/m/absent"));
         Path link = Files.createSymbolicLink(folder.resolve("data"), Path.of("disk/trivet"));
