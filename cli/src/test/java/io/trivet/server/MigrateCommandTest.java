@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
+import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.statemachine.command.Level;
 import io.trivet.testing.FreePorts;
 import io.trivet.testing.Poll;
@@ -103,6 +104,8 @@ class MigrateCommandTest {
                 node.send("GET", "/v1/usage", null),
                 node.send("GET", "/v1/watch?initial=true&until=now", null),
                 node.send("POST", "/v1/txn", "{\"compare\":[{\"key\":\"2\",\"exists\":true}]}"),
+                node.send("POST", "/v3/lease/timetolive", "{\"ID\":7}"),
+                node.send("POST", "/v3/lease/leases", "{}"),
                 node.send("POST", "/v3/kv/range", "{\"key\":\"Mg==\"}"),
                 node.send("POST", "/v3/kv/range", ALL.replace('\'', '"')),
                 node.send("POST", "/v3/kv/txn", "{\"success\":[{\"request_range\":{\"key\":\"Mg==\"}}]}"))) {
@@ -156,6 +159,11 @@ class MigrateCommandTest {
                 call(node, "kv/range", atFirst).path("kvs"));
     }
 
+    /** Reads a lease during the migration, as the command does. */
+    private JsonNode copiedLease(int id) {
+        return call(node, "lease/timetolive", "{'ID':" + id + ",'keys':true}", EtcdApi.MIGRATOR, "true");
+    }
+
     /** etcd may be lost at any moment, and a restore of the copy would then let the record expire at once. */
     @Test
     void when_aRecordIsFollowed_then_itsLeaseHasItsTtlAlready() throws Exception {
@@ -168,7 +176,7 @@ class MigrateCommandTest {
             JsonNode copy;
             do { // without a pause, which would miss a TTL that is wrong for one step
                 assertTrue(System.nanoTime() < end, "the copy does not follow");
-                copy = call(node, "lease/timetolive", "{'ID':" + lease + ",'keys':true}");
+                copy = copiedLease(lease);
             } while (copy.path("keys").isEmpty());
             assertEquals(600, copy.path("grantedTTL").asLong());
         }
@@ -225,9 +233,7 @@ class MigrateCommandTest {
         call(etcd, "auth/user/add", "{'name':'api','options':{'no_password':true}}");
         call(etcd, "auth/enable", "{}");
         requireRefusal("user api has only a certificate", finish("--from-user=root:r"));
-        assertEquals(
-                600,
-                call(node, "lease/timetolive", "{'ID':7}").path("grantedTTL").asLong());
+        assertEquals(600, copiedLease(7).path("grantedTTL").asLong());
         finish("--from-user=root:r", "--skip-users").succeeds("users and roles do not come along");
     }
 

@@ -20,6 +20,7 @@ import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.trivet.etcd.AuthenticateRequest;
 import io.trivet.etcd.AuthenticateResponse;
+import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.migrate.CallException.Kind;
 import java.net.URI;
 import java.time.Duration;
@@ -65,7 +66,8 @@ final class Connection implements AutoCloseable {
         }
 
         /** Returns the next response, or null after the timeout or at the end of the stream. */
-        @Nullable R next(Duration wait) throws CallException, InterruptedException {
+        @Nullable
+        R next(Duration wait) throws CallException, InterruptedException {
             try {
                 R response = call.read(wait.toNanos(), TimeUnit.NANOSECONDS);
                 hasEnded = response == null;
@@ -230,6 +232,7 @@ final class Connection implements AutoCloseable {
         }
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+        headers.put(Metadata.Key.of(EtcdApi.MIGRATOR, Metadata.ASCII_STRING_MARSHALLER), "true");
         if (token != null && !token.isEmpty()) {
             headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
         }

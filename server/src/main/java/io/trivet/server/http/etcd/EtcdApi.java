@@ -34,6 +34,9 @@ public final class EtcdApi {
      */
     public static final AttachmentKey<Integer> REFUSAL = AttachmentKey.create(Integer.class);
 
+    /** The metadata that marks a call of {@code trivet migrate}. */
+    public static final String MIGRATOR = "trivet-migrator";
+
     /** The headers that may have the token, by priority. The gateway's prefix marks a header as gRPC metadata. */
     private static final List<HttpString> TOKEN_HEADERS = List.of(
             new HttpString("token"),

@@ -26,6 +26,7 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.LeaseService.LeaseKeys;
+import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.expiry.Lease;
 import java.util.List;
@@ -156,7 +157,17 @@ final class LeaseCalls {
                 .thenCompose(allowed -> message.getKeys()
                         ? leases.leaseWithAllKeys(message.getID(), request.timeout(), request.executor())
                         : leases.lease(message.getID(), request.timeout(), request.executor()))
-                .thenApply(found -> timeToLive(message, found));
+                .thenApply(found -> {
+                    requireNoMigration(request);
+                    return timeToLive(message, found);
+                });
+    }
+
+    /** etcd's calls for leases cannot ask for stale data. So only the migration itself may read the leases that it has copied. */
+    private void requireNoMigration(Request request) {
+        if (request.header(EtcdApi.MIGRATOR) == null) {
+            keys.requireNoMigration(Consistency.LINEARIZABLE);
+        }
     }
 
     private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest message, @Nullable LeaseKeys found) {
@@ -182,7 +193,10 @@ final class LeaseCalls {
     CompletableFuture<LeaseLeasesResponse> leases(Request request, LeaseLeasesRequest message) {
         return LeaderNeed.freshIfPossible(
                         request, consistency -> leases.ids(request.readOptions(consistency, 0), request.executor()))
-                .thenApply(this::listed);
+                .thenApply(ids -> {
+                    requireNoMigration(request);
+                    return listed(ids);
+                });
     }
 
     private LeaseLeasesResponse listed(List<Long> ids) {
