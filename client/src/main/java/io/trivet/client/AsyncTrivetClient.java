@@ -300,10 +300,10 @@ public final class AsyncTrivetClient {
         return readPage(call, limit, parser);
     }
 
-    /** {@link Page#next} is {@code LIMIT:INCARNATION:CURSOR}. The parser receives what precedes the cursor. */
+    /** {@link Page#next} is {@code LIMIT[@INCARNATION]:CURSOR}. The parser receives what precedes the cursor. */
     private <T> CompletableFuture<T> readPage(Call call, int limit, BiFunction<JsonNode, String, T> parser) {
         return exchange(
-                call, response -> parser.apply(Json.body(ok(response)), limit + ":" + response.incarnation() + ":"));
+                call, response -> parser.apply(Json.body(ok(response)), limit + "@" + response.incarnation() + ":"));
     }
 
     private Call rangeRead(String path, Range range, ReadOptions<?> options) {
@@ -326,10 +326,11 @@ public final class AsyncTrivetClient {
         if (page.next() == null) {
             throw new IllegalArgumentException("this is the last page");
         }
-        String[] next = page.next().split(":", 3);
-        int limit = Integer.parseInt(next[0]);
-        Call call = reading(RECORDS).query("cursor", next[2]).boundTo(next[1], "compacted");
-        return readPage(limit == 0 ? call : call.query("limit", next[0]), limit, parser);
+        String[] next = page.next().split(":", 2);
+        String[] head = next[0].split("@", 2);
+        int limit = Integer.parseInt(head[0]);
+        Call call = reading(RECORDS).query("cursor", next[1]).boundTo(head.length > 1 ? head[1] : "", "compacted");
+        return readPage(limit == 0 ? call : call.query("limit", head[0]), limit, parser);
     }
 
     private static Page.WithLocks pageWithLocks(JsonNode json, String beforeCursor) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.client.Cache;
 import io.trivet.client.KeyValue;
 import io.trivet.client.Lock;
@@ -198,6 +199,18 @@ class IncarnationTest {
         assertNotEquals(former, refused.headers().firstValue("Kv-Incarnation").orElseThrow());
         assertEquals("new", client.get("config/a").orElseThrow().text());
         assertFails("compacted", () -> client.next(first));
+    }
+
+    @Test
+    void when_aPageNamesNoIncarnation_then_itsNextOneIsRead() throws Exception {
+        client.put("config/a", "first");
+        client.put("config/b", "second");
+        String list = node.send("GET", "/v1/kv?prefix=config/&limit=1", null).body();
+        String next = "1:" + new ObjectMapper().readTree(list).path("cursor").asText();
+
+        Page second = client.next(new Page(0, List.of(), List.of(), next));
+
+        assertEquals("second", second.items().get(0).text());
     }
 
     @Test
