@@ -7,7 +7,7 @@ import { ask, failure } from './notice.js'
 import { put } from './records.js'
 import { field, valueField } from './value-field.js'
 
-const drafts = new Map() // by key: unsaved `text`, and the `base` record, which is all that Save may replace
+const drafts = new Map() // by key: unsaved `text`, and the `base` that Save may replace
 
 addEventListener('beforeunload', event => drafts.size && event.preventDefault())
 
@@ -53,7 +53,7 @@ export function editor({ key, folder, current, done, cancel }) {
     }
   }
 
-  /** Shows both versions. Overruling takes a confirmation, as a repeated tap can hit a new button. */
+  // Each button asks first, as a repeated tap can hit it.
   function showConflict(theirs, mine) {
     async function overrule() {
       const agreed = theirs
@@ -65,7 +65,7 @@ export function editor({ key, folder, current, done, cancel }) {
       element('strong', null, key === undefined ? 'There is such a key already' : 'Somebody else has changed this meanwhile'),
       element('p', null, 'Nothing was saved. Yours is below.', !theirs && ' It was deleted.'),
       element('div', { class: 'buttons' },
-        button(theirs ? 'Keep theirs' : 'Leave it deleted', stop),
+        button(theirs ? 'Keep theirs' : 'Leave it deleted', async () => await ask('Discard your change?', '', 'Discard') && stop()),
         button(theirs ? 'Replace it with mine' : 'Create it again', overrule, { class: 'danger' }))),
     theirs ? difference([theirs, mine], [`Theirs, revision ${number(theirs.revision)}`, 'Yours']) : '')
     trouble.firstChild.scrollIntoView({ block: 'nearest' })

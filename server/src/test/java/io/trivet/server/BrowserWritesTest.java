@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +32,10 @@ class BrowserWritesTest {
     @TempDir
     private static Path directory;
 
+    @AutoClose
     private static TestNode node;
+
+    @AutoClose
     private static Browser browser;
 
     @BeforeAll
@@ -40,16 +43,6 @@ class BrowserWritesTest {
         assumeTrue(Browser.missing().isEmpty(), () -> Browser.missing().orElse(""));
         node = TestNode.ready(directory.resolve("node"));
         browser = new Browser(Files.createDirectory(directory.resolve("browser")));
-    }
-
-    @AfterAll
-    static void stop() {
-        if (browser != null) {
-            browser.close();
-        }
-        if (node != null) {
-            node.close();
-        }
     }
 
     @BeforeEach
@@ -83,6 +76,20 @@ class BrowserWritesTest {
         browser.click("Replace");
         browser.see("Version");
         assertEquals("merged", value());
+    }
+
+    @Test
+    void when_theirVersionIsKept_then_theDraftGoesOnlyOnRequest() throws Exception {
+        edit("mine");
+        put("k", "theirs");
+        browser.click("Save");
+        browser.click("Keep theirs");
+        browser.see("Discard your change?");
+        assertEquals("mine", browser.run("return document.querySelector('textarea').value"));
+
+        browser.click("Discard");
+        browser.click("Edit");
+        assertEquals("theirs", browser.run("return document.querySelector('textarea').value"));
     }
 
     @Test
