@@ -1,5 +1,5 @@
 # Alerts for Prometheus, which loads them with: rule_files: [alerts.yaml]
-# The names of jobs and their labels are yours: "up" needs job="trivet".
+# The names of jobs and their labels are yours.
 # Nodes have the same rules built in, for their web page; a change of this file does not change those.
 groups:
   - name: trivet
@@ -19,7 +19,7 @@ groups:
           summary: "{{ $labels.instance }} cannot reach the leader, or the majority is down"
           runbook: docs/troubleshooting.md#a-node-knows-no-leader
       - alert: TrivetNodeDown
-        expr: up{job="trivet"} == 0
+        expr: (up and on (job, instance) (up{job="trivet"} or last_over_time(trivet_build_info[1w]))) == 0
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -17,7 +17,7 @@ groups:
           summary: "{{ $labels.instance }} cannot reach the leader, or the majority is down"
           runbook: docs/troubleshooting.md#a-node-knows-no-leader
       - alert: TrivetNodeDown
-        expr: up{job="trivet"} == 0
+        expr: (up and on (job, instance) (up{job="trivet"} or last_over_time(trivet_build_info[1w]))) == 0
         for: 1m
         labels: {severity: critical}
         annotations:

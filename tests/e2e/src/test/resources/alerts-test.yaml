@@ -234,6 +234,24 @@ tests:
               summary: b has refused requests whose token is missing, invalid or does not allow them
               runbook: docs/troubleshooting.md#clients-get-401-or-403
 
+  - name: a node is down in a job of another name, beside another program
+    interval: 1m
+    input_series:
+      - series: up{job="pods", instance="a"}
+        values: 1x4 0x400
+      - series: trivet_build_info{job="pods", instance="a", version="1"}
+        values: 1x4 stale
+      - series: up{job="pods", instance="other"}
+        values: 0x400
+    alert_rule_test:
+      - eval_time: 6h
+        alertname: TrivetNodeDown
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a, job: pods}
+            exp_annotations:
+              summary: a does not answer
+              runbook: docs/troubleshooting.md#a-node-is-unreachable
+
   - name: everything at once
     interval: 10s
     input_series:

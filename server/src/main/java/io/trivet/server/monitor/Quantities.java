@@ -26,8 +26,11 @@ final class Quantities {
             Observation::isReachable,
             (now, member) -> member.status().leader() == null ? 0 : 1);
 
+    /** In a job of another name, a target is a node if it has served a node's metrics within a week. */
     static final Quantity UP = Quantity.ofMembers(
-            "up{job=\"trivet\"}", member -> true, (now, member) -> Observation.isReachable(member) ? 1 : 0);
+            "(up and on (job, instance) (up{job=\"trivet\"} or last_over_time(trivet_build_info[1w])))",
+            member -> true,
+            (now, member) -> Observation.isReachable(member) ? 1 : 0);
 
     static final Quantity LAG = Quantity.ofMembers(
             "max by (member) (trivet_raft_lag)", Observation::isReachable, (now, member) -> (double) member.lag());

@@ -15,7 +15,7 @@ class AlertsFileTest {
     private static final Path FILE = Path.of("..", "conf", "alerts.yaml");
     private static final String HEAD = """
             # Alerts for Prometheus, which loads them with: rule_files: [alerts.yaml]
-            # The names of jobs and their labels are yours: "up" needs job="trivet".
+            # The names of jobs and their labels are yours.
             # Nodes have the same rules built in, for their web page; a change of this file does not change those.
             groups:
               - name: trivet
