@@ -4,7 +4,6 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.CachedRaftState;
-import io.trivet.server.raft.membership.ClusterSpace;
 import io.trivet.server.raft.membership.LeaderDrain;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
@@ -13,7 +12,6 @@ import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
@@ -35,7 +33,7 @@ public final class RaftSender implements WriteSender {
     private final ClusterClock clock;
     private final LeaderDrain drain;
     private final SpaceGate space;
-    private final ClusterSpace disks;
+    private final LargeDeletionQueue largeDeletions;
     private final QueueMetrics metrics;
 
     public RaftSender(RaftContext context, Store store, ClusterClock clock, QueueMetrics metrics) {
@@ -47,7 +45,7 @@ public final class RaftSender implements WriteSender {
         this.clock = clock;
         this.drain = context.drain();
         this.space = new SpaceGate(context.space(), store);
-        this.disks = context.space();
+        this.largeDeletions = new LargeDeletionQueue(context.space()::historyBytes, this::appendIfLeading);
         this.metrics = metrics;
     }
 
@@ -63,6 +61,10 @@ public final class RaftSender implements WriteSender {
 
     @Override
     public CompletableFuture<List<Outcome>> append(List<Write> writes) {
+        return largeDeletions.append(writes);
+    }
+
+    private CompletableFuture<List<Outcome>> appendIfLeading(List<Write> writes) {
         return clock.isLeading()
                 ? drain.append(() -> space.append(writes, this::appendEntry))
                 : CompletableFuture.failedFuture(FailureException.noLeader("this node does not lead yet"));
@@ -70,19 +72,9 @@ public final class RaftSender implements WriteSender {
 
     private CompletableFuture<List<Outcome>> appendEntry(List<Write> writes) {
         int level = store.level();
-        byte[] entry = ProposalCodec.encode(clock.stamp(withinDisks(writes), System.currentTimeMillis(), level), level);
+        byte[] entry = ProposalCodec.encode(clock.stamp(writes, System.currentTimeMillis(), level), level);
         metrics.appending(writes.size());
         return node.append(entry);
-    }
-
-    /** Limits a large transaction, which is alone in its entry, to the space that the members have for its history. */
-    private List<Write> withinDisks(List<Write> writes) {
-        Write first = writes.get(0);
-        if (writes.size() == 1 && first.command() instanceof Command.Transaction transaction && transaction.isLarge()) {
-            Command limited = transaction.large(disks.historyBytes());
-            return List.of(new Write(limited, first.token(), first.idempotencyKey(), first.lock()));
-        }
-        return writes;
     }
 
     @Override
