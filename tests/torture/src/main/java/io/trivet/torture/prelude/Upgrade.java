@@ -7,6 +7,7 @@ import io.trivet.torture.cluster.Operator;
 import io.trivet.torture.cluster.ProjectRoot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Forms the cluster with an earlier release, and upgrades one node at a time, as docs/upgrade.md says: the first in a
@@ -20,9 +21,16 @@ public final class Upgrade implements Prelude {
     /** How many nodes hold the level. A fault may remove one of them. */
     private static final int HOLDERS = 2;
 
+    /** It outlasts the faults that move clocks. */
+    private static final Map<String, Object> EXPIRING_TOKEN =
+            Map.of("ttl", "8760h", "allow", List.of(Map.of("access", "operate")));
+
     private final ProjectRoot old;
     private final boolean holdsLevel;
     private int oldLevel;
+
+    /** A token with a TTL from the earlier release. The leader stores its wall-clock deadline once the level has risen. */
+    private String expiringToken = "";
 
     /** @param holdsLevel whether the cluster stays at the earlier release's level until the faults are over */
     public Upgrade(ProjectRoot old, boolean holdsLevel) {
@@ -43,6 +51,11 @@ public final class Upgrade implements Prelude {
     @Override
     public void play(LocalCluster cluster, Cutover clients) {
         oldLevel = cluster.level();
+        expiringToken = cluster.operator()
+                .call("a token with a TTL", client -> client.post("/v1/auth/tokens", EXPIRING_TOKEN))
+                .json()
+                .path("token")
+                .asText();
         NodeProcess leader = cluster.awaitLeader(Operator.TIMEOUT);
         List<NodeProcess> order = new ArrayList<>(cluster.others(leader));
         order.add(leader);
@@ -62,9 +75,21 @@ public final class Upgrade implements Prelude {
 
     @Override
     public void finish(LocalCluster cluster) {
-        if (!holdsLevel) {
-            return;
+        if (holdsLevel) {
+            releaseLevel(cluster);
         }
+        for (NodeProcess node : cluster.nodes()) {
+            Operator.await(
+                    node,
+                    "accepts the earlier release's token",
+                    () -> node.client()
+                            .with(expiringToken)
+                            .call("GET", "/v1/cluster")
+                            .ok());
+        }
+    }
+
+    private void releaseLevel(LocalCluster cluster) {
         int level = cluster.level();
         if (level != oldLevel) {
             throw new IllegalStateException("the level was held at " + oldLevel + ", and is " + level);

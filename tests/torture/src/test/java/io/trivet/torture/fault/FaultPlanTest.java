@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class FaultPlanTest {
 
     private static final Duration MINUTE = Duration.ofSeconds(60);
-    private static final Duration ENOUGH = Duration.ofSeconds(240);
+    private static final Duration ENOUGH = Duration.ofSeconds(270);
     private static final int SEEDS = 500;
 
     @Test

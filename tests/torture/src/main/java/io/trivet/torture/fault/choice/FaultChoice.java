@@ -13,6 +13,7 @@ import io.trivet.torture.fault.disk.Replace;
 import io.trivet.torture.fault.disk.TwoCorrupt;
 import io.trivet.torture.fault.network.LinkFault;
 import io.trivet.torture.fault.network.WrongNames;
+import io.trivet.torture.fault.operator.LargeDeletion;
 import io.trivet.torture.fault.operator.MemberChange;
 import io.trivet.torture.fault.operator.OverlappingChanges;
 import io.trivet.torture.fault.operator.Quiet;
@@ -56,6 +57,7 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
             MemberChange.FAULT,
             OverlappingChanges.FAULT,
             Quiet.FAULT,
+            LargeDeletion.FAULT,
             SnapshotInstall.FAULT,
             DiskFull.FAULT,
             SwitchFault.DISK_HANG,
@@ -99,9 +101,11 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
         return of(chosen);
     }
 
-    /** A copy without the faults whose repair is confirmed by a check, which a held level may not have. */
+    /** A copy without the faults that need a command which a held level may not have: a large deletion, or the check that confirms a repair. */
     public FaultChoice atAHeldLevel() {
-        return without(fault -> fault.takesData() && !fault.equals(MemberChange.FAULT), "the level is held");
+        return without(
+                fault -> fault.equals(LargeDeletion.FAULT) || (fault.takesData() && !fault.equals(MemberChange.FAULT)),
+                "the level is held");
     }
 
     /** A copy without the faults whose settings an earlier release would refuse. */
