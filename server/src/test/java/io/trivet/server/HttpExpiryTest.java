@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records and leases that end by themselves, against a node of its own. {@code $} stands for each test's own prefix. */
 class HttpExpiryTest {
@@ -122,6 +123,20 @@ class HttpExpiryTest {
         send("PUT", "/v1/kv/$a", "3");
         assertEquals("", header(send("GET", "/v1/kv/$a", ""), "Kv-Ttl"));
         assertEquals(1, json(200, "GET", "/v1/leases/" + lease, "").path("keys").size());
+    }
+
+    /** etcd's own IDs have 16 digits, and etcdctl pads shorter ones. */
+    @ParameterizedTest
+    @ValueSource(strings = {"694da2e6856e0a0b", "7fffffffffffffff", "00000000000000ab", "CAFE"})
+    void when_aLeaseHasAnIdOfEtcd_then_itCanBeUsed(String lease) throws Exception {
+        json(200, "POST", "/v3/lease/grant", "{'ID':'" + Long.parseLong(lease, 16) + "','TTL':60}");
+
+        assertEquals(201, send("PUT", "/v1/kv/$a", "x", "Kv-Lease", lease).statusCode());
+        json(200, "POST", "/v1/leases/" + lease + "/keepalive", "");
+        JsonNode shown = json(200, "GET", "/v1/leases/" + lease, "");
+        assertEquals(prefix + "a", shown.at("/keys/0").textValue());
+        assertEquals(204, send("DELETE", "/v1/leases/" + lease, "").statusCode());
+        json(404, "GET", "/v1/leases/8000000000000000", "");
     }
 
     @Test

@@ -14,7 +14,8 @@ public final class Lifetimes {
     private static final String LEASE = "Kv-Lease";
     private static final Duration MIN_TTL = Duration.ofMillis(1);
     private static final Duration MAX_TTL = Duration.ofDays(3_650);
-    private static final Pattern ID = Pattern.compile("[0-9a-f]{1,15}");
+    /** Any positive long: etcd and its clients choose IDs too. */
+    private static final Pattern ID = Pattern.compile("[0-7]?\\p{XDigit}{1,15}");
 
     private Lifetimes() {}
 
