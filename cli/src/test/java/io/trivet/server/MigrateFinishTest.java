@@ -15,6 +15,7 @@ import io.trivet.etcd.LeaseTimeToLiveResponse;
 import io.trivet.etcd.Member;
 import io.trivet.etcd.MemberListResponse;
 import io.trivet.etcd.MigrationRequest;
+import io.trivet.etcd.MigrationStatus;
 import io.trivet.etcd.RangeResponse;
 import io.trivet.testing.FreePorts;
 import io.trivet.testing.Poll;
@@ -210,6 +211,21 @@ class MigrateFinishTest {
                 LeaseTimeToLiveResponse.getDefaultInstance(),
                 lease -> isRenewed.get() ? lease : lease.toBuilder().setTTL(400).build());
         before(MigrationRequest::hasBegin, () -> isRenewed.set(true));
+        move.finish().exits(9, "programs still write to etcd: the lease 7 was renewed");
+    }
+
+    /** The remaining TTL then never rises, and the copy has been unchanged for long: a renewal creates no revision. */
+    @Test
+    void when_aClientKeepsRenewingALease_then_itRefuses() throws Exception {
+        move.follow();
+        move.toEtcd.onResponse(
+                "LeaseTimeToLive",
+                LeaseTimeToLiveResponse.getDefaultInstance(),
+                lease -> lease.toBuilder().setTTL(lease.getGrantedTTL() - 1).build());
+        move.toNode.onResponse(
+                "Status",
+                MigrationStatus.getDefaultInstance(),
+                status -> status.toBuilder().setUnchangedMillis(60_000).build());
         move.finish().exits(9, "programs still write to etcd: the lease 7 was renewed");
     }
 

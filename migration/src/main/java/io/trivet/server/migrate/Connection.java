@@ -66,8 +66,7 @@ final class Connection implements AutoCloseable {
         }
 
         /** Returns the next response, or null after the timeout or at the end of the stream. */
-        @Nullable
-        R next(Duration wait) throws CallException, InterruptedException {
+        @Nullable R next(Duration wait) throws CallException, InterruptedException {
             try {
                 R response = call.read(wait.toNanos(), TimeUnit.NANOSECONDS);
                 hasEnded = response == null;

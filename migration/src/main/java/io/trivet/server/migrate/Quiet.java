@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Quiet implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** etcd reports a TTL in whole seconds. */
+    /** etcd rounds a remaining TTL down to whole seconds. */
     private static final long ROUNDING_MILLIS = 1_000;
 
     private final Reads etcd;
@@ -41,29 +41,38 @@ final class Quiet implements AutoCloseable {
         static Deadline of(LeaseTimeToLiveResponse lease, long requestedAt) {
             long seconds = Math.min(lease.getTTL(), CopiedLease.MAX_TTL);
             return new Deadline(
-                    requestedAt + TimeUnit.SECONDS.toMillis(Math.min(seconds, lease.getGrantedTTL())) - ROUNDING_MILLIS,
+                    requestedAt + TimeUnit.SECONDS.toMillis(Math.min(seconds, lease.getGrantedTTL())),
                     millis() + TimeUnit.SECONDS.toMillis(seconds) + ROUNDING_MILLIS,
                     lease.getHeader().getRaftTerm());
         }
     }
 
     /**
-     * @param time the minimum time for which etcd must have no writes
+     * @param time the minimum time for which etcd must have no writes and no renewals
      * @param cluster the cluster's status; if the copy is at etcd's revision, the time since it got there counts as
-     *     quiet
+     *     quiet, as far as each lease shows that it was not renewed
      */
     Quiet(Reads etcd, Duration time, MigrationStatus cluster) throws CallException, InterruptedException {
         this.etcd = etcd;
         this.changes = new Changes(etcd);
         this.checked = etcd.revision();
         boolean isCopied = cluster.hasSource() && cluster.getPosition().getRevision() == checked;
-        this.endsAt = System.nanoTime()
-                + time.minusMillis(isCopied ? cluster.getUnchangedMillis() : 0).toNanos();
+        long quietSince = millis() - (isCopied ? cluster.getUnchangedMillis() : 0);
         changes.beginAfter(checked);
         for (List<Long> leases : Lists.partition(etcd.leases(), LeaseCopy.CONCURRENT_CALLS)) {
             long requestedAt = millis();
-            etcd.timesToLive(leases).forEach(lease -> deadlines.put(lease.getID(), Deadline.of(lease, requestedAt)));
+            for (LeaseTimeToLiveResponse lease : etcd.timesToLive(leases)) {
+                deadlines.put(lease.getID(), Deadline.of(lease, requestedAt));
+                quietSince = Math.max(quietSince, millis() - minAgeMillis(lease));
+            }
         }
+        this.endsAt = quietSince + time.toMillis();
+    }
+
+    /** How long ago a lease was granted or renewed, at least. */
+    private static long minAgeMillis(LeaseTimeToLiveResponse lease) {
+        long seconds = Math.min(lease.getGrantedTTL() - lease.getTTL(), CopiedLease.MAX_TTL);
+        return Math.max(0, TimeUnit.SECONDS.toMillis(seconds) - ROUNDING_MILLIS);
     }
 
     /** A monotonic clock in milliseconds. The longest TTL would overflow in nanoseconds. */
@@ -73,9 +82,9 @@ final class Quiet implements AutoCloseable {
 
     /** Waits for the rest of the quiet time, and fails if a client writes. */
     void await() throws CallException, InterruptedException {
-        for (long left; (left = endsAt - System.nanoTime()) > 0; ) {
+        for (long left; (left = endsAt - millis()) > 0; ) {
             require();
-            TimeUnit.NANOSECONDS.sleep(Math.min(left, POLL_INTERVAL.toNanos()));
+            Thread.sleep(Math.min(left, POLL_INTERVAL.toMillis()));
         }
         require();
     }
@@ -102,7 +111,7 @@ final class Quiet implements AutoCloseable {
             }
         } else if (before == null) {
             throw refusal(name + " was granted");
-        } else if (now.earliest > before.latest && now.term == before.term) {
+        } else if (lease.getTTL() > 0 && now.earliest > before.latest && now.term == before.term) {
             throw refusal(name + " was renewed");
         }
     }
@@ -156,7 +165,7 @@ final class Quiet implements AutoCloseable {
     /** Whether a lease may have expired by now. One without a deadline was gone before the deadlines were read. */
     private boolean isDue(long lease) {
         Deadline deadline = deadlines.get(lease);
-        return deadline == null || millis() >= deadline.earliest;
+        return deadline == null || millis() >= deadline.earliest - ROUNDING_MILLIS;
     }
 
     @Override

@@ -48,7 +48,7 @@ public final class MigrateCommand extends ClusterCommand {
             paramLabel = "DURATION",
             converter = FlagConverter.Timeout.class,
             defaultValue = "3s",
-            description = "with --finish: how long etcd must have had no writes; by default 3s")
+            description = "with --finish: how long etcd must have had no writes and no renewals; by default 3s")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Duration quietTime;
 
