@@ -1,5 +1,6 @@
 package io.trivet.server.cli.systemd;
 
+import com.google.common.collect.ImmutableList;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
@@ -9,9 +10,11 @@ import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -143,7 +146,7 @@ public final class ServiceMounts {
     void checkMounted(String what, Path given) {
         Path path = resolve(given);
         for (Path listed : expected) {
-            Path point = resolve(listed);
+            Path point = resolve(listed, file -> isOnTheWayTo(path, file));
             if (path.startsWith(point) && !isMounted(point)) {
                 throw Reason.STORAGE.because(
                         what + " is in " + path + ", but " + point
@@ -171,8 +174,7 @@ public final class ServiceMounts {
     }
 
     /** Why the sandbox does not let the service keep files in a directory; null if it does. */
-    @Nullable
-    String obstacle(String setting, Path given) {
+    @Nullable String obstacle(String setting, Path given) {
         Path directory = resolve(given);
         Mount mount = mountOf(directory);
         String start = setting + " is in " + directory + ", which systemd ";
@@ -207,24 +209,45 @@ public final class ServiceMounts {
         return found;
     }
 
-    /** Follows symbolic links, also those to a disk that is missing. */
+    /** Whether a file is on one of the file systems that lead to a path. Any other may hang, as with a dead NFS server. */
+    private boolean isOnTheWayTo(Path path, Path file) {
+        Mount mount = mountOf(file);
+        return mount == null || path.startsWith(mount.point());
+    }
+
     private static Path resolve(Path given) {
+        return resolve(given, file -> true);
+    }
+
+    /**
+     * Follows symbolic links, also those to a disk that is missing.
+     *
+     * @param mayRead whether to look at a file; otherwise it counts as no link
+     */
+    private static Path resolve(Path given, Predicate<Path> mayRead) {
         Path path = given.toAbsolutePath();
-        for (int links = 0; links < MAX_LINKS; links++) {
-            Path link = path;
-            while (link != null && !Files.isSymbolicLink(link)) {
-                link = link.getParent();
-            }
-            if (link == null) {
-                break;
-            }
-            try {
-                Path directory = Objects.requireNonNull(link.getParent()).toRealPath();
-                path = directory.resolve(Files.readSymbolicLink(link)).resolve(link.relativize(path));
-            } catch (IOException e) { // opening the directory fails too, with the cause
-                break;
+        Path resolved = path.getRoot();
+        Deque<Path> names = new ArrayDeque<>(ImmutableList.copyOf(path));
+        for (int links = 0; !names.isEmpty(); ) {
+            Path next = resolved.resolve(names.pop()).normalize();
+            Path target = links < MAX_LINKS && mayRead.test(next) ? target(next) : null;
+            if (target == null) {
+                resolved = next;
+            } else {
+                links++;
+                resolved = target.isAbsolute() ? target.getRoot() : resolved;
+                ImmutableList.copyOf(target).reverse().forEach(names::push);
             }
         }
-        return path.normalize();
+        return resolved;
+    }
+
+    /** What a symbolic link points to; null for any other file. */
+    private static @Nullable Path target(Path file) {
+        try {
+            return Files.readSymbolicLink(file);
+        } catch (IOException e) { // if it is a link, opening the directory fails too, with the cause
+            return null;
+        }
     }
 }

@@ -102,6 +102,16 @@ class ServiceMountsTest {
         new ServiceMounts(root + "2 1 8:17 / /m/data rw - ext4 /dev/sdb1 rw", fstab).checkData(dataDir);
     }
 
+    /** The link stands for any file there: a read would hang if that were a dead NFS mount. */
+    @Test
+    void when_aMountPointIsOnAnUnrelatedFileSystem_then_thatIsNotRead(@TempDir Path folder) throws IOException {
+        Path link = Files.createSymbolicLink(folder.toRealPath().resolve("link"), Path.of("/m/absent"));
+        String mountinfo = "1 0 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:50 / " + link.getParent() + " rw - nfs host:/ rw";
+        ServiceMounts mounts = new ServiceMounts(mountinfo, "/dev/sdb1 " + link + " ext4 noauto");
+
+        assertDoesNotThrow(() -> mounts.checkData(Path.of("/m/absent/trivet")));
+    }
+
     @Test
     void when_aLinkLeadsToAMissingDisk_then_theStartIsRefused(@TempDir Path folder) throws IOException {
         Files.createSymbolicLink(folder.resolve("disk"), Path.of("/m/absent"));
