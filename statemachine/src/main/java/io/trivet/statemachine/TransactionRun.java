@@ -439,6 +439,7 @@ final class TransactionRun {
                 count(draft);
             }
             deleted.add(draft);
+            Objects.requireNonNull(batch).reportProgress();
             if (delete.returnsRecords()) {
                 records.add(new Item(key, addToResponse(key, row)));
             }

@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,6 +92,17 @@ class LargeDeletionTest {
             LockRequest request = new LockRequest(new byte[] {ticket}, key("v"), "", new Lifetime.Ttl(9_000), "9s");
             apply(store, new Command.Lock(old(LOCK), request, true));
         }
+    }
+
+    /** The attempt before a large one reads 100,000 records in vain. Many of those in a row are no hanging disk. */
+    @Test
+    void when_anOrdinaryDeletionReadsItsRange_then_itReportsProgress() {
+        fill();
+        AtomicInteger reports = new AtomicInteger();
+
+        store.apply(List.of(entry(store.appliedIndex() + 1, DELETION)), entry -> true, reports::incrementAndGet);
+
+        assertEquals(RECORDS, reports.get());
     }
 
     @Test
