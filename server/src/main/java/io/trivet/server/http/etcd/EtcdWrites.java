@@ -1,5 +1,6 @@
 package io.trivet.server.http.etcd;
 
+import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.ErrorResponses;
@@ -19,11 +20,12 @@ import java.util.concurrent.CompletableFuture;
 final class EtcdWrites {
     private final ClientWrites writes;
     private final ClusterService cluster;
-    private final RangeDeletions deletions = new RangeDeletions(this::inTurn);
+    private final RangeDeletions deletions;
 
-    EtcdWrites(ClientWrites writes, ClusterService cluster) {
+    EtcdWrites(ClientWrites writes, ClusterService cluster, Scheduler scheduler) {
         this.writes = writes;
         this.cluster = cluster;
+        this.deletions = new RangeDeletions(this::inTurn, scheduler);
     }
 
     /** Applies a command. The future fails if the command was not possible. */
