@@ -3,6 +3,8 @@ package io.trivet.server.raft.membership;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.statemachine.command.Level;
+import java.util.ArrayList;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +21,28 @@ public final class ClusterSpace {
     private final Leadership leadership;
     private volatile String others = "";
     private volatile long othersFreeBytes = MemberStatus.UNKNOWN_SPACE;
+
+    /** Guarded by this. */
+    private final List<Reservation> reservations = new ArrayList<>();
+
+    /** Space for an entry's history. It stays reserved until all members have reported their space after that entry. */
+    public static final class Reservation {
+        private final long bytes;
+        private volatile long index = Long.MAX_VALUE;
+
+        private Reservation(long bytes) {
+            this.bytes = bytes;
+        }
+
+        public long bytes() {
+            return bytes;
+        }
+
+        /** Records that the entry has its outcome or has failed, when this node had applied the log up to an index. */
+        public void endsAt(long appliedIndex) {
+            index = appliedIndex;
+        }
+    }
 
     /**
      * Knows of no shortage of the others before the first {@link #update}.
@@ -42,11 +66,15 @@ public final class ClusterSpace {
     }
 
     /**
-     * How much history one entry may write, at least 1: half of what the fullest disk has left. The other half is for the log,
-     * RocksDB's compactions, and what was written since the last report.
+     * Reserves space for the history of one entry, at least 1 byte: half of what the fullest disk has left beside earlier
+     * reservations. The other half is for the log, RocksDB's compactions, and what was written since the last report.
      */
-    public long historyBytes() {
-        return Math.max(1, Math.min(own.freeBytes(), othersFreeBytes) / 2);
+    public synchronized Reservation reserveHistory() {
+        long reserved = reservations.stream().mapToLong(Reservation::bytes).sum();
+        Reservation reservation =
+                new Reservation(Math.max(1, (Math.min(own.freeBytes(), othersFreeBytes) - reserved) / 2));
+        reservations.add(reservation);
+        return reservation;
     }
 
     /** See {@link OwnCondition#compactionFreesSpace}. */
@@ -55,13 +83,14 @@ public final class ClusterSpace {
     }
 
     /** Discards the other members' reports, as this node does not lead. */
-    public void reset() {
+    public synchronized void reset() {
+        reservations.clear();
         others = "";
         othersFreeBytes = MemberStatus.UNKNOWN_SPACE;
     }
 
-    /** Updates the shortage from the members' status. */
-    public void update(ClusterStatus cluster) {
+    /** Updates the shortage and the free space from the members' status. */
+    public synchronized void update(ClusterStatus cluster) {
         String found = cluster.members().stream()
                 .filter(view -> !view.member().id().equals(self) && !view.observer())
                 .filter(view ->
@@ -79,6 +108,10 @@ public final class ClusterSpace {
                 .mapToLong(view -> view.status().freeBytes())
                 .min()
                 .orElse(MemberStatus.UNKNOWN_SPACE);
+        reservations.removeIf(reservation -> cluster.members().stream()
+                .filter(view -> !view.observer() && !view.status().waitsForSpace())
+                .filter(view -> view.status().freeBytes() != MemberStatus.UNKNOWN_SPACE)
+                .allMatch(view -> view.status().appliedIndex() >= reservation.index));
     }
 
     private static String describe(String member, String shortage) {

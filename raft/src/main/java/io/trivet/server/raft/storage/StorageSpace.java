@@ -185,7 +185,7 @@ public final class StorageSpace implements AutoCloseable {
         return disk.freeBytes();
     }
 
-    /** {@link #freeBytes} at the last check. Never waits for the disk. */
+    /** {@link #freeBytes} at the last check, less what the store had yet to flush. Never waits for the disk. */
     public long lastFreeBytes() {
         return lastFreeBytes;
     }
@@ -222,7 +222,7 @@ public final class StorageSpace implements AutoCloseable {
         }
         tight = !found.isEmpty() || free < kept + kept / 4 || taken > max - max / MARGIN;
         reserve = kept;
-        lastFreeBytes = free;
+        lastFreeBytes = Math.max(0, free - figures.flushBytes());
         shortage = found;
         if (!wasShort && !found.isEmpty()) {
             LOG.warn("this node has no space for more data: {}", found);

@@ -4,6 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.CachedRaftState;
+import io.trivet.server.raft.membership.ClusterSpace;
 import io.trivet.server.raft.membership.LeaderDrain;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
@@ -12,6 +13,7 @@ import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
@@ -33,7 +35,7 @@ public final class RaftSender implements WriteSender {
     private final ClusterClock clock;
     private final LeaderDrain drain;
     private final SpaceGate space;
-    private final LargeDeletionQueue largeDeletions;
+    private final ClusterSpace disks;
     private final QueueMetrics metrics;
 
     public RaftSender(RaftContext context, Store store, ClusterClock clock, QueueMetrics metrics) {
@@ -45,7 +47,7 @@ public final class RaftSender implements WriteSender {
         this.clock = clock;
         this.drain = context.drain();
         this.space = new SpaceGate(context.space(), store);
-        this.largeDeletions = new LargeDeletionQueue(context.space()::historyBytes, this::appendIfLeading);
+        this.disks = context.space();
         this.metrics = metrics;
     }
 
@@ -61,13 +63,25 @@ public final class RaftSender implements WriteSender {
 
     @Override
     public CompletableFuture<List<Outcome>> append(List<Write> writes) {
-        return largeDeletions.append(writes);
+        return clock.isLeading()
+                ? drain.append(() -> space.append(writes, this::appendWithinDisks))
+                : CompletableFuture.failedFuture(FailureException.noLeader("this node does not lead yet"));
     }
 
-    private CompletableFuture<List<Outcome>> appendIfLeading(List<Write> writes) {
-        return clock.isLeading()
-                ? drain.append(() -> space.append(writes, this::appendEntry))
-                : CompletableFuture.failedFuture(FailureException.noLeader("this node does not lead yet"));
+    /** Limits a large transaction, which is alone in its entry, to the space that the members have for its history. */
+    private CompletableFuture<List<Outcome>> appendWithinDisks(List<Write> writes) {
+        Write first = writes.get(0);
+        if (writes.size() > 1
+                || !(first.command() instanceof Command.Transaction transaction)
+                || !transaction.isLarge()) {
+            return appendEntry(writes);
+        }
+        ClusterSpace.Reservation history = disks.reserveHistory();
+        Write limited =
+                new Write(transaction.large(history.bytes()), first.token(), first.idempotencyKey(), first.lock());
+        return CompletableFuture.completedFuture(List.of(limited))
+                .thenCompose(this::appendEntry)
+                .whenComplete((outcomes, failure) -> history.endsAt(store.appliedIndex()));
     }
 
     private CompletableFuture<List<Outcome>> appendEntry(List<Write> writes) {

@@ -71,23 +71,42 @@ class ClusterSpaceTest implements OwnCondition {
     @Test
     void when_anEntryWritesHistory_then_itGetsHalfOfTheFullestDisk() {
         leadership.started(1);
-        look();
-        assertEquals(500, space.historyBytes(), "a member that does not say has no say");
-        other = withFreeBytes(600);
-        look();
-        assertEquals(300, space.historyBytes());
-        other = withFreeBytes(0);
-        look();
-        assertEquals(1, space.historyBytes(), "0 would make it an ordinary transaction");
+        assertEquals(500, historyBytes(), "a member that does not say has no say");
+        other = withFreeBytes(600, 1);
+        assertEquals(300, historyBytes());
+        other = withFreeBytes(0, 1);
+        assertEquals(1, historyBytes(), "0 would make it an ordinary transaction");
     }
 
-    private static MemberStatus withFreeBytes(long bytes) {
+    /** The space for an entry that every member applies at once. */
+    private long historyBytes() {
+        look();
+        ClusterSpace.Reservation reservation = space.reserveHistory();
+        reservation.endsAt(1);
+        return reservation.bytes();
+    }
+
+    @Test
+    void when_aMemberHasNotAppliedAnEntryYet_then_itsHistoryCountsAgainstTheNext() {
+        leadership.started(1);
+        other = withFreeBytes(800, 1);
+        look();
+        ClusterSpace.Reservation first = space.reserveHistory();
+        assertEquals(200, historyBytes(), "while the first is in flight");
+        first.endsAt(5);
+        assertEquals(200, historyBytes(), "while the member lags");
+
+        other = withFreeBytes(700, 5);
+        assertEquals(350, historyBytes());
+    }
+
+    private static MemberStatus withFreeBytes(long bytes, long appliedIndex) {
         return new MemberStatus(
                 Role.FOLLOWER,
                 1,
                 "n1",
-                1,
-                1,
+                appliedIndex,
+                appliedIndex,
                 0,
                 "test",
                 2,
