@@ -7,10 +7,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BinaryOperator;
+import java.util.stream.LongStream;
 
 /**
  * Linearizable backups of running nodes, which show what the cluster had at some log indexes. Unlike a check, a backup adds no entry to
@@ -19,7 +22,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Samples {
     private static final String LOG = "/v1/log?consistency=stale";
 
-    /** @param proposed the leader's clock at the backup's last entry; empty if the node did not report it */
+    /** A leader's threads read the clock before they append, so an entry may have an earlier time than those just before it. */
+    private static final int TIMED_ENTRIES = 4;
+
+    /** @param proposed the latest time of the backup's last entries; empty if the node did not report it */
     record Sample(Backup backup, Optional<Instant> proposed) {}
 
     private final Path directory;
@@ -41,10 +47,20 @@ public final class Samples {
         return get(node, "/v1/snapshot").map(bytes -> {
             Path file = directory.resolve(numbers.incrementAndGet() + "-" + node.id() + ".trivet");
             Backup backup = Backup.of(Unchecked.get(() -> Files.write(file, bytes)));
-            Optional<byte[]> page = get(node, LOG + "&after=" + backup.index());
-            all.add(new Sample(backup, page.flatMap(log -> proposed(ByteBuffer.wrap(log), backup.index()))));
+            all.add(new Sample(backup, proposedUntil(node, backup.index())));
             return backup;
         });
+    }
+
+    private static Optional<Instant> proposedUntil(NodeProcess node, long index) {
+        return logTime(node, index)
+                .map(last -> LongStream.range(Math.max(1, index - TIMED_ENTRIES), index)
+                        .mapToObj(entry -> logTime(node, entry).orElse(last))
+                        .reduce(last, BinaryOperator.maxBy(Comparator.naturalOrder())));
+    }
+
+    private static Optional<Instant> logTime(NodeProcess node, long index) {
+        return get(node, LOG + "&after=" + index).flatMap(page -> proposed(ByteBuffer.wrap(page), index));
     }
 
     private static Optional<byte[]> get(NodeProcess node, String path) {
