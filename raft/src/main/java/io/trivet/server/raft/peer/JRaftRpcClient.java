@@ -43,6 +43,12 @@ public final class JRaftRpcClient implements RpcClient {
 
     private static final int FEW_BYTES = 256 << 10;
 
+    /**
+     * The timeout of a message with entries, whose response waits for the member's disk. After JRaft's 5 s they would all be sent
+     * again, and queue behind the first copies. A dead member is noticed sooner: heartbeats find its connection silent.
+     */
+    private static final Duration ENTRIES_TIMEOUT = Duration.ofMinutes(1);
+
     /** The response to a ping. */
     private static final ErrorResponse CONNECTED =
             ErrorResponse.newBuilder().setErrorCode(0).build();
@@ -195,7 +201,8 @@ public final class JRaftRpcClient implements RpcClient {
             Object request,
             long timeoutMillis,
             BiConsumer<@Nullable Object, @Nullable RemotingException> callback) {
-        Duration timeout = Duration.ofMillis(timeoutMillis);
+        boolean hasEntries = request instanceof AppendEntriesRequest entries && entries.getEntriesCount() > 0;
+        Duration timeout = hasEntries ? ENTRIES_TIMEOUT : Duration.ofMillis(timeoutMillis);
         connection.ask(MessageCodec.encode(request), timeout, (message, failure) -> {
             if (message == null) {
                 callback.accept(

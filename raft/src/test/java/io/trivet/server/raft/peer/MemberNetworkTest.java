@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
@@ -124,6 +126,51 @@ class MemberNetworkTest {
         } finally {
             client.shutdown();
         }
+    }
+
+    /** Its response waits for the member's disk. After a timeout, JRaft would send it again. */
+    @Test
+    void when_aMessageHasEntries_then_itOutlastsJraftsTimeout() throws Exception {
+        JRaftRpcClient client = new JRaftRpcClient();
+        NodeOptions options = new NodeOptions();
+        options.setServiceFactory(new Connections());
+        client.init(options);
+        AppendEntriesRequest heartbeat = AppendEntriesRequest.newBuilder()
+                .setGroupId("group")
+                .setServerId("127.0.0.1:1")
+                .setPeerId("127.0.0.1:2")
+                .setTerm(0)
+                .setPrevLogTerm(0)
+                .setPrevLogIndex(0)
+                .setCommittedIndex(0)
+                .build();
+        AppendEntriesRequest entries = heartbeat.toBuilder()
+                .addEntries(EntryMeta.newBuilder().setTerm(0).setType(EntryType.ENTRY_TYPE_NO_OP))
+                .build();
+        CompletableFuture<String> failedFirst = new CompletableFuture<>();
+        try (ServerSocket busy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            Endpoint member = new Endpoint("127.0.0.1", busy.getLocalPort());
+            client.invokeAsync(member, entries, null, completing(failedFirst, "entries"), 1);
+            client.invokeAsync(member, heartbeat, null, completing(failedFirst, "heartbeat"), 100);
+
+            assertEquals("heartbeat", failedFirst.get(1, TimeUnit.MINUTES));
+        } finally {
+            client.shutdown();
+        }
+    }
+
+    private static InvokeCallback completing(CompletableFuture<String> future, String name) {
+        return new InvokeCallback() {
+            @Override
+            public void complete(Object result, Throwable failure) {
+                future.complete(name);
+            }
+
+            @Override
+            public Executor executor() {
+                return Runnable::run;
+            }
+        };
     }
 
     @Test
