@@ -110,13 +110,18 @@ class MemberNetworkTest {
         assertInstanceOf(Message.class, answered.get(1, TimeUnit.MINUTES));
     }
 
-    /** JRaft holds its lock while it connects. */
-    @Test
-    void when_aMemberIsTooBusyToAnswer_then_jraftIsConnectedToItAllTheSame() throws Exception {
+    private JRaftRpcClient jraftClient() {
         JRaftRpcClient client = new JRaftRpcClient();
         NodeOptions options = new NodeOptions();
         options.setServiceFactory(new Connections());
         client.init(options);
+        return client;
+    }
+
+    /** JRaft holds its lock while it connects. */
+    @Test
+    void when_aMemberIsTooBusyToAnswer_then_jraftIsConnectedToItAllTheSame() throws Exception {
+        JRaftRpcClient client = jraftClient();
         try (ServerSocket busy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Object answer = client.invokeSync(
                     new Endpoint("127.0.0.1", busy.getLocalPort()),
@@ -131,10 +136,7 @@ class MemberNetworkTest {
     /** Its response waits for the member's disk. After a timeout, JRaft would send it again. */
     @Test
     void when_aMessageHasEntries_then_itOutlastsJraftsTimeout() throws Exception {
-        JRaftRpcClient client = new JRaftRpcClient();
-        NodeOptions options = new NodeOptions();
-        options.setServiceFactory(new Connections());
-        client.init(options);
+        JRaftRpcClient client = jraftClient();
         AppendEntriesRequest heartbeat = AppendEntriesRequest.newBuilder()
                 .setGroupId("group")
                 .setServerId("127.0.0.1:1")
@@ -175,10 +177,7 @@ class MemberNetworkTest {
 
     @Test
     void when_nothingListens_then_jraftLearnsWhyInOneSentence() {
-        JRaftRpcClient client = new JRaftRpcClient();
-        NodeOptions options = new NodeOptions();
-        options.setServiceFactory(new Connections());
-        client.init(options);
+        JRaftRpcClient client = jraftClient();
         Address nothing = TestMembers.freeAddress();
         String why = assertThrows(
                         RemotingException.class,
@@ -193,10 +192,7 @@ class MemberNetworkTest {
 
     @Test
     void when_aMemberWasNotHeardSinceTheStart_then_itIsNotAskedForItsPreVote() throws Exception {
-        JRaftRpcClient client = new JRaftRpcClient();
-        NodeOptions options = new NodeOptions();
-        options.setServiceFactory(new Connections());
-        client.init(options);
+        JRaftRpcClient client = jraftClient();
         RequestVoteRequest request =
                 RequestVoteRequest.newBuilder().setPreVote(true).buildPartial();
         CompletableFuture<Throwable> failed = new CompletableFuture<>();
