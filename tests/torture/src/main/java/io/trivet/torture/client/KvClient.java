@@ -87,7 +87,7 @@ public final class KvClient implements RecordCalls {
     }
 
     /** {@code POST} to a call of etcd's API. */
-    CompletableFuture<Reply> gatewayAsync(String path, Object body, @Nullable Duration timeout) {
+    public CompletableFuture<Reply> gatewayAsync(String path, Object body, @Nullable Duration timeout) {
         return send(post(path, body, timeout));
     }
 

@@ -59,7 +59,7 @@ public final class LargeDeletion {
         List<NodeProcess> victims = injection.take();
         fill();
         NodeProcess leader = injection.cluster().awaitLeader(Operator.TIMEOUT);
-        CompletableFuture<Reply> first = CompletableFuture.supplyAsync(() -> delete(leader.client()));
+        CompletableFuture<Reply> first = delete(leader.client());
         injection.hold(injection.lasting(), () -> {
             injection.cluster().nodes().forEach(this::count);
             return first.isDone();
@@ -69,7 +69,7 @@ public final class LargeDeletion {
         victims.forEach(node -> injection.restartIfExited(node, Injection.KILLED));
         operator.call("the range is deleted", client -> {
             victims.forEach(this::count);
-            return delete(client);
+            return delete(client).join();
         });
         for (NodeProcess node : victims) {
             Operator.await(node, "has deleted the range", () -> count(node).equals(OptionalLong.of(0)));
@@ -92,8 +92,9 @@ public final class LargeDeletion {
         }
     }
 
-    private Reply delete(KvClient client) {
-        return client.post("/v3/kv/deleterange", Map.of("key", base64(prefix), "range_end", base64(prefix + "~")));
+    private CompletableFuture<Reply> delete(KvClient client) {
+        return client.gatewayAsync(
+                "/v3/kv/deleterange", Map.of("key", base64(prefix), "range_end", base64(prefix + "~")), null);
     }
 
     /** Counts the range in a node's own store, and reports a part of it. Empty if the node does not respond, or lags. */
