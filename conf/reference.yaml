@@ -13,17 +13,20 @@ data_dir: ./data  # the path of a directory
 # Must be the same on all members and unique to the cluster, so that two clusters never mix.
 cluster_id: trivet  # 1 to 64 characters of A-Z a-z 0-9 . _ -
 
+# Whether the node may listen beyond loopback without TLS and tokens, as in a service mesh or a private network.
+trust_network: false  # true or false
+
 members:
   - # The name of the member, unique in the cluster.
     id: node1  # 1 to 32 characters of A-Z a-z 0-9 . _ -
-    # The member's peer address; use a trusted network or raft.tls, and write IPv6 as "[::1]:9080".
+    # The member's peer address; write IPv6 as "[::1]:9080".
     raft: 127.0.0.1:9080  # an address host:port that others can reach, with a port from 1 to 65534
     # The member's advertised address for clients.
     http: 127.0.0.1:8080  # an address host:port that others can reach, with a port from 1 to 65534
 
 cluster:
-  # Whether empty nodes may form a new cluster. Turn it off after the first start, so that lost data is noticed.
-  form: true  # true or false
+  # Whether empty nodes form a new cluster. With auto they do on loopback, and elsewhere wait for trivet init.
+  form: auto  # auto, true or false
   # Whether a member with an empty data directory rejoins by itself while a quorum runs. The leader needs it too.
   rejoin: false  # true or false
   # How often a leader lets one member rejoin within 24 hours. A member that needs more has no persistent disk.

@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import io.trivet.server.auth.RootTokens;
 import io.trivet.server.auth.TokenFile;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
@@ -19,12 +20,16 @@ import org.jspecify.annotations.Nullable;
 public final class ConfiguredFiles {
     private ConfiguredFiles() {}
 
-    /** Checks that this process can read the root token's file. */
+    /** Checks that this process can read the root token's file, and that the root tokens are long enough. */
     static void check(NodeConfig config) {
+        String inline = config.auth().rootToken().text();
+        if (!inline.isEmpty()) {
+            RootTokens.requireSafe(config.auth(), "auth.root_token", inline);
+        }
         Path token = config.auth().rootTokenFile();
         if (token != null) {
             try {
-                TokenFile.read(token);
+                RootTokens.requireSafe(config.auth(), token, TokenFile.read(token));
             } catch (IOException e) {
                 String user = System.getProperty("user.name");
                 String reason = Disk.reason(e) + (e instanceof AccessDeniedException ? remedy(user, token) : "");

@@ -2,6 +2,7 @@ package io.trivet.server;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.config.Exposure;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.OpenFiles;
@@ -94,6 +95,7 @@ final class Start {
 
     /** 1. Locks the directory, listens, finishes an interrupted repair, and reads the files. {@link IdentityRules} decides. */
     private Local local() throws IOException, InterruptedException {
+        Exposure.check(config);
         ConfiguredFiles.check(config);
         DataDirectory directory = parts.add(DataDirectory.open(config));
         locked = directory;
@@ -115,6 +117,7 @@ final class Start {
                     listeners.http.starting(reason);
                     host.supervisor().isUp();
                 },
+                listeners.http.formingOrder(),
                 listeners.metrics,
                 listeners.clients,
                 listeners.raftTls,

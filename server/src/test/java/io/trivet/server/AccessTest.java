@@ -70,6 +70,7 @@ class AccessTest {
         call("PUT /v1/cluster/members/{key}", "operate", "/v1/cluster/members/nobody", "{\"observer\":true}");
         call("DELETE /v1/cluster/members/{key}", "operate", "/v1/cluster/members/nobody", "");
         call("POST /v1/cluster/check", "operate", "/v1/cluster/check", "");
+        call("POST /v1/cluster/init", "operate", "/v1/cluster/init", "");
         call("POST /v1/cluster/leader", "operate", "/v1/cluster/leader", "{'to':'nobody'}");
         call("GET /v1/cluster/history", "any", "/v1/cluster/history", "");
         call("GET /v1/cluster/load", "operate", "/v1/cluster/load", "");

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Clients that talk to a node over TLS. */
 class HttpTlsTest {
     private static final CertificateAuthority AUTHORITY = CertificateAuthority.create("clients'", Duration.ofDays(1));
-    private static final String ROOT = "root-token";
+    private static final String ROOT = "the-root-token-of-this-test";
     private static final SSLContext TRUSTING = TestTls.trusting(AUTHORITY);
 
     @TempDir
@@ -187,6 +187,7 @@ class HttpTlsTest {
                 "auth.root_token=" + ROOT,
                 "auth.client_certificates=true",
                 "members[0].http=127.0.0.1:" + port,
+                "cluster.form=true",
                 "http.listen=0.0.0.0:" + port);
         makeToken(client, "billing");
         try (Socket other = connect(certified("else", ca), "127.0.0.1", 0)) {

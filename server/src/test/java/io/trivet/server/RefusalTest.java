@@ -19,6 +19,7 @@ import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.raft.membership.ClusterJoin;
+import io.trivet.server.raft.membership.FormingOrder.Holder;
 import io.trivet.server.raft.membership.JoinRules;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.Introduction;
@@ -355,11 +356,12 @@ class RefusalTest {
 
     /** Only n2 responds. */
     private JoinRules.Step admit(NodeIdentity self, Introduction other) throws Exception {
-        return rules(self).next(new Responses<>(Map.of(config().members().get(1), other), Map.of()), "fresh");
+        return rules(self)
+                .next(new Responses<>(Map.of(config().members().get(1), other), Map.of()), Holder.NONE, "fresh");
     }
 
     private Introduction newcomer(String origin) throws Exception {
-        return ClusterJoin.newcomer(config(), new NodeIdentity("n2", "c", "i2", origin, State.NEW, null));
+        return ClusterJoin.newcomer(config(), new NodeIdentity("n2", "c", "i2", origin, State.NEW, null), Holder.NONE);
     }
 
     private static Introduction running(Membership members, int level, boolean isConfirmed) {

@@ -141,7 +141,7 @@ class RejoinTest extends ChangingCluster {
         lose("n1");
         settings.add("cluster.form=true");
         start("n1", THREE);
-        awaitReason("n1", "cluster.form is off on n2");
+        awaitReason("n1", "waits for n2, which has cluster.form off");
         awaitReason("n2", "all members have empty data directories");
     }
 

@@ -84,6 +84,7 @@ class SlowElectionTest {
                 config.nodeId(),
                 config.dataDir(),
                 config.clusterId(),
+                config.trustsNetwork(),
                 config.members(),
                 config.cluster(),
                 config.http(),

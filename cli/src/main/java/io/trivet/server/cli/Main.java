@@ -35,6 +35,7 @@ import picocli.CommandLine.Model.CommandSpec;
         description = "A strongly consistent key-value store that speaks plain HTTP.",
         subcommands = {
             ServerCommand.class,
+            InitCommand.class,
             StatusCommand.class,
             CheckCommand.class,
             LeaderCommand.class,

@@ -15,6 +15,7 @@ import io.trivet.server.cli.systemd.ServiceMounts;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.Exposure;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.failure.Refusal.Reason;
@@ -71,6 +72,7 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
         NodeConfig nodeConfig = load();
         NodeSummary summary = new NodeSummary(config, nodeConfig);
         if (check) {
+            Exposure.check(nodeConfig);
             Map<String, CertificateExpiry> expiries = new LinkedHashMap<>();
             checkTls(expiries, "http.tls", nodeConfig.http().tls());
             checkTls(expiries, "raft.tls", nodeConfig.raft().tls());

@@ -2,11 +2,18 @@ package io.trivet.server.cli;
 
 import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.server.Host;
+import io.trivet.server.Node;
 import io.trivet.server.NodeUser;
 import io.trivet.server.Run;
+import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.tls.CertificateAuthority;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +37,7 @@ class ServerCheckTest {
         return Files.writeString(folder.resolve("node.yaml"), """
                 node_id: node2
                 cluster_id: orders
+                trust_network: true
                 data_dir: %s
                 members:
                   - {id: node1, raft: "10.0.0.1:7001", http: "10.0.0.1:8001"}
@@ -52,7 +60,8 @@ class ServerCheckTest {
                 Raft            10.0.0.2:7001
                 members         node1, HTTP 10.0.0.1:8001, Raft 10.0.0.1:7001
                                 node2, HTTP 10.0.0.2:8001, Raft 10.0.0.2:7001
-                not as default  raft.election_timeout: 2s (default 1s)
+                not as default  trust_network: true (default false)
+                                raft.election_timeout: 2s (default 1s)
                 """.formatted(file, folder.resolve("data")), run.out());
         assertEquals(1, folder.toFile().list().length, "no folder is made");
     }
@@ -66,12 +75,35 @@ class ServerCheckTest {
     }
 
     @Test
+    void when_aListenerIsUnprotected_then_theCheckAndTheStartRefuseAlike() throws Exception {
+        Run run = check(file(), "trust_network=false").fails(2, "trivet setup", "trust_network: true");
+        NodeConfig config = ConfigLoader.load(file(), List.of("trust_network=false"));
+        try (Node node = Node.start(config, Host.DEFAULT)) {
+            Refusal refusal = assertThrows(Refusal.class, node::awaitStart);
+            assertEquals(2, refusal.exitCode().code());
+            assertEquals(run.err(), "trivet: " + refusal.getMessage() + "\n");
+        }
+        assertEquals(1, folder.toFile().list().length, "no directory is made");
+    }
+
+    @Test
+    void when_theRootTokenOfANetworkIsShort_then_itIsRefused_withoutBeingShown() throws Exception {
+        String fifteen = "0123456789abcde";
+        Path token = Files.writeString(folder.resolve("root-token"), fifteen + "\r\n");
+        for (String setting : List.of("auth.root_token=" + fifteen, "auth.root_token_file=" + token)) {
+            assertFalse(check(file(), setting).fails(2, "fewer than 16").all().contains(fifteen));
+            trivet("server", "--check", "--set", setting).succeeds();
+        }
+        check(file(), "auth.root_token=" + fifteen + "f").succeeds();
+    }
+
+    @Test
     void when_theRootTokenIsMissing_then_thatIsSaid() throws Exception {
         Path token = folder.resolve("root-token");
         Run run = check(file(), "auth.root_token_file=" + token).fails(2);
         assertTrue(run.err()
                 .endsWith(" cannot read the root token in " + token + ": there is no such file or directory\n"));
-        Files.writeString(token, "a-root-token");
+        Files.writeString(token, "a-long-root-token");
         check(file(), "auth.root_token_file=" + token).succeeds();
     }
 
@@ -83,7 +115,7 @@ class ServerCheckTest {
         Path data = Files.createDirectory(folder.resolve("data"));
         NodeUser nobody = new NodeUser("nobody");
         nobody.own(data);
-        Path token = Files.writeString(folder.resolve("root-token"), "a-root-token");
+        Path token = Files.writeString(folder.resolve("root-token"), "a-long-root-token");
         Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-------"));
         Run run = check(file(), "auth.root_token_file=" + token).fails(2);
         String remedy = " cannot read " + token + ": run chown nobody " + token + ", ";

@@ -150,18 +150,21 @@ public final class ConfigLoader {
         List<Member> members =
                 Candidate.all(values).stream().map(Candidate::checked).toList();
         Member self = NodeConfig.member(members, nodeId);
+        Http http = http(values, self);
+        Raft raft = raft(values, self);
         return new NodeConfig(
                 nodeId,
                 values.require(Settings.DATA_DIR),
                 values.require(Settings.CLUSTER_ID),
+                values.require(Settings.TRUST_NETWORK),
                 members,
                 new NodeConfig.Cluster(
-                        values.require(Settings.FORM),
+                        forming(values, http, raft, members),
                         values.require(Settings.REJOIN),
                         values.require(Settings.MAX_REJOINS)),
-                http(values, self),
-                raft(values, self),
-                auth(values),
+                http,
+                raft,
+                auth(values, http),
                 limits(values),
                 new Retention(
                         values.require(Settings.REVISIONS),
@@ -175,6 +178,17 @@ public final class ConfigLoader {
                         values.require(Settings.REPAIR),
                         values.require(Settings.MAX_REPAIRS)),
                 audit(values));
+    }
+
+    /** The members' addresses count too: behind a proxy, the nodes of a network listen on loopback. */
+    private static Forming forming(Values values, Http http, Raft raft, List<Member> members) {
+        Forming forming = values.require(Settings.FORM);
+        boolean isOnLoopback = http.listen().isLoopback()
+                && raft.listen().isLoopback()
+                && members.stream()
+                        .allMatch(member ->
+                                member.raft().isLoopback() && member.http().isLoopback());
+        return forming == Forming.ON_ORDER && isOnLoopback ? Forming.BY_THEMSELVES : forming;
     }
 
     private static @Nullable Audit audit(Values values) {
@@ -251,13 +265,14 @@ public final class ConfigLoader {
                 allowedNames);
     }
 
-    private static Auth auth(Values values) {
+    private static Auth auth(Values values, Http http) {
         Path file = values.require(Settings.ROOT_TOKEN_FILE);
         return new Auth(
                 values.require(Settings.ROOT_TOKEN),
                 file.equals(ValueType.NONE) ? null : file,
                 values.require(Settings.CLIENT_CERTIFICATES),
-                values.require(Settings.OPEN_METRICS));
+                values.require(Settings.OPEN_METRICS),
+                !http.listen().isLoopback());
     }
 
     private static Limits limits(Values values) {

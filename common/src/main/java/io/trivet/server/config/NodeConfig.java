@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param nodeId the id of this node, which is one of the members
  * @param dataDir holds everything of this node; a relative path is resolved against the working directory of the
  *     process
+ * @param trustsNetwork whether the node may listen unprotected beyond loopback; see {@link Exposure}
  * @param members the cluster's members, in the order of the file; this node is one of them
  */
 public record NodeConfig(
         String nodeId,
         Path dataDir,
         String clusterId,
+        boolean trustsNetwork,
         List<Member> members,
         Cluster cluster,
         Http http,
@@ -48,7 +50,19 @@ public record NodeConfig(
                 http.allowedOrigins(),
                 http.tls());
         return new NodeConfig(
-                nodeId, dataDir, clusterId, members, cluster, changed, raft, auth, limits, retention, storage, audit);
+                nodeId,
+                dataDir,
+                clusterId,
+                trustsNetwork,
+                members,
+                cluster,
+                changed,
+                raft,
+                auth,
+                limits,
+                retention,
+                storage,
+                audit);
     }
 
     /** This node's entry in the members. */
@@ -75,6 +89,8 @@ public record NodeConfig(
      * @param port 1 to 65534
      */
     public record Address(String host, int port) {
+        private static final Pattern LOOPBACK = Pattern.compile("127(\\.[0-9]+){3}|::1|(.+\\.)?localhost");
+
         /**
          * Parses {@code host:port}, with an IPv6 host in brackets. No name is resolved.
          *
@@ -95,6 +111,11 @@ public record NodeConfig(
             return host.equals("0.0.0.0") || host.equals("::");
         }
 
+        /** Whether its text says that only this machine can reach it. RFC 6761 reserves the names. */
+        public boolean isLoopback() {
+            return LOOPBACK.matcher(host).matches();
+        }
+
         /** The text that {@link #parse} reads. */
         @Override
         public String toString() {
@@ -103,7 +124,7 @@ public record NodeConfig(
     }
 
     /** What a node with an empty data directory may do. */
-    public record Cluster(boolean forms, boolean rejoins, int maxRejoinsPerDay) {}
+    public record Cluster(Forming forming, boolean rejoins, int maxRejoinsPerDay) {}
 
     /** The HTTP listener, its threads, its timeouts, and the other sites whose pages may call it. */
     public record Http(
@@ -189,9 +210,14 @@ public record NodeConfig(
      * @param rootTokenFile null for none
      * @param clientCertificates whether the common name of a certificate counts as a token
      * @param openMetrics whether metrics need no token
+     * @param isOnNetwork whether clients can connect from beyond loopback
      */
     public record Auth(
-            Secret rootToken, @Nullable Path rootTokenFile, boolean clientCertificates, boolean openMetrics) {
+            Secret rootToken,
+            @Nullable Path rootTokenFile,
+            boolean clientCertificates,
+            boolean openMetrics,
+            boolean isOnNetwork) {
         public boolean isOn() {
             return !rootToken.text().isEmpty() || rootTokenFile != null;
         }

@@ -55,22 +55,24 @@ public final class Settings {
             name(64),
             "trivet",
             "Must be the same on all members and unique to the cluster, so that two clusters never mix.");
+    static final Setting<Boolean> TRUST_NETWORK = setting(
+            "trust_network",
+            yesOrNo(),
+            "false",
+            "Whether the node may listen beyond loopback without TLS and tokens, as in a service mesh or a private network.");
 
     static final Setting<String> MEMBER_ID =
             setting("members[].id", name(32), "node1", "The name of the member, unique in the cluster.");
     static final Setting<Address> MEMBER_RAFT = setting(
-            "members[].raft",
-            address(),
-            "127.0.0.1:9080",
-            "The member's peer address; use a trusted network or raft.tls, and write IPv6 as \"[::1]:9080\".");
+            "members[].raft", address(), "127.0.0.1:9080", "The member's peer address; write IPv6 as \"[::1]:9080\".");
     static final Setting<Address> MEMBER_HTTP =
             setting("members[].http", address(), "127.0.0.1:8080", "The member's advertised address for clients.");
 
-    static final Setting<Boolean> FORM = setting(
+    static final Setting<Forming> FORM = setting(
             "cluster.form",
-            yesOrNo(),
-            "true",
-            "Whether empty nodes may form a new cluster. Turn it off after the first start, so that lost data is noticed.");
+            Forming.type(),
+            "auto",
+            "Whether empty nodes form a new cluster. With auto they do on loopback, and elsewhere wait for trivet init.");
     static final Setting<Boolean> REJOIN = setting(
             "cluster.rejoin",
             yesOrNo(),

@@ -11,7 +11,7 @@ public final class Refusal extends RuntimeException {
     public enum Reason {
         // 1. Local
 
-        /** The limit of open files is too low, or a certificate or the root token cannot be used. */
+        /** A listener is unprotected, the limit of open files is too low, or a certificate or the root token cannot be used. */
         CONFIGURATION(ExitCode.CONFIGURATION),
         /** The node cannot listen on one of its addresses. */
         ADDRESS(ExitCode.ADDRESS),

@@ -61,6 +61,7 @@ final class Samples {
         good.put("node_id", "a-1");
         good.put("data_dir", "/var/lib/trivet");
         good.put("cluster_id", "orders.eu_1");
+        good.put("trust_network", "true");
         good.put("members[].id", "a-1");
         good.put("members[].raft", "a-1.example.org:7001");
         good.put("members[].http", "10.1.2.3:8181");

@@ -90,8 +90,9 @@ class SettingsTest {
                 "a-1",
                 Path.of("/var/lib/trivet"),
                 "orders.eu_1",
+                true,
                 List.of(new Member("a-1", new Address("a-1.example.org", 7001), new Address("10.1.2.3", 8181))),
-                new NodeConfig.Cluster(false, true, 7),
+                new NodeConfig.Cluster(Forming.NEVER, true, 7),
                 new Http(
                         new Address("0.0.0.0", 8181),
                         new Address("127.0.0.1", 2381),
@@ -127,7 +128,7 @@ class SettingsTest {
                                 Path.of("tls/ca.crt"),
                                 true,
                                 List.of("one", "two.example.org"))),
-                new Auth(new Secret("a.long~token"), Path.of("/etc/trivet/root-token"), true, false),
+                new Auth(new Secret("a.long~token"), Path.of("/etc/trivet/root-token"), true, false, true),
                 new Limits(
                         1024,
                         2 << 20,

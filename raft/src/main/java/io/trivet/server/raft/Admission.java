@@ -49,7 +49,7 @@ public record Admission(
     public static void renewIfRemoved(LocalNode local) throws IOException, InterruptedException {
         DataDirectory directory = local.directory();
         if (local.config().cluster().rejoins()) {
-            try (MemberNetwork network = local.network(new PeerService(local.config(), directory))) {
+            try (MemberNetwork network = local.network(new PeerService(local))) {
                 RemovedDirectory.moveAsideIfAdded(
                         local.scheduler(), local.config(), directory, network.transport(), local.waiting());
             }
@@ -68,14 +68,15 @@ public record Admission(
         Scheduler scheduler = local.scheduler();
         NodeConfig config = local.config();
         DataDirectory directory = local.directory();
-        PeerService peers = new PeerService(config, directory);
+        PeerService peers = new PeerService(local);
         MemberNetwork network = local.opened(local.network(peers));
         network.listen();
         ExecutorService names = scheduler.pool("trivet-names", 1);
         names.execute(new ReachableCheck(config));
         names.shutdown();
 
-        Members members = ClusterJoin.join(scheduler, config, directory, store, network.transport(), local.waiting());
+        Members members = ClusterJoin.join(
+                scheduler, config, directory, store, network.transport(), local.formingOrder(), local.waiting());
         String group = members.incarnation().groupId(config.clusterId());
         network.admitted(group, members::counted);
         peers.admitted(group);

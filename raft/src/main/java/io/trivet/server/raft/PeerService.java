@@ -8,6 +8,7 @@ import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.membership.ClusterAdmin;
 import io.trivet.server.raft.membership.ClusterJoin;
+import io.trivet.server.raft.membership.FormingOrder;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.Confirmation;
@@ -58,6 +59,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
 
     private final NodeConfig config;
     private final DataDirectory directory;
+    private final FormingOrder order;
     private final Set<String> foreignClusters = ConcurrentHashMap.newKeySet();
     private final Map<PeerRequest.Kind, Function<byte[], CompletableFuture<PeerResponse>>> handlers =
             new ConcurrentHashMap<>();
@@ -100,7 +102,8 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                     context.members().appliedTerm(),
                     Objects.requireNonNullElse(admin.leader(), ""),
                     excludesLateVotes,
-                    requiresTokens.getAsBoolean());
+                    requiresTokens.getAsBoolean(),
+                    false);
         }
 
         /**
@@ -117,9 +120,10 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         }
     }
 
-    PeerService(NodeConfig config, DataDirectory directory) {
-        this.config = config;
-        this.directory = directory;
+    PeerService(LocalNode local) {
+        config = local.config();
+        directory = local.directory();
+        order = local.formingOrder();
     }
 
     /** Sets the Raft group to which this node belongs. */
@@ -183,7 +187,8 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             return done(PeerResponse.ok(Takeovers.presenceAtStart(directory.identity())));
         }
         return kind == PeerRequest.Kind.INTRODUCE
-                ? done(PeerResponse.ok(PeerCodec.encode(ClusterJoin.newcomer(config, directory.identity()))))
+                ? done(PeerResponse.ok(
+                        PeerCodec.encode(ClusterJoin.newcomer(config, directory.identity(), order.holder()))))
                 : starting();
     }
 

@@ -47,10 +47,15 @@ public final class RestoredStart {
             return;
         }
         if (directory.identity().incarnation() == null) {
-            try (MemberNetwork network = local.network(new PeerService(config, directory))) {
+            try (MemberNetwork network = local.network(new PeerService(local))) {
                 network.listen();
-                NodeIdentity admitted =
-                        ClusterJoin.await(local.scheduler(), config, directory, network.transport(), local.waiting());
+                NodeIdentity admitted = ClusterJoin.await(
+                        local.scheduler(),
+                        config,
+                        directory,
+                        network.transport(),
+                        local.formingOrder(),
+                        local.waiting());
                 directory.update(directory.identity().forming(Objects.requireNonNull(admitted.incarnation())));
             }
         }

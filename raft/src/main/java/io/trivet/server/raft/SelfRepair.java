@@ -130,7 +130,7 @@ public final class SelfRepair {
 
     /** Rebuilds the node's data. Returns null if the node has no other member, and cannot repair itself alone. */
     private @Nullable Repair rebuild() throws IOException, InterruptedException {
-        PeerService peers = new PeerService(config, directory);
+        PeerService peers = new PeerService(local);
         try (MemberNetwork members = local.network(peers)) {
             askMembers(members.transport());
             members.giveDataTo(instance -> !removed.contains(instance));

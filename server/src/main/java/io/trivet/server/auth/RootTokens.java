@@ -3,6 +3,8 @@ package io.trivet.server.auth;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
+import io.trivet.server.failure.Refusal.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,13 +19,17 @@ import org.slf4j.LoggerFactory;
  * The configured root tokens, which allow everything: one inline, and one in a file. Only their hashes are kept. The
  * file is reread periodically; while it cannot be used, its previous token stays valid. Thread-safe.
  */
-final class RootTokens implements AutoCloseable {
+public final class RootTokens implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RootTokens.class);
     private static final Duration INTERVAL = Duration.ofMillis(400);
 
     /** A shorter token can be guessed. */
-    private static final int SAFE_LENGTH = 20;
+    private static final int SAFE_LENGTH = 16;
 
+    private static final String TOO_SHORT =
+            "has fewer than " + SAFE_LENGTH + " characters, and can be guessed: make one with openssl rand -hex 32";
+
+    private final NodeConfig.Auth config;
     private final byte @Nullable [] configured;
     private final @Nullable TimerThread timer;
     private volatile byte @Nullable [] read;
@@ -31,6 +37,7 @@ final class RootTokens implements AutoCloseable {
     private String complaint = "";
 
     RootTokens(Scheduler scheduler, NodeConfig.Auth config) {
+        this.config = config;
         String token = config.rootToken().text();
         configured = token.isEmpty() ? null : Secrets.hash(token);
         if (!token.isEmpty()) {
@@ -46,9 +53,20 @@ final class RootTokens implements AutoCloseable {
         }
     }
 
+    /**
+     * Refuses a root token that strangers on a network could guess.
+     *
+     * @param source the setting or the file that has it
+     */
+    public static void requireSafe(NodeConfig.Auth config, Object source, String token) {
+        if (config.isOnNetwork() && token.length() < SAFE_LENGTH) {
+            throw Reason.CONFIGURATION.because("the root token in " + source + " " + TOO_SHORT);
+        }
+    }
+
     private static void complainIfShort(String source, String token) {
         if (token.length() < SAFE_LENGTH) {
-            LOG.warn("the token in {} is short and can be guessed: make one with openssl rand -hex 32", source);
+            LOG.warn("the root token in {} {}", source, TOO_SHORT);
         }
     }
 
@@ -69,6 +87,7 @@ final class RootTokens implements AutoCloseable {
     private void refresh(Path from) {
         try {
             String token = TokenFile.read(from);
+            requireSafe(config, from, token);
             byte[] hash = Secrets.hash(token);
             if (!MessageDigest.isEqual(read, hash) && MessageDigest.isEqual(lastSeen, hash)) {
                 read = hash;
@@ -79,6 +98,8 @@ final class RootTokens implements AutoCloseable {
             complaint = "";
         } catch (IOException e) {
             complain("cannot read the root token in " + from + ": " + e);
+        } catch (Refusal e) {
+            complain(String.valueOf(e.getMessage()));
         }
     }
 

@@ -100,7 +100,7 @@ final class Dispatcher implements HttpHandler {
     private final CallMetrics etcdCalls;
     private final RequestLoad load;
     private volatile String waitsFor = "has not opened its store and log yet";
-    private volatile RouteIndex routes;
+    private volatile RouteIndex routes = new RouteIndex(List.of());
     private volatile @Nullable ClusterService cluster;
     private volatile @Nullable IncarnationGuard incarnation;
     private volatile boolean serves;
@@ -114,8 +114,7 @@ final class Dispatcher implements HttpHandler {
             Responder responder,
             @Nullable RequestAudit audit,
             Metrics metrics,
-            RequestLoad load,
-            MetricsHandler scrape) {
+            RequestLoad load) {
         this.scheduler = scheduler;
         this.limits = config.limits();
         this.authenticator = authenticator;
@@ -129,7 +128,6 @@ final class Dispatcher implements HttpHandler {
         this.metrics = new HttpMetrics(metrics, inFlight);
         this.etcdCalls = new CallMetrics(metrics);
         this.load = load;
-        this.routes = new RouteIndex(Routes.whileStarting(() -> waitsFor, scrape, config));
     }
 
     /** Sets what the node is doing before it can serve. */
@@ -149,6 +147,11 @@ final class Dispatcher implements HttpHandler {
     /** From now on, calls about data know the cluster incarnation. */
     void guardWith(IncarnationGuard guard) {
         incarnation = guard;
+    }
+
+    /** Serves these routes until {@link #serve} is called. */
+    void serveWhileStarting(List<Route> few) {
+        routes = new RouteIndex(few);
     }
 
     /** Starts to serve these routes. Until then nearly every request gets a 503. */

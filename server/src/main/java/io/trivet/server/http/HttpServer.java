@@ -19,7 +19,9 @@ import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.monitor.MonitorHandler;
+import io.trivet.server.http.v1.InitHandler;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.raft.membership.FormingOrder;
 import io.trivet.server.service.ClusterService.Health;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
@@ -65,6 +67,8 @@ public final class HttpServer {
     private final LastingResponses lasting;
     private final Authenticator authenticator;
     private final RequestLoad load;
+    private final FormingOrder formingOrder;
+    private final InitHandler init;
 
     private final NodeConfig config;
     private final NodeMemory memory;
@@ -117,9 +121,11 @@ public final class HttpServer {
                 new Responder(responseLimits, lasting),
                 audit == null ? null : new RequestAudit(scheduler, audit, Routes::isDataPath),
                 metrics,
-                load,
-                scrape);
+                load);
+        formingOrder = new FormingOrder(scheduler);
+        init = new InitHandler(config, formingOrder, dispatcher::waitsFor);
         probes = Probes.whileStarting(dispatcher::waitsFor);
+        dispatcher.serveWhileStarting(Routes.whileStarting(probes, scrape, init, config));
         probeServer = new ProbeServer(config, scrape, probes);
         opened.setRootHandler(new Http2Upgrade(dispatcher));
         try {
@@ -188,11 +194,16 @@ public final class HttpServer {
         return load;
     }
 
+    /** What clients order with {@code trivet init}. */
+    public FormingOrder formingOrder() {
+        return formingOrder;
+    }
+
     /** Starts to serve the API. */
     public void serve(Services services, MonitorHandler monitor) {
         authenticator.use(services.tokens());
-        List<Route> routes =
-                new ArrayList<>(Routes.of(services, authenticator, load, scrape, monitor, responseLimits, config));
+        List<Route> routes = new ArrayList<>(
+                Routes.of(services, authenticator, load, scrape, monitor, init, responseLimits, config));
         EtcdMethods etcd = new EtcdMethods(
                 responseLimits,
                 memory.budget(),

@@ -28,6 +28,7 @@ import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.http.page.PageHandler;
 import io.trivet.server.http.v1.ArchiveHandler;
 import io.trivet.server.http.v1.ClusterHandler;
+import io.trivet.server.http.v1.InitHandler;
 import io.trivet.server.http.v1.KvHandler;
 import io.trivet.server.http.v1.LeaseHandler;
 import io.trivet.server.http.v1.ListHandler;
@@ -43,7 +44,6 @@ import io.trivet.server.service.KeyValueService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The whole API on one screen. */
@@ -120,6 +120,7 @@ final class Routes {
             RequestLoad load,
             MetricsHandler metrics,
             MonitorHandler monitor,
+            InitHandler init,
             ResponseLimits responseLimits,
             NodeConfig config) {
         Limits limits = config.limits();
@@ -194,6 +195,7 @@ final class Routes {
                 write("POST", MEMBERS, Rule.OPERATE, node::addMember),
                 write("PUT", MEMBER, Rule.OPERATE, node::changeMember),
                 write("DELETE", MEMBER, Rule.OPERATE, node::removeMember),
+                init(init, Rule.OPERATE_ALONE),
                 action("POST", "/v1/cluster/leader", Rule.OPERATE, node::transfer),
                 action("POST", "/v1/cluster/check", Rule.OPERATE, node::check),
                 read(TAKEOVER, Rule.OPERATE_ALONE, takeover::plan),
@@ -230,13 +232,17 @@ final class Routes {
     }
 
     /**
-     * The calls that work before there is a store: whether the process is alive, what it is waiting for, its metrics, and
-     * the web page.
+     * The calls that work before there is a store: whether the process is alive, what it is waiting for, its metrics, the
+     * web page, and the order to form a cluster. Only a root token of the configuration is known by then.
      */
-    static List<Route> whileStarting(Supplier<String> waitsFor, MetricsHandler metrics, NodeConfig config) {
-        List<Route> routes = new ArrayList<>(forProbes(Probes.whileStarting(waitsFor), forMetrics(config), metrics));
-        routes.addAll(List.of(PAGE, PAGE_FILE));
+    static List<Route> whileStarting(Probes probes, MetricsHandler metrics, InitHandler init, NodeConfig config) {
+        List<Route> routes = new ArrayList<>(forProbes(probes, forMetrics(config), metrics));
+        routes.addAll(List.of(PAGE, PAGE_FILE, init(init, config.auth().isOn() ? Rule.OPERATE_ALONE : Rule.OPEN)));
         return routes;
+    }
+
+    private static Route init(InitHandler handler, Rule rule) {
+        return action("POST", InitHandler.PATH, rule, handler::init).query();
     }
 
     /** The probes and the metrics. */

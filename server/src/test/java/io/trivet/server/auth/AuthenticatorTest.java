@@ -284,9 +284,14 @@ class AuthenticatorTest {
         Path file = Files.writeString(directory.resolve("token"), ROOT_TOKEN);
         authenticator = new Authenticator(
                 clock,
-                new NodeConfig.Auth(ConfigLoader.load(null, List.of()).auth().rootToken(), file, true, true));
+                new NodeConfig.Auth(ConfigLoader.load(null, List.of()).auth().rootToken(), file, true, true, true));
         assertTrue(authenticator.usesCertificates());
         Authorization root = withToken(ROOT_TOKEN, false).join();
+
+        Files.writeString(file, "guessable");
+        clock.advance(Duration.ofSeconds(1));
+        assertTrue(root.isCurrent());
+        assertFails(Failure.Unauthenticated.class, withToken("guessable", false));
 
         Files.writeString(file, "another-" + ROOT_TOKEN);
         clock.advance(Duration.ofSeconds(1));

@@ -9,7 +9,9 @@ import io.trivet.server.http.access.Services;
 import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.monitor.MonitorHandler;
+import io.trivet.server.http.v1.InitHandler;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.raft.membership.FormingOrder;
 import io.trivet.server.service.KeyValueService;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -56,6 +58,7 @@ public final class ServedCalls {
                 new RequestLoad(SystemScheduler.INSTANCE, config),
                 new MetricsHandler(new Metrics(), Runnable::run),
                 new MonitorHandler(null, null, config.nodeId(), Runnable::run),
+                new InitHandler(config, new FormingOrder(SystemScheduler.INSTANCE), () -> ""),
                 new ResponseLimits(SystemScheduler.INSTANCE, config.http().idleTimeout()),
                 config);
     }

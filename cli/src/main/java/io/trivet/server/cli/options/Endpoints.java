@@ -232,6 +232,12 @@ public final class Endpoints {
         return response;
     }
 
+    /** Opens a transport to all nodes, for a call that the client has no method for. */
+    public Transport transport(Duration connectTimeout) throws ConfigException {
+        String token = token();
+        return new Transport(all(), tls(), connectTimeout, () -> token, true, true);
+    }
+
     /** Like {@link #connect()}, but tries the node that sent a status first, and then the other members. */
     public TrivetClient connectToMembers(ClusterStatus status) {
         URI first = status.node();

@@ -6,6 +6,8 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.membership.FormingOrder.Holder;
+import io.trivet.server.raft.membership.FormingOrder.Outcome;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.PeerCodec;
@@ -20,6 +22,7 @@ import io.trivet.statemachine.command.Membership;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,12 +42,20 @@ public final class ClusterJoin {
      * How a node introduces itself while it is not part of a cluster. No release forms a cluster with a node that lists
      * no members.
      */
-    public static Introduction newcomer(NodeConfig config, NodeIdentity identity) {
-        List<Member> members = identity.incarnation() != null || JoinRules.mayForm(config, identity)
+    public static Introduction newcomer(NodeConfig config, NodeIdentity identity, Holder order) {
+        List<Member> members = identity.incarnation() != null || JoinRules.mayForm(config, identity, order)
                 ? config.members().stream().map(Members::unjoined).toList()
                 : List.of();
         return new Introduction(
-                identity.at(Instant.now()), new Membership(0, members, List.of()), Level.OLDEST, false, 0);
+                identity.at(Instant.now()),
+                new Membership(0, members, List.of()),
+                Level.OLDEST,
+                false,
+                0,
+                "",
+                false,
+                false,
+                order == Holder.THIS_NODE);
     }
 
     /**
@@ -59,12 +70,15 @@ public final class ClusterJoin {
             DataDirectory directory,
             Store store,
             PeerTransport transport,
+            FormingOrder order,
             Consumer<String> waiting)
             throws IOException, InterruptedException {
         NodeIdentity self = directory.identity();
         JoinRules rules = new JoinRules(config, self, directory.root());
         if (self.incarnation() == null) {
-            directory.update(await(scheduler, config, directory, transport, waiting));
+            directory.update(await(scheduler, config, directory, transport, order, waiting));
+        } else {
+            order.setOutcome(Outcome.EXISTS);
         }
         Incarnation incarnation = Objects.requireNonNull(directory.identity().incarnation());
         Members members = new Members(store, incarnation, self.instance(), config);
@@ -79,6 +93,7 @@ public final class ClusterJoin {
             NodeConfig config,
             DataDirectory directory,
             PeerTransport transport,
+            FormingOrder order,
             Consumer<String> waiting)
             throws InterruptedException {
         String id = config.nodeId();
@@ -93,15 +108,20 @@ public final class ClusterJoin {
                             Deadline.after(TIMEOUT, scheduler),
                             (member, by) -> transport.ask(member.raft(), Question.INTRODUCTION, by))
                     .join();
+            Collection<Introduction> introductions = found.received().values();
+            order.setGivenToAnother(introductions.stream().anyMatch(Introduction::hasFormingOrder));
             JoinRules rules = new JoinRules(config, directory.identity().at(Instant.now()), directory.root());
-            JoinRules.Step step = rules.next(found, NodeIdentity.random());
+            JoinRules.Step step = rules.next(found, order.holder(), NodeIdentity.random());
             String doing = step.doing() + (step.accepters().isEmpty() ? "" : refusal.get());
             if (!doing.isEmpty() && log.isNew(doing)) {
                 LOG.info("{} {}", id, doing);
             }
             if (step.admitted() != null) {
+                order.setOutcome(rules.isFounder(step.admitted().incarnation()) ? Outcome.FORMED : Outcome.EXISTS);
                 return step.admitted();
             }
+            order.setOutcome(
+                    introductions.stream().anyMatch(Introduction::isMember) ? Outcome.EXISTS : Outcome.PENDING);
             byte[] request = PeerCodec.encode(new Newcomer(rules.self(), Level.NEWEST, step.rejoins()));
             for (NodeConfig.Address member :
                     step.accepters()) { // only the leader responds, and the next introductions show the result

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.membership;
 
+import io.trivet.server.config.Forming;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
@@ -10,6 +11,7 @@ import io.trivet.server.folder.Fence;
 import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.membership.FormingOrder.Holder;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Responses;
 import io.trivet.statemachine.command.Level;
@@ -30,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Decides how a node becomes part of a cluster, before it exchanges any Raft message: the fourth phase of a start.
  *
  * <ul>
- *   <li>If all members in the configuration are new and started with the same data, they form the cluster. The one with
- *       the smallest id decides, and the others follow it.
+ *   <li>If all members in the configuration are new and started with the same data, they form the cluster, as far as
+ *       {@code cluster.form} allows each of them. The one with the smallest id decides, and the others follow it.
  *   <li>If there is a cluster and this node was added to it, the node joins.
  *   <li>If the cluster knows this node with another data directory, the node has lost its disk. It may have voted and
  *       acknowledged entries that it no longer knows (Ongaro's dissertation, 3.8, requires both to be persistent), so
@@ -65,12 +67,12 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
      * @param others the introductions of the other members in the configuration
      * @param freshId the id of the new cluster incarnation, if this node forms the cluster
      */
-    public Step next(Responses<NodeConfig.Member, Introduction> others, String freshId) {
+    public Step next(Responses<NodeConfig.Member, Introduction> others, Holder order, String freshId) {
         return others.received().entrySet().stream()
                 .filter(other -> other.getValue().isMember())
                 .min(Comparator.comparing(other -> !other.getValue().confirmed()))
                 .map(member -> join(member.getKey(), member.getValue()))
-                .orElseGet(() -> form(others, freshId));
+                .orElseGet(() -> form(others, order, freshId));
     }
 
     // ------------------------------------------------------------------ joining a cluster
@@ -84,7 +86,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         // A rejoin makes the leader raise the level.
         boolean rejoins =
                 config.cluster().rejoins() && (!config.raft().holdLevel() || introduction.level() >= Level.REJOINS);
-        boolean isFounder = incarnation.members().stream().anyMatch(this::isThis);
+        boolean isFounder = isFounder(incarnation);
         if (!isFounder && introduction.hasRemoved(self.instance())) { // a founder may still have its vote
             throw IdentityRules.removed(self);
         } else if (introduction.level() > Level.NEWEST) {
@@ -149,6 +151,11 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 && member.instance().equals(self.instance());
     }
 
+    /** Whether this node, with this data directory, has formed a cluster incarnation with the others. */
+    boolean isFounder(@Nullable Incarnation incarnation) {
+        return incarnation != null && incarnation.members().stream().anyMatch(this::isThis);
+    }
+
     private Refusal lostItsDisk(NodeConfig.Member source) {
         return Reason.LOST_DIRECTORY.because("the data directory " + root + " is empty, but " + source.id()
                 + " says that " + config.nodeId()
@@ -192,12 +199,17 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
     // ------------------------------------------------------------------ forming a cluster
 
     /** Whether a node that is in no cluster yet may be a founder. A restore is an operator's decision to form one. */
-    static boolean mayForm(NodeConfig config, NodeIdentity node) {
-        return config.cluster().forms() || !node.origin().equals(NodeIdentity.EMPTY);
+    static boolean mayForm(NodeConfig config, NodeIdentity node, Holder order) {
+        return !node.origin().equals(NodeIdentity.EMPTY)
+                || switch (config.cluster().forming()) {
+                    case BY_THEMSELVES -> true;
+                    case ON_ORDER -> order != Holder.NONE;
+                    case NEVER -> false;
+                };
     }
 
-    private Step form(Responses<NodeConfig.Member, Introduction> others, String freshId) {
-        if (!mayForm(config, self)) {
+    private Step form(Responses<NodeConfig.Member, Introduction> others, Holder order, String freshId) {
+        if (!mayForm(config, self, order)) {
             return Step.waiting(withoutCluster(others));
         }
         for (Map.Entry<NodeConfig.Member, Introduction> other :
@@ -249,13 +261,21 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 return otherOrigin(other.getKey(), self, other.getValue().identity());
             }
         }
-        return others.failures().isEmpty()
-                ? "forms no cluster, as cluster.form is off: all members have empty data directories. Check that their disks are mounted, or"
-                        + " restore a backup (" + Installation.file("docs/backup.md")
-                        + "). To start without any data, turn cluster.form on"
-                : "waits for " + names(others.failures().keySet())
-                        + ": its data directory is empty, and cluster.form is off; "
-                        + String.join("; ", others.failures().values());
+        boolean awaitsOrder = config.cluster().forming() == Forming.ON_ORDER;
+        String init = Installation.command("init");
+        if (!others.failures().isEmpty()) {
+            return "waits for " + names(others.failures().keySet())
+                    + ": its data directory is empty, and "
+                    + (awaitsOrder ? "a new cluster needs all members, and then " + init : "cluster.form is off") + "; "
+                    + String.join("; ", others.failures().values());
+        }
+        String empty =
+                "all members have empty data directories. If they had data, check that their disks are mounted, or restore a backup ("
+                        + Installation.file("docs/backup.md") + "). ";
+        return awaitsOrder
+                ? "waits for trivet init: " + empty + "To start a new, empty cluster, run " + init + " once"
+                : "forms no cluster, as cluster.form is off: " + empty
+                        + "To start without any data, turn cluster.form on";
     }
 
     private static String names(Collection<NodeConfig.Member> members) {
@@ -270,7 +290,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         } else if (!other.origin().equals(self.origin())) {
             return otherOrigin(member, self, other);
         } else if (introduction.membership().members().isEmpty()) {
-            return "forms no cluster, as cluster.form is off on " + member.id();
+            return "waits for " + member.id() + ", which has cluster.form off, or has not seen trivet init yet";
         }
         String lists = Differences.between(
                 config.members(),

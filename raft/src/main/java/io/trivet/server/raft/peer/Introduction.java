@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     before 0.10.0
  * @param requiresTokens whether it requires tokens by its own configuration only, which other nodes do not follow; false from a node
  *     before 0.10.0
+ * @param hasFormingOrder whether {@code trivet init} has just ordered it to form a cluster; false from a node before 0.10.0
  */
 public record Introduction(
         NodeIdentity identity,
@@ -28,11 +29,12 @@ public record Introduction(
         long term,
         String leader,
         boolean excludesLateVotes,
-        boolean requiresTokens) {
+        boolean requiresTokens,
+        boolean hasFormingOrder) {
 
     /** The introduction of a node that knows no leader. */
     public Introduction(NodeIdentity identity, Membership membership, int level, boolean confirmed, long term) {
-        this(identity, membership, level, confirmed, term, "", false, false);
+        this(identity, membership, level, confirmed, term, "", false, false, false);
     }
 
     public boolean isMember() {

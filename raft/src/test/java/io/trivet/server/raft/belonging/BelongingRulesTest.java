@@ -77,7 +77,15 @@ class BelongingRulesTest {
                 Peer.of(A2, members),
                 presence,
                 new Introduction(
-                        presence.identity(), members, Level.NEWEST, isConfirmed, 1, "a2", excludesLateVotes, false));
+                        presence.identity(),
+                        members,
+                        Level.NEWEST,
+                        isConfirmed,
+                        1,
+                        "a2",
+                        excludesLateVotes,
+                        false,
+                        false));
     }
 
     @ParameterizedTest

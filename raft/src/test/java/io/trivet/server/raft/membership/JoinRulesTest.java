@@ -2,6 +2,7 @@ package io.trivet.server.raft.membership;
 
 import static io.trivet.server.raft.membership.PlayedMembers.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +16,7 @@ import io.trivet.server.folder.Fence;
 import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.server.raft.membership.FormingOrder.Holder;
 import io.trivet.server.raft.membership.JoinRules.Step;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Responses;
@@ -47,6 +49,7 @@ class JoinRulesTest {
 
     private final List<String> settings = new ArrayList<>();
     private NodeIdentity self = empty("n1", "new");
+    private Holder order = Holder.THIS_NODE;
 
     @TempDir
     private Path directory;
@@ -81,13 +84,13 @@ class JoinRulesTest {
                 }
             }
         }
-        return new JoinRules(config, self, directory).next(new Responses<>(received, failures), "fresh");
+        return new JoinRules(config, self, directory).next(new Responses<>(received, failures), order, "fresh");
     }
 
     private static Introduction running(long index, Member first, int level, boolean isConfirmed, String leader) {
         Membership members = new Membership(index, List.of(first, member(2), member(3), member(4)), List.of("removed"));
         return new Introduction(
-                empty("n2", "i2").admitted(FORMED), members, level, isConfirmed, 7, leader, true, false);
+                empty("n2", "i2").admitted(FORMED), members, level, isConfirmed, 7, leader, true, false, false);
     }
 
     private static Introduction running(Member first, boolean isConfirmed) {
@@ -95,7 +98,7 @@ class JoinRulesTest {
     }
 
     private Introduction founder(String id, String... more) throws Exception {
-        return ClusterJoin.newcomer(config(3, more), empty(id, "of " + id));
+        return ClusterJoin.newcomer(config(3, more), empty(id, "of " + id), Holder.ANOTHER_NODE);
     }
 
     private static void assertWaits(String words, Step step) {
@@ -125,8 +128,10 @@ class JoinRulesTest {
     void when_oneFounderIsMissingOrDiffers_then_noClusterForms() throws Exception {
         assertWaits("waits for n3: a cluster is formed by all", next(founder("n2")));
         assertWaits("at host3:1 there is n2", next(founder("n2"), founder("n2")));
-        assertWaits("cluster.form is off on n3", next(founder("n2"), founder("n3", "cluster.form=false")));
-        assertWaits("lists other members", next(founder("n2"), ClusterJoin.newcomer(config(4), empty("n3", "x"))));
+        assertWaits(
+                "waits for n3, which has cluster.form off", next(founder("n2"), founder("n3", "cluster.form=false")));
+        assertWaits(
+                "lists other members", next(founder("n2"), ClusterJoin.newcomer(config(4), empty("n3", "x"), order)));
 
         settings.add("cluster.form=false");
         assertWaits("all members have empty data directories", next(founder("n2"), founder("n3")));
@@ -134,10 +139,29 @@ class JoinRulesTest {
     }
 
     @Test
+    void when_emptyNodesOfANetworkHaveNoOrder_then_theyWaitForInit_andLetNoOtherFormWithThem() throws Exception {
+        order = Holder.NONE;
+        assertWaits("waits for trivet init: all members have empty", next(founder("n2"), founder("n3")));
+        assertWaits("needs all members, and then trivet init", next(founder("n2")));
+
+        Introduction unordered = ClusterJoin.newcomer(config(3), empty("n3", "x"), Holder.NONE);
+        settings.add("cluster.form=true");
+        assertWaits("has not seen trivet init yet", next(founder("n2"), unordered));
+        assertNotNull(next(founder("n2"), founder("n3")).admitted());
+    }
+
+    @Test
+    void when_aNodeFollowsTheOrderOfAnother_then_itDoesNotPassItOn() throws Exception {
+        assertTrue(ClusterJoin.newcomer(config(3), self, Holder.THIS_NODE).hasFormingOrder());
+        assertFalse(founder("n2").hasFormingOrder());
+    }
+
+    @Test
     void when_foundersWereRestored_then_allMustHaveTheSameBackup_andNeedNoSetting() throws Exception {
         settings.add("cluster.form=false");
-        Introduction second = ClusterJoin.newcomer(config(3), empty("n2", "x").with(State.NEW, "backup:one"));
-        Introduction third = ClusterJoin.newcomer(config(3), empty("n3", "y").with(State.NEW, "backup:one"));
+        order = Holder.NONE;
+        Introduction second = ClusterJoin.newcomer(config(3), empty("n2", "x").with(State.NEW, "backup:one"), order);
+        Introduction third = ClusterJoin.newcomer(config(3), empty("n3", "y").with(State.NEW, "backup:one"), order);
         assertTrue(assertRefused(Reason.WRONG_RESTORE, () -> next(second)).contains("this node is empty"));
 
         self = self.with(State.NEW, "backup:one");
@@ -210,7 +234,7 @@ class JoinRulesTest {
     void when_theClusterRequiresTokens_then_aNodeJoinsOnlyWithARootToken() throws Exception {
         Introduction open = running(VACANT, true);
         Introduction guarded =
-                new Introduction(open.identity(), open.membership(), open.level(), true, 7, "n2", true, true);
+                new Introduction(open.identity(), open.membership(), open.level(), true, 7, "n2", true, true, false);
         assertRefused(Reason.CONFIGURATION, () -> next(guarded));
 
         settings.add("auth.root_token=the-root-token-of-this-test");

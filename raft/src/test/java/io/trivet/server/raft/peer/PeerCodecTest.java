@@ -56,7 +56,15 @@ class PeerCodecTest {
         Member member = new Member("n1", "abc", "h:1", "h:2");
         NodeIdentity identity = NodeIdentity.fresh("n1", "c").admitted(new Incarnation("f", List.of(member)));
         Introduction told = new Introduction(
-                identity, new Membership(7, List.of(member, member), List.of("gone")), 3, true, 5, "n1", true, true);
+                identity,
+                new Membership(7, List.of(member, member), List.of("gone")),
+                3,
+                true,
+                5,
+                "n1",
+                true,
+                true,
+                true);
         assertEquals(told, PeerCodec.decodeIntroduction(PeerCodec.encode(told)));
         Newcomer newcomer = new Newcomer(identity, 2, true);
         assertEquals(newcomer, PeerCodec.decodeNewcomer(PeerCodec.encode(newcomer)));
@@ -174,13 +182,13 @@ class PeerCodecTest {
         assertEquals(
                 told,
                 PeerCodec.decodeIntroduction(
-                        without(Integer.BYTES + Long.BYTES + Short.BYTES + 2, PeerCodec.encode(told))));
+                        without(Integer.BYTES + Long.BYTES + Short.BYTES + 3, PeerCodec.encode(told))));
         assertEquals(
                 told,
-                PeerCodec.decodeIntroduction(without(Long.BYTES + Short.BYTES + 2, PeerCodec.encode(told))),
+                PeerCodec.decodeIntroduction(without(Long.BYTES + Short.BYTES + 3, PeerCodec.encode(told))),
                 "of 0.7.0");
-        assertEquals(told, PeerCodec.decodeIntroduction(without(Short.BYTES + 2, PeerCodec.encode(told))), "of 0.8.0");
-        assertEquals(told, PeerCodec.decodeIntroduction(without(2, PeerCodec.encode(told))), "of 0.9.0");
+        assertEquals(told, PeerCodec.decodeIntroduction(without(Short.BYTES + 3, PeerCodec.encode(told))), "of 0.8.0");
+        assertEquals(told, PeerCodec.decodeIntroduction(without(3, PeerCodec.encode(told))), "of 0.9.0");
     }
 
     private static byte[] without(int last, byte[] bytes) {

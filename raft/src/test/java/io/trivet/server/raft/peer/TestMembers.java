@@ -47,6 +47,7 @@ public final class TestMembers implements AutoCloseable {
                 id,
                 base.dataDir(),
                 "test",
+                false,
                 List.of(new NodeConfig.Member(id, raft, raft)),
                 base.cluster(),
                 base.http(),

@@ -239,6 +239,7 @@ class ClusterCommandIT {
                 """.formatted(raft, http));
         configure("node2", """
                 node_id: node2
+                trust_network: true
                 http:
                   listen: 0.0.0.0:%d
                 members:

@@ -10,6 +10,7 @@ import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.IdentityRules;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.membership.ClusterJoin;
+import io.trivet.server.raft.membership.FormingOrder.Holder;
 import io.trivet.server.raft.membership.JoinRules;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Newcomer;
@@ -84,6 +85,7 @@ final class SimulatedStart {
                 "n" + id,
                 ROOT,
                 "simulation",
+                false,
                 listed,
                 base.cluster(),
                 base.http(),
@@ -108,12 +110,12 @@ final class SimulatedStart {
             for (int other = 0; other < all.size(); other++) {
                 others.put(
                         config.members().get(other),
-                        ClusterJoin.newcomer(config, formed.get(other).identity()));
+                        ClusterJoin.newcomer(config, formed.get(other).identity(), Holder.NONE));
             }
             others.remove(config.self());
             NodeIdentity self = formed.get(id).identity();
             JoinRules.Step step =
-                    new JoinRules(config, self, ROOT).next(new Responses<>(others, Map.of()), "formation");
+                    new JoinRules(config, self, ROOT).next(new Responses<>(others, Map.of()), Holder.NONE, "formation");
             formed.set(id, new SimulatedDirectory(Objects.requireNonNull(step.admitted()), RaftFiles.EMPTY));
         }
         return formed;
@@ -205,8 +207,8 @@ final class SimulatedStart {
         Map<NodeConfig.Member, Introduction> others = new LinkedHashMap<>();
         found.received().forEach((member, report) -> others.put(member, report.introduction()));
         NodeIdentity self = directory.identity();
-        JoinRules.Step step =
-                new JoinRules(config, self, ROOT).next(new Responses<>(others, found.failures()), "another formation");
+        JoinRules.Step step = new JoinRules(config, self, ROOT)
+                .next(new Responses<>(others, found.failures()), Holder.NONE, "another formation");
         Newcomer newcomer = new Newcomer(self, Level.NEWEST, step.rejoins());
         step.accepters().forEach(member -> machine.ask(member, other -> other.accept(newcomer)));
         NodeIdentity admitted = step.admitted();

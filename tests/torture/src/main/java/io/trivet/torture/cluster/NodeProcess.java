@@ -26,6 +26,9 @@ public final class NodeProcess implements Endpoint {
     private static final Duration DEATH = Duration.ofSeconds(60);
     private static final int TAIL_LINES = 40;
 
+    /** The network is the cluster's own. These are not in the file, which earlier releases read too. */
+    private static final List<String> ON_NETWORK = List.of("--set", "trust_network=true", "--set", "cluster.form=true");
+
     private final NodeSetup setup;
     private ProjectRoot release;
     private @Nullable Process process;
@@ -149,6 +152,7 @@ public final class NodeProcess implements Endpoint {
                 "--config",
                 setup.config().toString()));
         command.addAll(hasThisBuild() ? priority : List.of());
+        command.addAll(!raft().startsWith("127.") && release.hasSetting("trust_network") ? ON_NETWORK : List.of());
         command.addAll(configured);
         command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

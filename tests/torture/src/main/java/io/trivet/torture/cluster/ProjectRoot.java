@@ -37,6 +37,12 @@ public record ProjectRoot(Path directory) {
         return directory.resolve("bin").resolve("trivet");
     }
 
+    /** Whether this release knows a setting of the top level. */
+    boolean hasSetting(String key) {
+        return Unchecked.get(() -> Files.readAllLines(directory.resolve("conf/reference.yaml"))).stream()
+                .anyMatch(line -> line.startsWith(key + ":"));
+    }
+
     private ProjectRoot checked() {
         if (!Files.isExecutable(launcher())) {
             throw new IllegalStateException(launcher() + " is missing or not executable");
