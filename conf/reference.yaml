@@ -7,7 +7,7 @@
 # The id of this node in members; required if members are listed.
 node_id: node1  # 1 to 32 characters of A-Z a-z 0-9 . _ -
 
-# The data directory; a relative path is resolved against the working directory of the process.
+# The data directory, relative to the process's working directory. Any path may begin with $CONFIG_DIR or $STATE_DIR.
 data_dir: ./data  # the path of a directory
 
 # Must be the same on all members and unique to the cluster, so that two clusters never mix.

@@ -50,7 +50,10 @@ final class ConfigFile {
     private final ConfigErrors problems;
     private final Map<String, Integer> lines = new HashMap<>();
 
-    ConfigFile(Values values) {
+    private final Path file;
+
+    ConfigFile(Path file, Values values) {
+        this.file = file;
         this.values = values;
         this.problems = values.problems;
     }
@@ -58,7 +61,7 @@ final class ConfigFile {
     /**
      * Reads the file. False when it does not exist, is not readable or is not YAML; then none of its values are known.
      */
-    boolean read(Path file) {
+    boolean read() {
         try {
             return document(text(file));
         } catch (NoSuchFileException e) {
@@ -186,7 +189,8 @@ final class ConfigFile {
     private void value(Setting<?> setting, int line, Node node) {
         if (node instanceof ScalarNode scalar
                 && (!isEmpty(node) || scalar.getValue().equals("~"))) {
-            values.set(setting, CURLY_QUOTES.matcher(scalar.getValue()).replaceFirst("$1"), setting.path(), line);
+            String text = CURLY_QUOTES.matcher(scalar.getValue()).replaceFirst("$1");
+            values.set(setting, PathVariables.expand(setting, text, file), setting.path(), line);
         } else if (node instanceof SequenceNode sequence && setting.type().isList()) {
             values.set(setting, text(sequence), setting.path(), line);
         } else {

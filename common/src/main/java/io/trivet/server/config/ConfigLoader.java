@@ -130,13 +130,13 @@ public final class ConfigLoader {
 
     private static Values read(Path file) {
         Values values = new Values();
-        new ConfigFile(values).read(file);
+        new ConfigFile(file, values).read();
         return values;
     }
 
     private static Values values(@Nullable Path file, List<String> overrides) throws ConfigException {
         Values values = new Values();
-        boolean known = file == null || new ConfigFile(values).read(file);
+        boolean known = file == null || new ConfigFile(file, values).read();
         Overrides.apply(overrides, values);
         if (known) {
             new ConfigRules(values).check();

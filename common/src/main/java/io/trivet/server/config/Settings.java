@@ -49,7 +49,7 @@ public final class Settings {
             "data_dir",
             path(),
             "./data",
-            "The data directory; a relative path is resolved against the working directory of the process.");
+            "The data directory, relative to the process's working directory. Any path may begin with $CONFIG_DIR or $STATE_DIR.");
     static final Setting<String> CLUSTER_ID = setting(
             "cluster_id",
             name(64),
