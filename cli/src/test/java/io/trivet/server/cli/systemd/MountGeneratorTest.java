@@ -27,6 +27,7 @@ class MountGeneratorTest {
                 Arguments.of("data_dir: '/m/a #5% \"ä\"'\n", "UTF-8", "/m/a #5%% \\\"ä\\\""),
                 Arguments.of("{\"node_id\": \"a\", \"data_dir\": \"/m/a,b\"}", "UTF-8", "/m/a,b"),
                 Arguments.of("data_dir: /m/a,b\n", "UTF-8", "/m/a,b"),
+                Arguments.of("data_dir: $STATE_DIR\n", "UTF-8", "/var/lib/trivet"),
                 Arguments.of("{data_dir: m/../m/a, node_id: a}", "UTF-8", "/m/a"));
     }
 
