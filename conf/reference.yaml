@@ -93,7 +93,7 @@ raft:
     key: none  # the path of a file or none
     # The members' CA; any certificate from it that allows serverAuth and has an allowed name is a member's.
     ca: none  # the path of a file or none
-    # If not empty, a member's certificate needs one of these as its common name (CN) or as a DNS name.
+    # A member's certificate needs one of these as its CN or a DNS name; if empty, a member's ID or Raft host.
     allowed_names: []  # a list of names without wildcards, such as [node1, node2.example.com]
     # Whether members may also connect in plaintext, while a cluster migrates to TLS.
     optional: false  # true or false

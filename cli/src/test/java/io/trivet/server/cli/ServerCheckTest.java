@@ -98,6 +98,25 @@ class ServerCheckTest {
     }
 
     @Test
+    void when_theRaftCertificateOfANetworkNamesNoMember_then_allowedNamesIsTheWayOn() throws Exception {
+        CertificateAuthority authority = CertificateAuthority.create("CA", Duration.ofDays(1));
+        authority.own().write(folder.resolve("ca.crt"), folder.resolve("ca.key"));
+        authority
+                .issue("shared", List.of("localhost", "127.0.0.1"), Duration.ofDays(1))
+                .write(folder.resolve("node.crt"), folder.resolve("node.key"));
+        Path file = Files.writeString(
+                file(),
+                "raft: {tls: {certificate: $CONFIG_DIR/node.crt, key: $CONFIG_DIR/node.key, ca: $CONFIG_DIR/ca.crt}}",
+                StandardOpenOption.APPEND);
+
+        check(file, "trust_network=true").fails(2, "'CN=shared' names no member's ID or Raft host", "allowed_names");
+        check(file, "members[0].raft=127.0.0.1:7001").fails(2, "allowed_names");
+        check(file, "members[0].id=shared").succeeds();
+        check(file, "raft.tls.allowed_names=[shared]").succeeds();
+        check(file, "raft.listen=127.0.0.1:7001").succeeds();
+    }
+
+    @Test
     void when_theRootTokenIsMissing_then_thatIsSaid() throws Exception {
         Path token = folder.resolve("root-token");
         Run run = check(file(), "auth.root_token_file=" + token).fails(2);

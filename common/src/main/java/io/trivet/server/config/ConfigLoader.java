@@ -151,7 +151,7 @@ public final class ConfigLoader {
                 Candidate.all(values).stream().map(Candidate::checked).toList();
         Member self = NodeConfig.member(members, nodeId);
         Http http = http(values, self);
-        Raft raft = raft(values, self);
+        Raft raft = raft(values, self, members);
         return new NodeConfig(
                 nodeId,
                 values.require(Settings.DATA_DIR),
@@ -221,12 +221,15 @@ public final class ConfigLoader {
                         Settings.HTTP_KEY,
                         Settings.CLIENT_CA,
                         Settings.HTTP_TLS_OPTIONAL,
+                        List.of(),
                         List.of()));
     }
 
-    private static Raft raft(Values values, Member self) {
+    private static Raft raft(Values values, Member self, List<Member> members) {
+        Address listen = Objects.requireNonNullElse(values.given(Settings.RAFT_LISTEN), self.raft());
+        List<String> allowedNames = values.require(Settings.RAFT_ALLOWED_NAMES);
         return new Raft(
-                Objects.requireNonNullElse(values.given(Settings.RAFT_LISTEN), self.raft()),
+                listen,
                 values.require(Settings.ELECTION_TIMEOUT),
                 values.require(Settings.SNAPSHOT_INTERVAL),
                 values.require(Settings.SNAPSHOT_LOG_ENTRIES),
@@ -243,7 +246,8 @@ public final class ConfigLoader {
                         Settings.RAFT_KEY,
                         Settings.RAFT_CA,
                         Settings.RAFT_TLS_OPTIONAL,
-                        values.require(Settings.RAFT_ALLOWED_NAMES)));
+                        allowedNames,
+                        allowedNames.isEmpty() && !listen.isLoopback() ? members : List.of()));
     }
 
     private static @Nullable Tls tls(
@@ -252,7 +256,8 @@ public final class ConfigLoader {
             Setting<Path> key,
             Setting<Path> authorities,
             Setting<Boolean> optional,
-            List<String> allowedNames) {
+            List<String> allowedNames,
+            List<Member> members) {
         if (values.require(certificate).equals(ValueType.NONE)) {
             return null;
         }
@@ -262,7 +267,8 @@ public final class ConfigLoader {
                 values.require(key),
                 trusted.equals(ValueType.NONE) ? null : trusted,
                 values.require(optional),
-                allowedNames);
+                allowedNames,
+                members);
     }
 
     private static Auth auth(Values values, Http http) {

@@ -89,6 +89,7 @@ public record NodeConfig(
      * @param port 1 to 65534
      */
     public record Address(String host, int port) {
+        private static final Pattern LITERAL = Pattern.compile("[0-9.]+|.*:.*");
         private static final Pattern LOOPBACK = Pattern.compile("127(\\.[0-9]+){3}|::1|(.+\\.)?localhost");
 
         /**
@@ -114,6 +115,11 @@ public record NodeConfig(
         /** Whether its text says that only this machine can reach it. RFC 6761 reserves the names. */
         public boolean isLoopback() {
             return LOOPBACK.matcher(host).matches();
+        }
+
+        /** Whether its host is an IP address, and not a name. */
+        public boolean isLiteral() {
+            return LITERAL.matcher(host).matches();
         }
 
         /** The text that {@link #parse} reads. */
@@ -195,12 +201,25 @@ public record NodeConfig(
      *
      * @param authorities the CAs that must have issued the peers' certificates; null when peers need none
      * @param isOptional whether peers may connect without TLS too
-     * @param allowedNames a member's certificate must have one of these names; empty when any name is allowed
+     * @param allowedNames a member's certificate must have one of these names; empty when the operator has listed none
+     * @param members those of the configuration, if a certificate must name a member's ID or Raft host; otherwise empty
      */
     public record Tls(
-            Path certificate, Path key, @Nullable Path authorities, boolean isOptional, List<String> allowedNames) {
+            Path certificate,
+            Path key,
+            @Nullable Path authorities,
+            boolean isOptional,
+            List<String> allowedNames,
+            List<Member> members) {
         public Tls {
             allowedNames = List.copyOf(allowedNames);
+            members = List.copyOf(members);
+        }
+
+        /** Files whose certificates need not name a member. */
+        public Tls(
+                Path certificate, Path key, @Nullable Path authorities, boolean isOptional, List<String> allowedNames) {
+            this(certificate, key, authorities, isOptional, allowedNames, List.of());
         }
     }
 

@@ -223,7 +223,7 @@ public final class Settings {
             "raft.tls.allowed_names",
             certificateNames(),
             "[]",
-            "If not empty, a member's certificate needs one of these as its common name (CN) or as a DNS name.");
+            "A member's certificate needs one of these as its CN or a DNS name; if empty, a member's ID or Raft host.");
     static final Setting<Boolean> RAFT_TLS_OPTIONAL = setting(
             "raft.tls.optional",
             yesOrNo(),

@@ -1,13 +1,12 @@
 package io.trivet.server.tls;
 
+import io.trivet.server.config.NodeConfig.Member;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
@@ -23,9 +22,6 @@ final class CertificateCheck {
 
     /** Bits of the key usage (RFC 5280, section 4.2.1.3) of which TLS needs one: to sign, to encrypt keys, or to agree on them. */
     private static final List<Integer> TLS_BITS = List.of(0, 2, 4);
-
-    /** The type of a DNS name among the subject's alternative names (RFC 5280, section 4.2.1.6). */
-    private static final Integer DNS_NAME = 2;
 
     private CertificateCheck() {}
 
@@ -84,12 +80,24 @@ final class CertificateCheck {
      * @throws CertificateException when it is not a member's
      */
     static void requireMember(X509Certificate certificate, List<String> allowedNames) throws CertificateException {
-        String which = "its certificate for '"
-                + certificate.getSubjectX500Principal().getName().replaceAll("\\p{Cntrl}", "?") + "'";
+        CertificateNames which = CertificateNames.of(certificate);
         if (!isForServers(certificate)) {
             throw new CertificateException(which + " lacks serverAuth (extendedKeyUsage), which a member needs");
-        } else if (!allowedNames.isEmpty() && !hasName(certificate, allowedNames)) {
+        } else if (!allowedNames.isEmpty() && allowedNames.stream().noneMatch(which::has)) {
             throw new CertificateException(which + " has none of the names in raft.tls.allowed_names");
+        }
+    }
+
+    /**
+     * Checks a node's own certificate against the members in its configuration.
+     *
+     * @param members empty when it need not name one
+     */
+    static void requireNameOfMember(X509Certificate certificate, List<Member> members) throws CertificateException {
+        CertificateNames names = CertificateNames.of(certificate);
+        if (!members.isEmpty() && members.stream().noneMatch(member -> names.identifies(member.id(), member.raft()))) {
+            throw new CertificateException(names.notOfMember()
+                    + "; list the names of the members' certificates there on every node, or issue new ones");
         }
     }
 
@@ -97,16 +105,6 @@ final class CertificateCheck {
     private static boolean isForServers(X509Certificate certificate) throws CertificateException {
         List<String> uses = certificate.getExtendedKeyUsage();
         return uses == null || !Collections.disjoint(uses, SERVER_USES);
-    }
-
-    private static boolean hasName(X509Certificate certificate, List<String> allowed) throws CertificateException {
-        Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
-        Stream<String> dnsNames = Stream.ofNullable(alternatives)
-                .flatMap(Collection::stream)
-                .filter(name -> DNS_NAME.equals(name.get(0)))
-                .map(name -> String.valueOf(name.get(1)));
-        return Stream.concat(Stream.ofNullable(CommonName.of(certificate)), dnsNames)
-                .anyMatch(name -> allowed.stream().anyMatch(name::equalsIgnoreCase));
     }
 
     private static boolean isSelfSigned(X509Certificate certificate) {

@@ -105,6 +105,19 @@ public final class TlsFiles {
         }
     }
 
+    /** @throws TlsException unless other members accept the certificate in these files, and it is valid for a member's hosts */
+    public static void checkIssuedFor(NodeConfig.Tls config, NodeConfig.Member member) throws TlsException {
+        TlsFiles files = new TlsFiles(OF_MEMBERS, config, InstantSource.system());
+        files.requireAcceptable();
+        Check forHosts = material -> {
+            CertificateNames names = CertificateNames.of(material.ownCertificate());
+            if (!names.covers(member.http()) || !names.covers(member.raft())) {
+                throw new CertificateException(names + " is for another host");
+            }
+        };
+        forHosts.require(files.current);
+    }
+
     private static TlsException in(String section, TlsException e) {
         return new TlsException(section + ": " + e.getMessage(), e);
     }
@@ -137,7 +150,8 @@ public final class TlsFiles {
                 ? List.of(
                         CertificateCheck::requireValidIntermediates,
                         CertificateCheck::forMembers,
-                        material -> CertificateCheck.requireMember(material.ownCertificate(), config.allowedNames()))
+                        material -> CertificateCheck.requireMember(material.ownCertificate(), config.allowedNames()),
+                        material -> CertificateCheck.requireNameOfMember(material.ownCertificate(), config.members()))
                 : List.of(CertificateCheck::requireValidIntermediates, CertificateCheck::forClients);
     }
 

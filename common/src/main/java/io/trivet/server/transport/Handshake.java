@@ -1,5 +1,6 @@
 package io.trivet.server.transport;
 
+import io.trivet.server.tls.CertificateNames;
 import java.io.IOException;
 
 /** Verifies the peer's identity on one outgoing connection, before any other request is sent. No method may block. */
@@ -8,6 +9,13 @@ public interface Handshake {
     interface Source {
         /** The handshake of a new connection to this address. */
         Handshake to(String host, int port);
+
+        /**
+         * Checks the certificate of the node at this address, before anything is sent to it.
+         *
+         * @throws IOException when it is not a member's
+         */
+        default void checkCertificate(String host, int port, CertificateNames peer) throws IOException {}
     }
 
     Message greeting();

@@ -2,6 +2,7 @@ package io.trivet.server.transport;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.OpenFiles;
+import io.trivet.server.tls.CertificateNames;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,6 +31,9 @@ public final class Listener implements AutoCloseable {
     /** Handles the requests on one connection. */
     @FunctionalInterface
     public interface Handler {
+        /** The connection has TLS, and a peer with this certificate. Called before the first message, on an I/O thread. */
+        default void encrypted(String host, CertificateNames peer) {}
+
         /**
          * Handles a message on an I/O thread, which must not be blocked.
          *
@@ -113,7 +117,7 @@ public final class Listener implements AutoCloseable {
     private void accepted(StreamConnection accepted) {
         strangers.add(accepted);
         if (tls == null) {
-            opened(accepted);
+            opened(accepted, handlers.get());
         } else {
             tls.accept(accepted, HANDSHAKE, new Accepted(tls.isOptional()));
         }
@@ -128,14 +132,22 @@ public final class Listener implements AutoCloseable {
 
         @Override
         public void encrypted(StreamConnection connection, SSLSession session) {
-            refusals.clear();
-            opened(connection);
+            try {
+                CertificateNames peer = CertificateNames.of(session);
+                Handler handler = handlers.get();
+                handler.encrypted(host(connection), peer);
+                refusals.clear();
+                opened(connection, handler);
+            } catch (IOException e) {
+                IoUtils.safeClose(connection);
+                failed(connection, e);
+            }
         }
 
         @Override
         public void plain(StreamConnection connection) {
             if (isOptional) {
-                opened(connection);
+                opened(connection, handlers.get());
             } else {
                 IoUtils.safeClose(connection);
                 failed(connection, new IOException("it does not use TLS"));
@@ -145,9 +157,7 @@ public final class Listener implements AutoCloseable {
         @Override
         public void failed(StreamConnection connection, IOException reason) {
             if (!(reason instanceof EOFException)) {
-                InetSocketAddress peer = connection.getPeerAddress(InetSocketAddress.class);
-                String line =
-                        "refused a connection of " + peer.getAddress().getHostAddress() + ": " + reason.getMessage();
+                String line = "refused a connection of " + host(connection) + ": " + reason.getMessage();
                 if (refusals.size() < MAX_REFUSALS && refusals.add(line)) {
                     LOG.warn(line);
                 }
@@ -155,8 +165,12 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    private void opened(StreamConnection accepted) {
-        InboundSession session = new InboundSession(accepted);
+    private static String host(StreamConnection connection) {
+        return connection.getPeerAddress(InetSocketAddress.class).getAddress().getHostAddress();
+    }
+
+    private void opened(StreamConnection accepted, Handler handler) {
+        InboundSession session = new InboundSession(accepted, handler);
         sessions.add(session);
         session.connection.start();
         if (!channel.isOpen()) { // the listener was closed in the meantime
@@ -182,11 +196,12 @@ public final class Listener implements AutoCloseable {
 
     /** A connection that another member has opened. */
     private final class InboundSession implements FrameConnection.Receiver {
-        private final Handler handler = handlers.get();
+        private final Handler handler;
         private final StreamConnection accepted;
         private final FrameConnection connection;
 
-        InboundSession(StreamConnection accepted) {
+        InboundSession(StreamConnection accepted, Handler handler) {
+            this.handler = handler;
             this.accepted = accepted;
             connection = FrameConnection.accepted(scheduler, threads, accepted, this);
         }

@@ -3,6 +3,7 @@ package io.trivet.server.transport;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.tls.CertificateNames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -248,7 +250,8 @@ public final class PeerConnection implements AutoCloseable {
     private Session encrypted(TlsConnections with) throws IOException {
         StreamConnection connection = opened();
         try {
-            Session session = started(TlsOpening.await(with, connection, HANDSHAKE_TIMEOUT));
+            checkCertificate(connection, TlsOpening.await(with, connection, HANDSHAKE_TIMEOUT));
+            Session session = started(connection);
             session.awaitAcceptance("it does not accept the certificate of this node");
             isPlainReported = false;
             return session;
@@ -265,6 +268,17 @@ public final class PeerConnection implements AutoCloseable {
                 LOG.warn("connects to {} without TLS: {}", this, e.getMessage());
             }
             return session;
+        }
+    }
+
+    private void checkCertificate(StreamConnection connection, SSLSession session) throws IOException {
+        try {
+            if (handshakes != null) {
+                handshakes.checkCertificate(host, port, CertificateNames.of(session));
+            }
+        } catch (IOException | RuntimeException e) {
+            IoUtils.safeClose(connection);
+            throw e;
         }
     }
 

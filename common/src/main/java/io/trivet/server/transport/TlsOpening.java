@@ -11,7 +11,7 @@ import org.xnio.StreamConnection;
 
 /** A blocking wait for the TLS handshake on an outgoing connection. */
 final class TlsOpening implements TlsHandshake.Outcome {
-    private final CompletableFuture<StreamConnection> done = new CompletableFuture<>();
+    private final CompletableFuture<SSLSession> done = new CompletableFuture<>();
 
     private TlsOpening() {}
 
@@ -20,7 +20,7 @@ final class TlsOpening implements TlsHandshake.Outcome {
      *
      * @throws IOException when that fails; then the connection is closed
      */
-    static StreamConnection await(TlsConnections tls, StreamConnection connection, Duration limit) throws IOException {
+    static SSLSession await(TlsConnections tls, StreamConnection connection, Duration limit) throws IOException {
         TlsOpening opening = new TlsOpening();
         tls.connect(connection, limit, opening);
         try {
@@ -37,7 +37,7 @@ final class TlsOpening implements TlsHandshake.Outcome {
 
     @Override
     public void encrypted(StreamConnection connection, SSLSession session) {
-        done.complete(connection);
+        done.complete(session);
     }
 
     /** Expected only on incoming connections. */

@@ -154,6 +154,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 local.directory().identity().fence(), config.self().raft(), this::lastStoredIndex);
         storage.meta().require(fence);
         node = startNode(applier);
+        network.includeVoters(() -> node.votersAt(Long.MAX_VALUE).all());
         memberThread = local.timer("trivet-raft-members");
         local.opened(network::stopListening);
         timer = local.timer("trivet-raft-timer");

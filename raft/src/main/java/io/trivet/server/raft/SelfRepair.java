@@ -132,6 +132,7 @@ public final class SelfRepair {
     private @Nullable Repair rebuild() throws IOException, InterruptedException {
         PeerService peers = new PeerService(local);
         try (MemberNetwork members = local.network(peers)) {
+            members.includeVoters(known::ofLastRun);
             askMembers(members.transport());
             members.giveDataTo(instance -> !removed.contains(instance));
             return rebuild(peers, members);

@@ -59,7 +59,7 @@ public interface RaftNode extends Reconfigurable {
     /** The applied index. It counts Raft's own entries too, which a state machine does not see. */
     long appliedIndex();
 
-    /** @param index of a committed entry, from {@link #appliedIndex} on */
+    /** @param index of a committed entry, from {@link #appliedIndex} on; or any index beyond the log, for its last configuration */
     Voters votersAt(long index);
 
     /**
@@ -85,7 +85,8 @@ public interface RaftNode extends Reconfigurable {
      * @param to null for the voter with the longest log
      * @return null when it has begun
      */
-    @Nullable TransferRefusal transferLeadership(@Nullable Address to);
+    @Nullable
+    TransferRefusal transferLeadership(@Nullable Address to);
 
     /** Asks another voter to start an election, and completes with whether it has. */
     CompletableFuture<Boolean> requestElection(Address voter, long term);

@@ -24,6 +24,7 @@ import io.trivet.server.raft.PeerService;
 import io.trivet.server.raft.identity.Caller;
 import io.trivet.server.raft.identity.Greeting;
 import io.trivet.server.raft.identity.IdentityCheck;
+import io.trivet.server.tls.CertificateNames;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.Listener;
 import io.trivet.server.transport.Message;
@@ -56,6 +57,7 @@ final class JRaftRpcServer implements RpcServer {
     private final Address address;
     private final @Nullable TlsConnections tls;
     private final IdentityCheck identities;
+    private final MemberNames names;
     private final LeaderConnection leader;
     private final Function<PeerRequest, CompletableFuture<PeerResponse>> handler;
     private final Map<String, RpcProcessor<Object>> processors = new ConcurrentHashMap<>();
@@ -74,6 +76,7 @@ final class JRaftRpcServer implements RpcServer {
             Address address,
             @Nullable TlsConnections tls,
             IdentityCheck identities,
+            MemberNames names,
             LeaderConnection leader,
             Function<PeerRequest, CompletableFuture<PeerResponse>> handler) {
         ProtobufMsgFactory.load();
@@ -82,6 +85,7 @@ final class JRaftRpcServer implements RpcServer {
         this.address = address;
         this.tls = tls;
         this.identities = identities;
+        this.names = names;
         this.leader = leader;
         this.handler = handler;
     }
@@ -144,6 +148,14 @@ final class JRaftRpcServer implements RpcServer {
         private final Recipient recipient = new Recipient();
         private final Caller caller = new Caller(scheduler, identities);
 
+        /** Null without TLS. */
+        private MemberNames.@Nullable Inbound certified;
+
+        @Override
+        public void encrypted(String host, CertificateNames peer) {
+            certified = names.accepted(host, peer);
+        }
+
         @Override
         public void received(Message message, Consumer<Message> respond) {
             Object request;
@@ -163,13 +175,18 @@ final class JRaftRpcServer implements RpcServer {
             } else if (request instanceof RequestVoteRequest vote) {
                 caller.addresses(vote.getGroupId(), vote.getServerId(), vote.getPeerId());
             }
-            if (caller.isMisdirected()) {
+            String why = caller.isMisdirected() ? MISDIRECTED : certified == null ? "" : certified.refusal(request);
+            if (why.isEmpty()) {
+                serve(request, respond);
+            } else if (request instanceof PeerRequest asked && asked.kind() == PeerRequest.Kind.JOIN) {
+                // A newcomer shows its operator a refusal. To other requests, a refusal would mean that this node is of
+                // an older release.
+                respond.accept(MessageCodec.encode(PeerResponse.refused(why)));
+            } else {
                 respond.accept(
                         request instanceof PeerRequest
-                                ? MessageCodec.encode(PeerResponse.failed(FailureException.noLeader(MISDIRECTED)))
-                                : refusal(RaftError.ENOENT, MISDIRECTED));
-            } else {
-                serve(request, respond);
+                                ? MessageCodec.encode(PeerResponse.failed(FailureException.noLeader(why)))
+                                : refusal(RaftError.ENOENT, why));
             }
         }
 

@@ -4,6 +4,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.identity.Greeting;
 import io.trivet.server.raft.identity.Identity;
 import io.trivet.server.raft.identity.IdentityCheck;
+import io.trivet.server.tls.CertificateNames;
 import io.trivet.server.transport.Handshake;
 import io.trivet.server.transport.Message;
 import io.trivet.statemachine.command.Member;
@@ -27,8 +28,18 @@ final class MemberHandshake implements Handshake {
         this.greeting = check.greeting(to);
     }
 
-    static Handshake.Source with(IdentityCheck check) {
-        return (host, port) -> new MemberHandshake(check, new Address(host, port));
+    static Handshake.Source with(IdentityCheck check, MemberNames names) {
+        return new Handshake.Source() {
+            @Override
+            public Handshake to(String host, int port) {
+                return new MemberHandshake(check, new Address(host, port));
+            }
+
+            @Override
+            public void checkCertificate(String host, int port, CertificateNames peer) throws IOException {
+                names.checkCallee(new Address(host, port), peer);
+            }
+        };
     }
 
     static boolean isGreeting(PeerRequest request) {

@@ -2,6 +2,7 @@ package io.trivet.server.raft.peer;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
+import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
@@ -14,6 +15,7 @@ import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.server.transport.TlsConnections;
 import io.trivet.statemachine.command.Membership;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -35,7 +37,8 @@ public final class MemberNetwork implements AutoCloseable {
         PeerConnections connections();
 
         /** The entry at an index if this node's log has synced it, otherwise null. */
-        @Nullable RaftEntry entry(long index);
+        @Nullable
+        RaftEntry entry(long index);
 
         /**
          * Called when a member has synced these entries of this leader. Must not block.
@@ -60,6 +63,7 @@ public final class MemberNetwork implements AutoCloseable {
     private final PeerConnections replication;
     private final PeerConnections requests;
     private final IdentityCheck identities;
+    private final MemberNames names;
     private final LeaderConnection leader;
     private final JRaftRpcServer server;
     private final PeerTransport transport;
@@ -88,10 +92,15 @@ public final class MemberNetwork implements AutoCloseable {
         termThread = scheduler.pool("trivet-term", 1);
         leader = new LeaderConnection(scheduler);
         identities = new IdentityCheck(config, directory);
-        replication = new PeerConnections(scheduler, replicationThread, tls, MemberHandshake.with(identities));
-        requests = new PeerConnections(scheduler, clients, tls, MemberHandshake.with(identities));
-        server = new JRaftRpcServer(scheduler, requestThread, address, tls, identities, leader, handler);
+        names = new MemberNames(scheduler, config, directory, this::listOf);
+        replication = new PeerConnections(scheduler, replicationThread, tls, MemberHandshake.with(identities, names));
+        requests = new PeerConnections(scheduler, clients, tls, MemberHandshake.with(identities, names));
+        server = new JRaftRpcServer(scheduler, requestThread, address, tls, identities, names, leader, handler);
         transport = new PeerTransport(config.clusterId(), config.limits().maxForwards(), requests);
+    }
+
+    private CompletableFuture<Membership> listOf(Address member, Deadline deadline) {
+        return transport.ask(member, Question.INTRODUCTION, deadline).thenApply(Introduction::membership);
     }
 
     /**
@@ -108,7 +117,17 @@ public final class MemberNetwork implements AutoCloseable {
     /** Called once this node is part of a Raft group, and has a list of its members. */
     public void admitted(String group, Supplier<Membership> members) {
         identities.admitted(members);
+        names.admitted(members);
         transport.admitted(group);
+    }
+
+    /**
+     * Accepts the certificates of members that the list lacks: voters whose removal is under way, or whose addition is not applied yet.
+     *
+     * @param addresses their Raft addresses; must not block
+     */
+    public void includeVoters(Supplier<List<Address>> addresses) {
+        names.includeVoters(addresses);
     }
 
     /**

@@ -72,6 +72,11 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
             return this == INTRODUCE || this == JOIN || isOfTakeover();
         }
 
+        /** Whether a node may send this although its certificate names no member. Such a request changes nothing, and returns no data. */
+        boolean isOpenToOutsiders() {
+            return this == INTRODUCE || this == PRESENCE;
+        }
+
         /** Whether this request is part of a repair. Only members may send those; see {@link Recipient}. */
         public boolean isOfRepair() {
             return this == REPORT_FOR_REPAIR || this == READ_LOG || this == OFFER_SNAPSHOT;

@@ -28,7 +28,7 @@ public final class TestMembers implements AutoCloseable {
     final IoThreads threads = IoThreads.start("test-members", 1);
     final IdentityCheck check = check("asking", new Address("127.0.0.1", 1));
     final PeerConnections connections =
-            new PeerConnections(SystemScheduler.INSTANCE, threads, null, MemberHandshake.with(check));
+            new PeerConnections(SystemScheduler.INSTANCE, threads, null, MemberHandshake.with(check, anyName()));
     public final PeerTransport transport = new PeerTransport("test", MAX_UNCONNECTED, connections);
     private final List<JRaftRpcServer> servers = new ArrayList<>();
 
@@ -59,6 +59,14 @@ public final class TestMembers implements AutoCloseable {
                 null);
     }
 
+    private static MemberNames anyName() {
+        return new MemberNames(
+                SystemScheduler.INSTANCE,
+                config("plain", new Address("127.0.0.1", 1)),
+                () -> identity("plain"),
+                (member, deadline) -> new CompletableFuture<>());
+    }
+
     /** That of a member of the cluster. */
     public static IdentityCheck check(String id, Address raft) {
         return new IdentityCheck(config(id, raft), () -> identity(id));
@@ -85,6 +93,7 @@ public final class TestMembers implements AutoCloseable {
                 address,
                 null,
                 node,
+                anyName(),
                 new LeaderConnection(SystemScheduler.INSTANCE),
                 handler);
         assertTrue(server.init(null));
