@@ -14,12 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.HexFormat;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +31,8 @@ import picocli.CommandLine.Parameters;
             "An existing CA in DIR is reused, so this also renews certificates. Nodes reload the files automatically."
         })
 final class CertsCommand extends ToolCommand {
-    private static final Duration AUTHORITY_VALID = Duration.ofDays(3650);
     private static final String AUTHORITY = "ca";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,63}");
-    private static final List<String> THIS_MACHINE = List.of("localhost", "127.0.0.1", "::1");
 
     @Parameters(
             paramLabel = "DIR",
@@ -63,7 +57,7 @@ final class CertsCommand extends ToolCommand {
     @Option(
             names = "--days",
             paramLabel = "DAYS",
-            defaultValue = "825",
+            defaultValue = "" + CertificateAuthority.DEFAULT_DAYS,
             description =
                     "how long the certificates are valid; by default 825, the most that some clients accept. They expire with their CA at the latest")
     private int days;
@@ -72,8 +66,8 @@ final class CertsCommand extends ToolCommand {
     protected void run() throws ConfigException, TlsException {
         if (config == null && clients.isEmpty()) {
             throw misuse("say for whom: --config or --client");
-        } else if (days < 1 || days > AUTHORITY_VALID.toDays()) {
-            throw misuse("--days must be from 1 to " + AUTHORITY_VALID.toDays());
+        } else if (days < 1 || days > CertificateAuthority.VALIDITY.toDays()) {
+            throw misuse("--days must be from 1 to " + CertificateAuthority.VALIDITY.toDays());
         }
         List<Member> members = config == null ? List.of() : ConfigLoader.members(config);
         Optional<NodeUser> nodes = config == null ? Optional.empty() : nodeUser(config);
@@ -81,10 +75,7 @@ final class CertsCommand extends ToolCommand {
         Instant wanted = Instant.now().truncatedTo(ChronoUnit.SECONDS).plus(Duration.ofDays(days));
         CertificateAuthority authority = authority();
         for (Member member : members) {
-            Set<String> hosts = new LinkedHashSet<>(
-                    List.of(member.http().host(), member.raft().host()));
-            hosts.addAll(THIS_MACHINE);
-            write(member.id(), authority.issue(member.id(), hosts, Duration.ofDays(days)), nodes);
+            write(member.id(), authority.issueForMember(member, Duration.ofDays(days)), nodes);
         }
         for (String client : clients) {
             write(client, authority.issueForClient(client, Duration.ofDays(days)), Optional.empty());
@@ -117,10 +108,7 @@ final class CertsCommand extends ToolCommand {
         } catch (IOException e) {
             throw misuse("cannot create the directory " + directory);
         }
-        // A CA and its successor need different names: grpc-java trusts only one CA of each name.
-        String name = "Trivet CA "
-                + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
-        CertificateAuthority created = CertificateAuthority.create(name, AUTHORITY_VALID);
+        CertificateAuthority created = CertificateAuthority.createForCluster();
         created.own().write(certificate, key);
         print("made a CA: " + certificate + " goes to every node and client, " + key + " stays here");
         return created;

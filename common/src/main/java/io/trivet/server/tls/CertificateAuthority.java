@@ -1,6 +1,7 @@
 package io.trivet.server.tls;
 
 import io.trivet.server.config.Installation;
+import io.trivet.server.config.NodeConfig.Member;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -19,7 +20,10 @@ import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 import org.wildfly.security.asn1.DERDecoder;
@@ -38,6 +42,13 @@ import org.wildfly.security.x500.cert.X509CertificateBuilder;
  * P-256.
  */
 public final class CertificateAuthority {
+    /** How long a cluster's CA is valid. */
+    public static final Duration VALIDITY = Duration.ofDays(3650);
+
+    /** How long certificates are valid by default: the most that some clients accept. */
+    public static final int DEFAULT_DAYS = 825;
+
+    private static final List<String> THIS_MACHINE = List.of("localhost", "127.0.0.1", "::1");
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
     static final String FOR_SERVERS = "1.3.6.1.5.5.7.3.1";
     static final String FOR_CLIENTS = "1.3.6.1.5.5.7.3.2";
@@ -65,6 +76,11 @@ public final class CertificateAuthority {
     private CertificateAuthority(Credential own, Instant expiry) {
         this.own = own;
         this.expiry = expiry;
+    }
+
+    /** Creates a cluster's CA. It has another name than its predecessor, as grpc-java trusts only one CA of each name. */
+    public static CertificateAuthority createForCluster() {
+        return create("Trivet CA " + HexFormat.of().toHexDigits(new SecureRandom().nextInt()), VALIDITY);
     }
 
     /** Creates a self-signed CA. */
@@ -132,6 +148,14 @@ public final class CertificateAuthority {
      */
     public Credential issue(String name, Collection<String> hosts, Duration valid) {
         return issue(name, hosts, valid, List.of(FOR_SERVERS, FOR_CLIENTS));
+    }
+
+    /** Issues a member's certificate, with its ID as the common name. It is valid for its hosts, and for clients on its machine. */
+    public Credential issueForMember(Member member, Duration valid) {
+        Set<String> hosts =
+                new LinkedHashSet<>(List.of(member.http().host(), member.raft().host()));
+        hosts.addAll(THIS_MACHINE);
+        return issue(member.id(), hosts, valid);
     }
 
     /** Issues a certificate for a client. Members refuse it on the Raft port. */
