@@ -100,6 +100,9 @@
     <finalName>trivet</finalName>
     <resources>
       <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
         <directory>../conf</directory>
         <includes>
           <include>logback.xml</include>

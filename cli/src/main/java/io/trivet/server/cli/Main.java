@@ -10,6 +10,7 @@ import io.trivet.server.cli.process.StandardOutput;
 import io.trivet.server.cli.process.StandardOutput.ClosedPipeException;
 import io.trivet.server.cli.records.RecordCommands;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.server.cli.setup.SetupCommand;
 import io.trivet.server.cli.systemd.Journal;
 import io.trivet.server.cli.takeover.TakeoverCommand;
 import io.trivet.server.cli.transfer.ExportCommand;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Model.CommandSpec;
             RestoreCommand.class,
             ArchiveCommand.class,
             MigrateCommand.class,
+            SetupCommand.class,
             CertsCommand.class,
             DebugCommand.class,
             CompletionCommand.class,
