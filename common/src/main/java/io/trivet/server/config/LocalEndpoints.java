@@ -14,8 +14,13 @@ import org.jspecify.annotations.Nullable;
  * @param urls the node's own come first
  * @param certificate the node's certificate for clients; null without TLS
  * @param authorities the CA files that the configuration names, one of which may have issued that certificate
+ * @param rootTokenFile null if the configuration names none
  */
-public record LocalEndpoints(List<String> urls, @Nullable Path certificate, List<Path> authorities) {
+public record LocalEndpoints(
+        List<String> urls,
+        @Nullable Path certificate,
+        List<Path> authorities,
+        @Nullable Path rootTokenFile) {
     static LocalEndpoints of(Values values) {
         Path certificate = values.require(Settings.HTTP_CERTIFICATE);
         boolean hasTls = !certificate.equals(ValueType.NONE);
@@ -32,12 +37,14 @@ public record LocalEndpoints(List<String> urls, @Nullable Path certificate, List
             addresses.add(hasTls ? addresses.size() : 0, listen);
         }
         String scheme = hasTls ? "https://" : "http://";
+        Path token = values.require(Settings.ROOT_TOKEN_FILE);
         return new LocalEndpoints(
                 addresses.stream().map(address -> scheme + address).toList(),
                 hasTls ? certificate : null,
                 Stream.of(Settings.RAFT_CA, Settings.CLIENT_CA)
                         .map(values::require)
                         .filter(file -> !file.equals(ValueType.NONE))
-                        .toList());
+                        .toList(),
+                token.equals(ValueType.NONE) ? null : token);
     }
 }

@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -48,6 +47,7 @@ public final class Endpoints {
     private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
 
     private final @Nullable String variable;
+    private final @Nullable Path defaultConfig = given(Path.of(System.getenv().getOrDefault("TRIVET_CONFIG", "")));
     private final InstalledNode installed;
     private final String defaults;
     private volatile boolean isNoticeDue = true;
@@ -55,27 +55,32 @@ public final class Endpoints {
     /** The default ports that belong to one cluster; null until they are needed. */
     private @Nullable List<URI> found;
 
+    /** The configuration that goes with endpoints that the user has chosen; null until it is needed. */
+    private @Nullable InstalledNode chosen;
+
     @Option(
             names = "--endpoint",
             paramLabel = "HOST:PORT",
             description = {
                 "a node to connect to, with https:// for TLS; may be repeated",
                 "The default is the members in --config, or else the nodes in the environment variable " + VARIABLE
-                        + " (separated by commas or spaces), or else the members in a package's /etc/trivet/trivet.yaml, or else the one cluster on 127.0.0.1, ports 8001 to 8003 and 8080."
+                        + " (separated by commas or spaces), or else the members in the file TRIVET_CONFIG or in a package's /etc/trivet/trivet.yaml, or else the one cluster on 127.0.0.1, ports 8001 to 8003 and 8080."
             })
     private List<String> given = List.of();
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "a node's configuration, whose members are the endpoints")
+            description =
+                    "a configuration, whose members are the endpoints. It also supplies their CA, and the root token if you may read its file")
     private @Nullable Path config;
 
     @Option(
             names = "--ca",
             paramLabel = "FILE",
             defaultValue = "${env:TRIVET_CA}",
-            description = "for https://: the CA of the nodes, in PEM; or TRIVET_CA, or else the JVM's trust store")
+            description =
+                    "for https://: the CA of the nodes, in PEM; or TRIVET_CA, or else the configuration's, or else the JVM's trust store")
     private @Nullable Path authorities;
 
     @Option(
@@ -138,9 +143,11 @@ public final class Endpoints {
         if (!given.isEmpty()) {
             return parse("--endpoint", String.join(",", given));
         } else if (config != null) {
-            return ConfigLoader.endpoints(config).stream().map(NodeUrl::parse).toList();
+            return membersIn(config);
         } else if (variable != null) {
             return parse(VARIABLE, variable);
+        } else if (defaultConfig != null) {
+            return membersIn(defaultConfig);
         } else if (installed.isConfigured()) {
             List<URI> members =
                     installed.endpoints().stream().map(NodeUrl::parse).toList();
@@ -151,16 +158,17 @@ public final class Endpoints {
         return running.isEmpty() ? parse("the default", defaults) : running; // so that the failure names them all
     }
 
+    private static List<URI> membersIn(Path file) throws ConfigException {
+        return ConfigLoader.endpoints(file).stream().map(NodeUrl::parse).toList();
+    }
+
     /**
      * For a command that waits for its nodes: whatever starts on the default ports later need not be one cluster.
      *
      * @throws TrivetException when the default ports are the endpoints, and nothing listens there
      */
     public void requireKnownCluster() {
-        if (!areGiven()
-                && variable == null
-                && !installed.isConfigured()
-                && onDefaultPorts().isEmpty()) {
+        if (!areChosen() && !installed.isConfigured() && onDefaultPorts().isEmpty()) {
             throw new TrivetException(
                     "no node responds at " + defaults + "; start the cluster first, or name it with --endpoint");
         }
@@ -194,8 +202,30 @@ public final class Endpoints {
         found = List.of();
     }
 
+    /** Whether the command line or the environment names the nodes. */
+    private boolean areChosen() {
+        return areGiven() || variable != null || defaultConfig != null;
+    }
+
     private boolean areOfInstalledNode() {
-        return !areGiven() && variable == null && installed.isConfigured();
+        return !areChosen() && installed.isConfigured();
+    }
+
+    /** The node whose CA and root token are the defaults. Null unless its configuration lists all endpoints: no other server gets its token. */
+    private synchronized @Nullable InstalledNode configured() {
+        if (!areChosen()) {
+            return installed; // without members, it has neither
+        }
+        if (chosen == null) {
+            Path file = config != null ? config : defaultConfig != null ? defaultConfig : installed.file();
+            // A copy of a server's configuration names files that this machine lacks.
+            chosen = new InstalledNode(file, message -> {});
+        }
+        try {
+            return chosen.isConfigured() && chosen.lists(all()) ? chosen : null;
+        } catch (ConfigException e) {
+            throw new CommandLine.ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
     }
 
     /**
@@ -265,9 +295,13 @@ public final class Endpoints {
         return areOfInstalledNode() ? installed.file() : config;
     }
 
-    /** Reads the token from its file. Empty if no file is given. */
+    /** Reads the token from its file. Empty if there is none. A client certificate may be a login, which the root token must not replace. */
     public String token() {
         Path file = given(tokenFile);
+        if (file == null && given(certificate) == null) {
+            InstalledNode node = configured();
+            file = node == null ? null : node.rootTokenFile();
+        }
         try {
             return file == null ? "" : TokenFile.read(file);
         } catch (IOException e) {
@@ -278,9 +312,8 @@ public final class Endpoints {
 
     /** The TLS context with the trusted CAs and the client certificate; null for the JVM's default. */
     public @Nullable SSLContext tls() {
-        boolean isInstalled =
-                given(authorities) == null && given.isEmpty() && Objects.equals(config(), installed.file());
-        return tls(isInstalled ? installed.authorities() : null, null, null);
+        InstalledNode node = given(authorities) == null ? configured() : null;
+        return tls(node == null ? null : node.authorities(), null, null);
     }
 
     /** The TLS context for another server. Each non-null file replaces the one in these options. */

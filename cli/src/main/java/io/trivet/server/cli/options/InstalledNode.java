@@ -3,14 +3,20 @@ package io.trivet.server.cli.options;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.LocalEndpoints;
+import io.trivet.server.text.NodeUrl;
 import io.trivet.server.tls.KeyMaterial;
 import io.trivet.server.tls.TlsException;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The node that a package has installed with this program. Its configuration is read when it is first needed. Thread-safe. */
+/**
+ * A node as its configuration describes it, such as the one that a package has installed with this program. The file is read when it is
+ * first needed. Thread-safe.
+ */
 final class InstalledNode {
     private final @Nullable Path file;
     private final Consumer<String> warnings;
@@ -23,7 +29,8 @@ final class InstalledNode {
         this.warnings = warnings;
     }
 
-    @Nullable Path file() {
+    @Nullable
+    Path file() {
         return file;
     }
 
@@ -42,7 +49,8 @@ final class InstalledNode {
      * The CA file in the node's configuration that issued its certificate. Null if there is none: the JVM's trust store
      * may have the issuer.
      */
-    @Nullable Path authorities() {
+    @Nullable
+    Path authorities() {
         LocalEndpoints found = local();
         return found == null
                 ? null
@@ -50,6 +58,19 @@ final class InstalledNode {
                         .filter(ca -> hasIssued(ca, found.certificate()))
                         .findFirst()
                         .orElse(null);
+    }
+
+    /** The file with the node's root token. Null if there is none, or this user may not read it. */
+    @Nullable
+    Path rootTokenFile() {
+        LocalEndpoints found = local();
+        Path token = found == null ? null : found.rootTokenFile();
+        return token != null && Files.isReadable(token) ? token : null;
+    }
+
+    /** Whether each of these URLs is a member's. */
+    boolean lists(List<URI> nodes) {
+        return endpoints().stream().map(NodeUrl::parse).toList().containsAll(nodes);
     }
 
     private boolean hasIssued(Path ca, @Nullable Path certificate) {

@@ -2,6 +2,7 @@ package io.trivet.server.cli.options;
 
 import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -119,6 +120,37 @@ class InstalledNodeTest {
         assertEquals("", err.toString());
         assertEquals(local(), endpoints(MEMBERS + "nonsense: 1", null).get(0));
         assertTrue(err.toString().contains("nonsense"), err::toString);
+    }
+
+    private Endpoints parsed(String installed, String... arguments) {
+        Asking command = new Asking(new Endpoints(null, installed, local()));
+        new CommandLine(command).setErr(new PrintWriter(err)).parseArgs(arguments);
+        return command.endpoints;
+    }
+
+    @Test
+    void when_aConfigurationHasARootToken_then_onlyItsMembersGetIt_andOnlyInPlaceOfNoLogin() throws Exception {
+        trivet("setup", folder.resolve("one").toString(), "a=a", "b=b").succeeds();
+        String node = folder.resolve("one/a/trivet.yaml").toString();
+        String operator = folder.resolve("one/operator/trivet.yaml").toString();
+        String root = Files.readString(folder.resolve("one/a/root-token")).strip();
+        Path own = Files.writeString(folder.resolve("own-token"), "own");
+
+        for (Endpoints members : List.of(
+                parsed(node), parsed(node, "--endpoint", "https://b:8001"), parsed(null, "--config", operator))) {
+            assertEquals(root, members.token());
+            assertNotNull(members.tls());
+        }
+        for (String others : List.of("https://c:8001", "http://b:8001", "https://b:8001,https://b:9")) {
+            assertEquals("", parsed(node, "--endpoint", others).token());
+            assertEquals(
+                    "", parsed(null, "--config", operator, "--endpoint", others).token());
+        }
+        assertEquals("own", parsed(node, "--token-file", own.toString()).token());
+        assertEquals("", parsed(node, "--cert", "me.crt").token());
+        Files.delete(folder.resolve("one/a/root-token"));
+        assertEquals("", parsed(node).token());
+        assertEquals("", err.toString());
     }
 
     @Test
