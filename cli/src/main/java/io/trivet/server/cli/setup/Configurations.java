@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** The texts of the configuration files. */
@@ -17,7 +18,8 @@ final class Configurations {
     private Configurations() {}
 
     static String ofServer(String clusterId, Member self, List<Member> members) {
-        return """
+        return String.format(
+                Locale.ROOT, """
                 # A node of a Trivet cluster. $CONFIG_DIR is this file's directory. $STATE_DIR is /var/lib/trivet if that is /etc/trivet,
                 # and otherwise the directory "data" beside this file.
                 node_id: "%s"
@@ -35,7 +37,7 @@ final class Configurations {
                     ca: $CONFIG_DIR/ca.crt
                 auth:
                   root_token_file: $CONFIG_DIR/root-token
-                """.formatted(self.id(), clusterId, list(members), listen(self.http()), listen(self.raft()));
+                """, self.id(), clusterId, list(members), listen(self.http()), listen(self.raft()));
     }
 
     /** A machine may resolve its own name to loopback, as Debian does, or to an address that NAT translates. */
@@ -44,7 +46,7 @@ final class Configurations {
     }
 
     static String ofOperator(String clusterId, List<Member> members) {
-        return """
+        return String.format(Locale.ROOT, """
                 # What the command line needs for a Trivet cluster. Name this file in TRIVET_CONFIG, or with --config.
                 cluster_id: "%s"
                 %s
@@ -57,7 +59,7 @@ final class Configurations {
                     ca: $CONFIG_DIR/ca.crt
                 auth:
                   root_token_file: $CONFIG_DIR/root-token
-                """.formatted(clusterId, list(members));
+                """, clusterId, list(members));
     }
 
     /** The text of an existing file with other members. All else in it stays, as the operator may have added settings. */
