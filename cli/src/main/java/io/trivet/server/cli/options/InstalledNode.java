@@ -29,8 +29,7 @@ final class InstalledNode {
         this.warnings = warnings;
     }
 
-    @Nullable
-    Path file() {
+    @Nullable Path file() {
         return file;
     }
 
@@ -49,8 +48,7 @@ final class InstalledNode {
      * The CA file in the node's configuration that issued its certificate. Null if there is none: the JVM's trust store
      * may have the issuer.
      */
-    @Nullable
-    Path authorities() {
+    @Nullable Path authorities() {
         LocalEndpoints found = local();
         return found == null
                 ? null
@@ -61,8 +59,7 @@ final class InstalledNode {
     }
 
     /** The file with the node's root token. Null if there is none, or this user may not read it. */
-    @Nullable
-    Path rootTokenFile() {
+    @Nullable Path rootTokenFile() {
         LocalEndpoints found = local();
         Path token = found == null ? null : found.rootTokenFile();
         return token != null && Files.isReadable(token) ? token : null;

@@ -85,8 +85,7 @@ public interface RaftNode extends Reconfigurable {
      * @param to null for the voter with the longest log
      * @return null when it has begun
      */
-    @Nullable
-    TransferRefusal transferLeadership(@Nullable Address to);
+    @Nullable TransferRefusal transferLeadership(@Nullable Address to);
 
     /** Asks another voter to start an election, and completes with whether it has. */
     CompletableFuture<Boolean> requestElection(Address voter, long term);

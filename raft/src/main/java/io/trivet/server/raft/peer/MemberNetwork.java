@@ -37,8 +37,7 @@ public final class MemberNetwork implements AutoCloseable {
         PeerConnections connections();
 
         /** The entry at an index if this node's log has synced it, otherwise null. */
-        @Nullable
-        RaftEntry entry(long index);
+        @Nullable RaftEntry entry(long index);
 
         /**
          * Called when a member has synced these entries of this leader. Must not block.
