@@ -77,6 +77,7 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
             checkTls(expiries, "http.tls", nodeConfig.http().tls());
             checkTls(expiries, "raft.tls", nodeConfig.raft().tls());
             ConfiguredFiles.checkForNode(nodeConfig);
+            ServiceMounts.requireMounted("data_dir", nodeConfig.dataDir());
             summary.print(out(), ConfigLoader.changes(config, overrides));
             expiries.forEach(this::printExpiry);
             return ExitCode.OK.code();

@@ -208,6 +208,7 @@ class ShellScriptIT {
     @ValueSource(
             strings = {
                 "server --set data_dir=disk/data --config node.yaml",
+                "server --check --set data_dir=disk/data --config node.yaml",
                 "snapshot save disk --keep 1",
                 "restore disk/old --config node.yaml --set data_dir=restored",
                 "archive extract archive disk/new --latest"
