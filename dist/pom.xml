@@ -73,7 +73,7 @@
             <phase>package</phase>
             <configuration>
               <deb>${packages}/trivet_${project.version}_${architecture}.deb</deb>
-              <controlDir>${project.basedir}/deb</controlDir>
+              <controlDir>${project.build.directory}/control</controlDir>
               <attach>false</attach>
               <skipPOMs>false</skipPOMs>
               <dataSet>
