@@ -1,4 +1,5 @@
 # Three nodes on one machine, to try things out: docker compose up. Clients reach them at 127.0.0.1:8001, 8002 and 8003.
+# They have neither TLS nor tokens, so publish their ports on no other address. For servers, use "trivet setup".
 x-node: &node
   image: trivet
   restart: on-failure
@@ -33,6 +34,10 @@ configs:
     content: |
       data_dir: /var/lib/trivet
       cluster_id: compose
+      # Only this machine and this project's containers are meant to reach the nodes.
+      trust_network: true
+      # As on loopback, three empty volumes form a new cluster, without "trivet init".
+      cluster: {form: true}
       http: {listen: "0.0.0.0:8080"}
       raft: {listen: "0.0.0.0:7001"}
       members:

@@ -1,7 +1,12 @@
-# One node of a Trivet cluster. In the program's directory, which is /usr/lib/trivet with the .deb, conf/reference.yaml explains
-# every key, and docs/install.md the way to a cluster.
-# Change the names and addresses, and remove the # before them. The service of the .deb needs that; any other node that is started
-# without members forms a cluster of its own.
+# One node of a Trivet cluster. This command prepares each server's configuration, with certificates and a root token:
+#
+#     trivet setup production node1=10.0.0.1 node2=10.0.0.2 node3=10.0.0.3
+#
+# Copy each server its directory, start the nodes, and run "trivet init" once. In the program's directory, which is /usr/lib/trivet
+# with the .deb, docs/install.md has these steps, and conf/reference.yaml explains every key.
+#
+# To write the file yourself, change the names and addresses, and remove the # before them. The service of the .deb needs members; any
+# other node that is started without them forms a cluster of its own, on loopback.
 
 data_dir: /var/lib/trivet
 
@@ -16,8 +21,11 @@ data_dir: /var/lib/trivet
 #  - {id: node2, raft: "10.0.0.2:7001", http: "10.0.0.2:8001"}
 #  - {id: node3, raft: "10.0.0.3:7001", http: "10.0.0.3:8001"}
 
-# TLS for clients, and between the nodes. `trivet certs` makes the files for those who have none.
+# On a network, a node needs TLS for clients and between the nodes, and a root token. If a service mesh or a private network keeps
+# strangers out, you may set "trust_network: true" instead.
 #http:
 #  tls: {certificate: /etc/trivet/node.crt, key: /etc/trivet/node.key}
 #raft:
 #  tls: {certificate: /etc/trivet/node.crt, key: /etc/trivet/node.key, ca: /etc/trivet/ca.crt}
+#auth:
+#  root_token_file: /etc/trivet/root-token
