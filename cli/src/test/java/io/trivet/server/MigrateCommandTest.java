@@ -330,7 +330,7 @@ class MigrateCommandTest {
                         "--token-file=" + Files.writeString(folder.resolve("token"), "secret"))
                 .succeeds();
         node.close();
-        trivet("restore", backup.toString(), "--config=" + node.configFile(), "--move-aside", "--drop-tokens")
+        trivet("restore", backup.toString(), "--config=" + node.configFile(), "--move-aside", "--tokens=drop")
                 .succeeds();
         node.start();
         node.awaitReady();
@@ -364,7 +364,7 @@ class MigrateCommandTest {
                         .asInt());
         trivet("snapshot", "verify", file.toString()).succeeds();
         node.close();
-        trivet("restore", file.toString(), "--config", node.configFile().toString(), "--move-aside")
+        trivet("restore", file.toString(), "--config", node.configFile().toString(), "--move-aside", "--tokens=keep")
                 .succeeds("authentication is off in this file");
         node.start();
         node.awaitReady();

@@ -264,7 +264,7 @@ class OlderReleaseTest {
     @Test
     void when_itsBackupIsRestored_then_nothingIsMissing() throws Exception {
         NodeConfig config = ConfigLoader.load(null, List.of("data_dir=" + folder.resolve("restored")));
-        new Restore(config, 1_000L, false, false, "test").run(folder.resolve("backup.trivet"), Progress.NONE);
+        new Restore(config, 1_000L, false, null, "test").run(folder.resolve("backup.trivet"), Progress.NONE);
         try (Store store = Store.open(config.dataDir().resolve("store"), config.clusterId(), SMALL)) {
             assertEquals(REVISION + 1_000, store.revision());
             assertEquals(1, store.level());
@@ -277,7 +277,7 @@ class OlderReleaseTest {
     void when_itsBackupIsRestoredByDefault_then_theClusterStartsAboveItsAge() throws Exception {
         TestNode node = new TestNode(folder.resolve("restored"));
         node.close();
-        new Restore(node.config(), null, true, false, "test").run(folder.resolve("backup.trivet"), Progress.NONE);
+        new Restore(node.config(), null, true, null, "test").run(folder.resolve("backup.trivet"), Progress.NONE);
         try (node) {
             node.start();
             node.awaitReady();

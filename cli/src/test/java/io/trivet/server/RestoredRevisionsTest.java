@@ -79,7 +79,7 @@ class RestoredRevisionsTest {
         long oldToken = lock();
         node.close();
         if (wasMovedAside) {
-            restore("--move-aside", "--drop-tokens");
+            restore("--move-aside", "--tokens=drop");
         }
 
         restore("--move-aside");

@@ -12,6 +12,8 @@ public final class BackupException extends Exception {
     public enum Kind {
         /** The command would overwrite something. */
         IN_THE_WAY(ExitCode.CONFIGURATION),
+        /** The command lacks a choice that only the operator can make. */
+        UNDECIDED(ExitCode.CONFIGURATION),
         /** The file is corrupt, of a newer format, or not a backup at all. */
         NOT_A_BACKUP(ExitCode.BACKUP),
         /** The disk is full or has failed, or a permission is missing. */

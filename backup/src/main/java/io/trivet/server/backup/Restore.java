@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The {@link Destination} is locked, and refused if its data must not be replaced.
- *   <li>{@link StagedBackup} extracts and verifies the whole file. Until then, a node's data is unchanged.
+ *   <li>{@link StagedBackup} extracts and verifies the whole file. If it has tokens, a {@link TokenChoice} is required. Until then, a node's data
+ *       is unchanged.
  *   <li>The old node is moved aside, and the directory is marked as being restored. No node starts on it in that state.
  *   <li>The staged store is renamed into place and rebased, and gets a Raft snapshot and an empty log.
  *   <li>When all of that is on disk, the directory is no longer marked as being restored.
@@ -90,6 +91,7 @@ public final class Restore {
     private final Path root;
     private final @Nullable Long chosenBump;
     private final boolean moveAside;
+    private final @Nullable TokenChoice choice;
     private final boolean dropTokens;
     private final String version;
     private final Observer observer;
@@ -98,25 +100,27 @@ public final class Restore {
      * @param bump how far above the backup's revision the new cluster begins, at least 0; null for an {@link AgeBump}.
      *     For a file of etcd, null is a million, provided that the result is above the revision of the directory that is moved aside
      * @param moveAside whether a directory that holds a node is moved aside; otherwise it is refused
-     * @param dropTokens whether the backup's tokens are left out
+     * @param choice null refuses a backup that has tokens or users
      * @param version the version of this software
      */
-    public Restore(NodeConfig config, @Nullable Long bump, boolean moveAside, boolean dropTokens, String version) {
-        this(config, bump, moveAside, dropTokens, version, step -> {});
+    public Restore(
+            NodeConfig config, @Nullable Long bump, boolean moveAside, @Nullable TokenChoice choice, String version) {
+        this(config, bump, moveAside, choice, version, step -> {});
     }
 
     Restore(
             NodeConfig config,
             @Nullable Long bump,
             boolean moveAside,
-            boolean dropTokens,
+            @Nullable TokenChoice choice,
             String version,
             Observer observer) {
         this.config = config;
         this.root = config.dataDir().toAbsolutePath().normalize();
         this.chosenBump = bump;
         this.moveAside = moveAside;
-        this.dropTokens = dropTokens;
+        this.choice = choice;
+        this.dropTokens = choice == TokenChoice.DROP;
         this.version = version;
         this.observer = observer;
     }
@@ -124,7 +128,7 @@ public final class Restore {
     /**
      * Restores a backup file.
      *
-     * @throws BackupException when the file is not a complete backup, or the disk fails
+     * @throws BackupException when the file is not a complete backup, its tokens need a choice, or the disk fails
      * @throws Refusal when the directory is in use, or holds something that must not be overwritten
      */
     public Result run(Path file, Progress progress) throws BackupException {
@@ -253,6 +257,7 @@ public final class Restore {
             if (!isAlreadyRestored) {
                 destination.clearInterrupted();
                 staged.stage(root);
+                staged.accounts().requireChoice(choice);
                 observer.done(Step.VERIFIED);
             }
         }
@@ -270,6 +275,7 @@ public final class Restore {
             if (backup instanceof EtcdBackup etcd) {
                 warnings.addAll(warnings(etcd.accounts()));
             }
+            warnings.addAll(staged.accounts().warnings(dropTokens, config.auth()));
             if (byAge == null && usedRevision >= backup.revision() + bump) {
                 warnings.add("the node that was here is at revision " + usedRevision
                         + ", so clients may take new records for those that they know: restore all members again with a larger"
@@ -340,7 +346,8 @@ public final class Restore {
     }
 
     private List<String> warnings(StoredAccounts all) {
-        StoredAccounts kept = dropTokens ? all.toBuilder().clearUsers().build() : all;
+        StoredAccounts kept =
+                dropTokens ? all.toBuilder().clearUsers().clearEnabled().build() : all;
         List<String> warnings = new ArrayList<>(AccountWarnings.of(kept));
         warnings.addAll(AccountWarnings.lockedOut(kept, config.auth().clientCertificates()));
         return warnings;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * verified once, for the first of them; the others get copies. One thread.
  */
 final class StagedBackup implements AutoCloseable {
-    private record Verified(Path store, String origin, List<String> warnings) {}
+    private record Verified(Path store, String origin, List<String> warnings, BackupAccounts accounts) {}
 
     private final Restorable backup;
     private final Progress progress;
@@ -73,7 +73,11 @@ final class StagedBackup implements AutoCloseable {
                         directory.store(), backup, progress, file -> syncs.submit(() -> syncIfPresent(file)))) {
             String origin = Verification.origin(extracted, progress);
             syncs.await();
-            return new Verified(directory.store(), origin, extracted.warnings());
+            return new Verified(
+                    directory.store(),
+                    origin,
+                    extracted.warnings(),
+                    new BackupAccounts(extracted.store().accounts()));
         }
     }
 
@@ -128,6 +132,11 @@ final class StagedBackup implements AutoCloseable {
     /** Warnings about what is missing from the staged store, or may be wrong in it. */
     List<String> warnings() {
         return Objects.requireNonNull(verified).warnings();
+    }
+
+    /** The accounts in the staged store. */
+    BackupAccounts accounts() {
+        return Objects.requireNonNull(verified).accounts();
     }
 
     @Override

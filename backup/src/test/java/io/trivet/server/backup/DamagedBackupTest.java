@@ -104,7 +104,7 @@ class DamagedBackupTest implements Source {
         List<Path> before = Disk.list(config.dataDir());
 
         BackupException refused = assertThrows(
-                BackupException.class, () -> new Restore(config, null, true, false, "test").run(file, Progress.NONE));
+                BackupException.class, () -> new Restore(config, null, true, null, "test").run(file, Progress.NONE));
 
         assertEquals(Kind.NOT_A_BACKUP, refused.kind());
         assertEquals(before, Disk.list(config.dataDir()));

@@ -146,10 +146,10 @@ class RestoreTest {
 
         assertThrows(
                 BackupException.class,
-                () -> new Restore(config, BUMP + 1, false, false, "test").run(file, Progress.NONE));
+                () -> new Restore(config, BUMP + 1, false, null, "test").run(file, Progress.NONE));
         assertThrows(
                 Killed.class,
-                () -> new Restore(config, BUMP + 1, true, false, "test", killedAfter(Step.MARKED))
+                () -> new Restore(config, BUMP + 1, true, null, "test", killedAfter(Step.MARKED))
                         .run(file, Progress.NONE));
         restore(config, false, step -> {});
         assertEquals("someone else's", Files.readString(aside.resolve("store/data")));
@@ -174,7 +174,7 @@ class RestoreTest {
     @Test
     void when_aBackupIsRestored_then_eachPassOverItsDataShowsProgress() throws Exception {
         Map<String, Long> passes = new LinkedHashMap<>();
-        new Restore(config(1), BUMP, false, false, "test").run(file, pass -> bytes -> passes.put(pass, bytes));
+        new Restore(config(1), BUMP, false, null, "test").run(file, pass -> bytes -> passes.put(pass, bytes));
         assertEquals(List.of("extracted", "audited"), List.copyOf(passes.keySet()));
         assertEquals(Files.size(file), passes.get("extracted"));
     }
@@ -229,7 +229,7 @@ class RestoreTest {
 
     @Test
     void when_twoMembersHaveOneDirectory_then_theyAreRefused() throws Exception {
-        Restore twice = new Restore(config(1), BUMP, true, false, "test");
+        Restore twice = new Restore(config(1), BUMP, true, null, "test");
 
         BackupException refused = assertThrows(
                 BackupException.class,
@@ -241,7 +241,7 @@ class RestoreTest {
     private List<Restore.Result> restoreAll(Progress progress) throws Exception {
         List<Restore> members = new ArrayList<>();
         for (int node = 1; node <= 3; node++) {
-            members.add(new Restore(config(node), BUMP, false, false, "test"));
+            members.add(new Restore(config(node), BUMP, false, null, "test"));
         }
         List<Restore.Result> results = new ArrayList<>();
         Restore.runAll(members, file, progress, (node, result) -> results.add(result));
@@ -299,7 +299,7 @@ class RestoreTest {
     @ValueSource(ints = {0, 1})
     void when_thereIsHardlyAnythingInTheBackup_then_itIsRestoredAllTheSame(int keys) throws Exception {
         Path small = backup("small", "value", keys);
-        Restore.Result done = new Restore(config(1), BUMP, false, false, "test").run(small, Progress.NONE);
+        Restore.Result done = new Restore(config(1), BUMP, false, null, "test").run(small, Progress.NONE);
         assertEquals(keys + BUMP, done.revision());
         assertTrue(Files.exists(config(1).dataDir().resolve("raft/snapshot/snapshot_2")));
     }
@@ -307,8 +307,8 @@ class RestoreTest {
     /** One member was restored with other options than the rest. */
     @Test
     void when_aNodeThatNeverRanIsRestoredAgain_then_itsRevisionsCountAsUnused() throws Exception {
-        new Restore(config(1), null, false, true, "test").run(file, Progress.NONE);
-        Restore.Result again = new Restore(config(1), null, true, false, "test").run(file, Progress.NONE);
+        new Restore(config(1), null, false, TokenChoice.DROP, "test").run(file, Progress.NONE);
+        Restore.Result again = new Restore(config(1), null, true, null, "test").run(file, Progress.NONE);
         assertEquals(KEYS, again.revision());
         assertEquals(List.of(), again.warnings());
     }
@@ -317,7 +317,7 @@ class RestoreTest {
     void when_noBumpIsChosen_then_membersAgree_andTheAgeCountsFromTheLastWrite() throws Exception {
         List<NodeIdentity> members = new ArrayList<>();
         for (int node = 1; node <= 2; node++) {
-            new Restore(config(node), null, false, false, "test").run(file, Progress.NONE);
+            new Restore(config(node), null, false, null, "test").run(file, Progress.NONE);
             try (DataDirectory restored = DataDirectory.open(config(node))) {
                 members.add(restored.identity().at(Instant.EPOCH));
             }
@@ -327,7 +327,7 @@ class RestoreTest {
         assertEquals(
                 new AgeBump(KEYS, Instant.ofEpochMilli(KEYS), 0, Instant.EPOCH),
                 members.get(1).bump());
-        assertTrue(new Restore(config(1), null, false, false, "test")
+        assertTrue(new Restore(config(1), null, false, null, "test")
                 .run(file, Progress.NONE)
                 .again());
     }
@@ -360,7 +360,7 @@ class RestoreTest {
         if (isIfEmpty) {
             assertTrue(Restore.hasData(config));
         } else {
-            new Restore(config, BUMP + 1, true, false, "test").run(file, Progress.NONE);
+            new Restore(config, BUMP + 1, true, null, "test").run(file, Progress.NONE);
         }
 
         assertOwner("nobody", config.dataDir());
@@ -432,11 +432,11 @@ class RestoreTest {
         Path other = backup("other", "another value");
         BackupException refused = assertThrows(
                 BackupException.class,
-                () -> new Restore(config(1), BUMP, false, false, "test").run(other, Progress.NONE));
+                () -> new Restore(config(1), BUMP, false, null, "test").run(other, Progress.NONE));
         assertEquals(Kind.DATA_DIRECTORY, refused.kind());
         assertThrows(
                 BackupException.class,
-                () -> new Restore(config(1), BUMP + 1, false, false, "test").run(file, Progress.NONE));
+                () -> new Restore(config(1), BUMP + 1, false, null, "test").run(file, Progress.NONE));
     }
 
     /** The restored Raft snapshot names the members: a node that was restored alone would elect itself among others. */
@@ -503,7 +503,7 @@ class RestoreTest {
         assertThrows(Killed.class, () -> restore(config, false, killedAfter(Step.MARKED)));
         Path inside = Files.move(file, config.dataDir().resolve("saved.backup"));
         BackupException refused = assertThrows(
-                BackupException.class, () -> new Restore(config, BUMP, true, false, "test").run(inside, Progress.NONE));
+                BackupException.class, () -> new Restore(config, BUMP, true, null, "test").run(inside, Progress.NONE));
         assertEquals(Kind.IN_THE_WAY, refused.kind());
         assertTrue(Files.exists(inside));
     }
@@ -518,7 +518,7 @@ class RestoreTest {
     }
 
     private Restore.Result restore(NodeConfig config, boolean moveAside, Restore.Observer observer) throws Exception {
-        return new Restore(config, BUMP, moveAside, false, "test", observer).run(file, Progress.NONE);
+        return new Restore(config, BUMP, moveAside, null, "test", observer).run(file, Progress.NONE);
     }
 
     /** @return the digest of the restored store */

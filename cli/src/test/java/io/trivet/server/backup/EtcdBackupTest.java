@@ -132,8 +132,8 @@ class EtcdBackupTest {
     /** Returns the warnings. */
     private List<String> restore() throws IOException {
         Path config = Files.writeString(folder.resolve("node.yaml"), "data_dir: " + folder.resolve("data"));
-        Run restore =
-                trivet("restore", write().toString(), "--config=" + config).succeeds();
+        Run restore = trivet("restore", write().toString(), "--config=" + config, "--tokens=keep")
+                .succeeds();
         return restore.err().lines().filter(line -> line.startsWith("warning")).toList();
     }
 }

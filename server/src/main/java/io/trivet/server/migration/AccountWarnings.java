@@ -25,10 +25,7 @@ public final class AccountWarnings {
                     + " loses its password, which is no bcrypt hash of cost 4 to 16; set it with etcdctl user passwd");
         }
         if (accounts.getEnabled()) {
-            warnings.add("trivet and its backups need a token now; "
-                    + (accounts.getUsersCount() > 0
-                            ? "/v3/auth/authenticate returns one"
-                            : "there are no users, so set auth.root_token_file"));
+            warnings.add("trivet and its backups need a token now; /v3/auth/authenticate returns one");
         }
         return warnings;
     }

@@ -181,7 +181,12 @@ final class Cluster {
         veterans.close();
         for (String id : veteranIds) {
             LocalCluster.deleteTree(directory.resolve(id).resolve("data"));
-            trivet("restore", backup.toString(), "--config=" + veterans.configFile(id), "--bump-revision=" + bump);
+            trivet(
+                    "restore",
+                    backup.toString(),
+                    "--config=" + veterans.configFile(id),
+                    "--bump-revision=" + bump,
+                    "--tokens=keep");
         }
         restart();
     }

@@ -3,6 +3,7 @@ package io.trivet.server.cli.options;
 import io.trivet.server.Version;
 import io.trivet.server.backup.EtcdBackup;
 import io.trivet.server.backup.Restore;
+import io.trivet.server.backup.TokenChoice;
 import io.trivet.server.cli.systemd.ServiceMounts;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
@@ -12,7 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** The options and the output of the commands that restore a data directory. */
 public final class RestoreOptions {
@@ -26,10 +30,18 @@ public final class RestoreOptions {
     private boolean moveAside;
 
     @Option(
-            names = "--drop-tokens",
+            names = "--tokens",
+            paramLabel = "keep|drop",
             description =
-                    "omits the backup's tokens, which may have been revoked since; must be the same on all members")
+                    "keeps or omits the backup's tokens and users, which may have been revoked since; required if it has any, and must be the same on all members")
+    private @Nullable TokenChoice tokens;
+
+    @Option(names = "--drop-tokens", description = "the same as --tokens drop")
     private boolean dropTokens;
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private CommandSpec command;
 
     /** Loads a node's configuration, and requires the disk of its data directory. */
     public NodeConfig node(Path config) throws ConfigException {
@@ -40,7 +52,10 @@ public final class RestoreOptions {
 
     /** @param isEmpty whether the data directory is known to have no data, so that it needs no {@code --move-aside} */
     public Restore restore(NodeConfig node, @Nullable Long bump, boolean isEmpty) {
-        return new Restore(node, bump, moveAside || isEmpty, dropTokens, Version.current());
+        if (dropTokens && tokens == TokenChoice.KEEP) {
+            throw new ParameterException(command.commandLine(), "--drop-tokens does not go with --tokens keep");
+        }
+        return new Restore(node, bump, moveAside || isEmpty, dropTokens ? TokenChoice.DROP : tokens, Version.current());
     }
 
     public static void report(NodeConfig nodeConfig, Restore.Result result, PrintWriter out, PrintWriter err) {
@@ -67,7 +82,7 @@ public final class RestoreOptions {
             if (result.tokens() > 0) {
                 out.printf(
                         Locale.ROOT,
-                        "users: %d, roles: %d, as they were then; --drop-tokens leaves the users out%n",
+                        "users: %d, roles: %d, as they were then%n",
                         result.tokens(),
                         etcd.summary().roles());
                 if (!etcd.summary().authEnabled()) {
@@ -78,8 +93,7 @@ public final class RestoreOptions {
         } else if (result.tokens() > 0) {
             out.printf(
                     Locale.ROOT,
-                    "its tokens work again, %d of them, also those that were revoked or changed since; --drop-tokens leaves"
-                            + " them out%n",
+                    "its tokens work again, %d of them, also those that were revoked or changed since%n",
                     result.tokens());
         }
     }

@@ -126,7 +126,12 @@ class EtcdPageIT {
         try (TrivetCluster cluster = InProcess.cluster(3).start()) {
             cluster.nodes().forEach(TrivetNode::stop);
             for (TrivetNode node : cluster.nodes()) {
-                Backups.restore(folder.resolve(name), node.configFile(), "--move-aside", "--bump-revision=0")
+                Backups.restore(
+                                folder.resolve(name),
+                                node.configFile(),
+                                "--move-aside",
+                                "--bump-revision=0",
+                                "--tokens=keep")
                         .checked();
             }
             cluster.start();

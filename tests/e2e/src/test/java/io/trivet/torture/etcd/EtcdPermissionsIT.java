@@ -114,8 +114,8 @@ class EtcdPermissionsIT {
             requireSame(before, allowed(trivet));
 
             node.stop();
-            Tool restored =
-                    Backups.restore(snapshot, node.configFile(), "--move-aside").checked();
+            Tool restored = Backups.restore(snapshot, node.configFile(), "--move-aside", "--tokens=keep")
+                    .checked();
             cluster.start();
             requireSame(before, allowed(trivet));
             for (URI address : List.of(etcd.address(), trivet)) {

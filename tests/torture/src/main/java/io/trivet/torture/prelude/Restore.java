@@ -30,7 +30,8 @@ public final class Restore implements Prelude {
     }
 
     private static void restore(NodeProcess node, String backup) {
-        Operator.trivet(List.of("restore", backup, "--config", node.config().toString(), "--move-aside"))
+        Operator.trivet(List.of(
+                        "restore", backup, "--config", node.config().toString(), "--move-aside", "--tokens=keep"))
                 .checked();
         Unchecked.run(() -> DurableData.keepAll(node.dataDir())); // nothing has recorded the command's syncs
     }
