@@ -31,12 +31,20 @@ final class AccountChanges {
         return new Outcome.TokenWritten(pending.state().revision());
     }
 
+    Outcome require(Command.RequireTokens command) {
+        if (!command.isAutomatic() || tokens.requirement().leadsTo(command.requirement())) {
+            tokens.require(batch, command.requirement());
+            pending.flush(); // a starting node serves before it replays the log
+        }
+        return new Outcome.TokenWritten(pending.state().revision());
+    }
+
     /** Applies a change. Returns false if it would exceed the limits on tokens and roles. */
     boolean change(AccountChange change, long index) {
-        boolean isOn = tokens.isOn();
+        boolean usersEnabled = tokens.usersEnabled();
         boolean fits = true;
         if (change instanceof AccountChange.Enable enable) {
-            isOn = enable.isOn();
+            usersEnabled = enable.isOn();
             pending.flush(); // it is in the log too, but a starting node serves before it replays the log
         } else if (change instanceof AccountChange.PutUser put) {
             pending.expireTokens(); // expired tokens count toward the limits
@@ -50,7 +58,7 @@ final class AccountChanges {
             tokens.removeRole(batch, delete.name(), index);
         }
         if (fits) {
-            tokens.changed(batch, isOn);
+            tokens.changed(batch, usersEnabled);
         }
         return fits;
     }

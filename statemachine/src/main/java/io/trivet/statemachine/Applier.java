@@ -325,6 +325,8 @@ final class Applier {
             return new TokenChanges(pending).delete(delete);
         } else if (command instanceof Command.StoreWallDeadlines deadlines) {
             return new TokenChanges(pending).store(deadlines);
+        } else if (command instanceof Command.RequireTokens require) {
+            return new AccountChanges(pending).require(require);
         } else if (command instanceof Command.ChangeAccounts change) {
             return new AccountChanges(pending).change(change, index);
         } else if (command instanceof Command.ChangeMembers change) {

@@ -4,7 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.statemachine.checkpoint.RestoredStore;
+import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.TokenRequirement;
+import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AccountsTest {
     @TempDir
@@ -88,15 +94,39 @@ class AccountsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"STORED, 0101", "CLEARED, 0100"})
+    void when_aStoreIsRestored_then_itKeepsAStoredRequirement_andForgetsThatItWasCleared(
+            TokenRequirement before, String goldenRow) {
+        Path live = folder.resolve("live");
+        try (Store store = Store.open(live, "test", Rows.SMALL)) {
+            store.apply(List.of(
+                    TestLog.entry(1, new Command.RaiseLevel(Level.NEWEST)),
+                    TestLog.entry(2, new Command.RequireTokens(before, false))));
+        }
+
+        RestoredStore.rebase(live, "new", 5, Rows.SMALL);
+        RestoredStore.removeTokens(live, Rows.SMALL);
+
+        try (Store store = Store.open(live, "new", Rows.SMALL)) {
+            assertEquals(before == TokenRequirement.STORED, store.accounts().isOn());
+            assertEquals(
+                    goldenRow,
+                    Rows.of(store, folder.resolve("rows")).get(Family.META).get("0f"));
+        }
+    }
+
     /** A node that starts serves stale reads before it has read its log again, and must not take authentication to be off. */
-    @Test
-    void when_authenticationIsTurnedOn_then_aCrashDoesNotTurnItOff() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void when_authenticationIsTurnedOn_then_aCrashDoesNotTurnItOff(boolean byUsers) throws IOException {
         Path live = folder.resolve("live");
         Path crashed = folder.resolve("crashed");
         try (Store store = Store.open(live, "test", Rows.SMALL)) {
-            Script script = new Script(store);
-            script.run(List.of("level"));
-            script.run(List.of("account 1 auth on"));
+            Command on = byUsers
+                    ? new Command.ChangeAccounts(1, new AccountChange.Enable(true))
+                    : new Command.RequireTokens(TokenRequirement.STORED, true);
+            store.apply(List.of(TestLog.entry(1, new Command.RaiseLevel(Level.NEWEST)), TestLog.entry(2, on)));
             try (Stream<Path> files = Files.walk(live)) {
                 for (Path file : files.toList()) {
                     Files.copy(file, crashed.resolve(live.relativize(file).toString()));

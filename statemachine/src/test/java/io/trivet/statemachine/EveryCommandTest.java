@@ -221,6 +221,7 @@ class EveryCommandTest {
                 store.membership(),
                 store.tokens().keySet(),
                 store.accounts().revision(),
+                store.accounts().requirement(),
                 store.oldestOutcomeAge(store.time().millis()),
                 store.migration() == null);
     }

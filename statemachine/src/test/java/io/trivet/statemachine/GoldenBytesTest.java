@@ -33,6 +33,7 @@ import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.command.RangeFilter.Order;
 import io.trivet.statemachine.command.RangeFilter.Target;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.OperationResult;
@@ -361,6 +362,9 @@ class GoldenBytesTest {
                 "06",
                 "32" + "00000001" + id + ttl,
                 new Command.StoreWallDeadlines(List.of(new Command.StoreWallDeadlines.TokenDeadline("i", 1_000))));
+        requireTimed("06", "33" + "00" + "01", new Command.RequireTokens(TokenRequirement.NONE, true));
+        requireTimed("06", "33" + "01" + "01", new Command.RequireTokens(TokenRequirement.STORED, true));
+        requireTimed("06", "33" + "02" + "00", new Command.RequireTokens(TokenRequirement.CLEARED, false));
         requireTimed(
                 "05",
                 "14" + id + version + "0a" + version,

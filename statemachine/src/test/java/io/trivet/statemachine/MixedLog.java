@@ -133,6 +133,7 @@ final class MixedLog {
                 commands::largeTransaction,
                 () -> DELETE_ALL,
                 this::changeToken,
+                commands::ofRequirement,
                 () -> new Command.ChangeMembers(members()),
                 () -> new Command.RaiseLevel(Math.min(Level.NEWEST, store.level() + 1 + random.nextInt(6))),
                 () -> new Command.TakeOver(1 + random.nextInt(50), members()),
@@ -181,7 +182,7 @@ final class MixedLog {
         String user = "u" + random.nextInt(2);
         String role = "r" + random.nextInt(2);
         return switch (random.nextInt(5)) {
-            case 0 -> new AccountChange.Enable(!store.accounts().isOn());
+            case 0 -> new AccountChange.Enable(!store.accounts().usersEnabled());
             case 1 ->
                 new AccountChange.PutUser(user, user, new byte[] {1}, new Login(new byte[] {2}, 1, List.of(role)));
             case 2 -> new AccountChange.DeleteUser(user);

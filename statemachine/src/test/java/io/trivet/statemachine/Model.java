@@ -81,10 +81,10 @@ final class Model {
 
     private Outcome apply(Write write) {
         boolean isChecked = level >= 9 || !(write.command() instanceof Command.Compact);
-        if (isChecked && write.token() != null && !tokens.isCurrent(write.token())) {
+        if (isChecked && !tokens.allow(write)) {
             return new Outcome.NotPossible(revision, Outcome.Reason.TOKEN_CHANGED, 0);
         }
-        token = write.token();
+        token = TokenVersion.ROOT.equals(write.token()) ? null : write.token();
         Outcome outcome = write.idempotencyKey() == null ? applyLocked(write) : applyOnce(write);
         token = null;
         return outcome;
@@ -157,6 +157,8 @@ final class Model {
             return tokens.delete(delete);
         } else if (command instanceof Command.StoreWallDeadlines deadlines) {
             return tokens.store(deadlines);
+        } else if (command instanceof Command.RequireTokens require) {
+            return tokens.require(require);
         } else if (command instanceof Command.RaiseLevel raise) {
             level = Math.max(level, raise.level());
             revision = level >= 5 ? Math.max(1, revision) : revision;

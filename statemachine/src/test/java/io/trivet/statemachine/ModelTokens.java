@@ -2,7 +2,9 @@ package io.trivet.statemachine;
 
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
+import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.command.TokenVersion;
+import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,6 +19,7 @@ final class ModelTokens {
             @Nullable Long wallDeadline) {}
 
     final Map<String, Version> versions = new TreeMap<>();
+    TokenRequirement requirement = TokenRequirement.NONE;
     private final Model model;
 
     ModelTokens(Model model) {
@@ -30,6 +33,28 @@ final class ModelTokens {
     boolean isCurrent(TokenVersion token) {
         Version version = versions.get(token.id());
         return version != null && version.number() == token.number() && !isOver(version);
+    }
+
+    boolean allow(Write write) {
+        if (write.token() != null) {
+            return write.token().equals(TokenVersion.ROOT) || isCurrent(write.token());
+        }
+        Command command = write.command();
+        return requirement != TokenRequirement.STORED
+                || command instanceof Command.Expire
+                || command instanceof Command.KeepWaiting
+                || command instanceof Command.StoreWallDeadlines
+                || command instanceof Command.RaiseLevel
+                || (command instanceof Command.Compact compact && compact.revision() == 0)
+                || (command instanceof Command.RequireTokens require && require.isAutomatic());
+    }
+
+    Outcome require(Command.RequireTokens command) {
+        String change = requirement + " to " + command.requirement();
+        if (!command.isAutomatic() || change.equals("NONE to STORED") || change.equals("CLEARED to NONE")) {
+            requirement = command.requirement();
+        }
+        return new Outcome.TokenWritten(model.revision);
     }
 
     Outcome create(Command.CreateToken create) {

@@ -16,6 +16,7 @@ import io.trivet.statemachine.command.Operation.Option;
 import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.storage.LongValues;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ final class RandomCommands {
 
     private long index;
     private long revisions;
+    private boolean mayRequireTokens;
     private int level = Level.OLDEST;
     private long storeClock;
 
@@ -77,6 +79,17 @@ final class RandomCommands {
         return Math.max(1, revisions - random.nextInt(12));
     }
 
+    Command ofRequirement() {
+        mayRequireTokens = true;
+        TokenRequirement[] all = TokenRequirement.values();
+        return new Command.RequireTokens(all[random.nextInt(all.length)], random.nextBoolean());
+    }
+
+    /** Whether a write without a token may be refused. */
+    boolean mayRequireTokens() {
+        return mayRequireTokens;
+    }
+
     Command ofTokens() {
         String token = "t" + random.nextInt(3);
         if (random.nextInt(4) == 0) {
@@ -105,7 +118,9 @@ final class RandomCommands {
             return raiseTo(Math.max(Level.TRANSACTIONS, level + random.nextInt(Level.NEWEST - level + 1)));
         }
         revisions += random.nextInt(3) == 0 ? 0 : 1;
-        if (kind == 89 && isRaised()) {
+        if (kind == 55 && level >= Level.TOKEN_REQUIREMENT) {
+            return ofRequirement();
+        } else if (kind == 89 && isRaised()) {
             return ofTokens();
         } else if (kind >= 90 && isRaised()) {
             return transaction();

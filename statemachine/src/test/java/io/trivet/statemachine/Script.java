@@ -110,7 +110,7 @@ final class Script {
 
     private String accounts() {
         Accounts all = store.accounts();
-        return "revision " + all.revision() + (all.isOn() ? ", on" : ", off")
+        return "revision " + all.revision() + (all.usersEnabled() ? ", on" : ", off")
                 + all.users()
                         .map(user -> "\n" + user.id() + " version "
                                 + all.version(user).number() + " "

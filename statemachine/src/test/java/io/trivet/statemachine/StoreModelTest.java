@@ -172,6 +172,7 @@ class StoreModelTest {
             tokens.put(id, new ModelTokens.Version(token.version(), token.expiry(), stored));
         });
         assertEquals(model.tokens.versions, tokens);
+        assertEquals(model.tokens.requirement, store.accounts().requirement());
         for (byte[] key : TestLog.KEYS) {
             requireSameReads(store, model, key);
         }

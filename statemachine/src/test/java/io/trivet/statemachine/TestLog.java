@@ -8,6 +8,7 @@ import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.nio.ByteBuffer;
@@ -131,12 +132,13 @@ public final class TestLog {
             return new Write(command);
         }
         String token = "t" + random.nextInt(3);
+        TokenVersion usual = commands.mayRequireTokens() && random.nextInt(8) > 0 ? TokenVersion.ROOT : null;
         if (command instanceof Command.Compact) {
-            return new Write(command, random.nextInt(3) == 0 ? commands.version(token) : null, null, null);
+            return new Write(command, random.nextInt(3) == 0 ? commands.version(token) : usual, null, null);
         }
         return new Write(
                 command,
-                random.nextInt(15) == 0 ? commands.version(token) : null,
+                random.nextInt(15) == 0 ? commands.version(token) : usual,
                 random.nextInt(10) == 0
                         ? new IdempotencyKey(
                                 key("once" + random.nextInt(100)), new byte[] {(byte) (random.nextInt(9) / 8)})

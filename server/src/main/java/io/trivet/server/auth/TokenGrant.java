@@ -32,7 +32,7 @@ final class TokenGrant implements Grant {
      * an administrator has turned it on.
      */
     static boolean isValid(TokenService tokens, Accounts all, Token token) {
-        return tokens.remainingMillis(token) > 0 && (token.login() == null || all.isOn());
+        return tokens.remainingMillis(token) > 0 && (token.login() == null || all.usersEnabled());
     }
 
     Authorization authorization(InetAddress address) {

@@ -3,6 +3,7 @@ package io.trivet.statemachine.accounts;
 import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.Permission;
+import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.storage.ClusterTime;
 import java.util.Arrays;
@@ -22,21 +23,46 @@ import org.jspecify.annotations.Nullable;
  * @param tokens by id, including users
  * @param byName the tokens by name, which several may share
  * @param roles by name
- * @param isOn whether authentication was turned on in the cluster, and not only in a node's configuration: users are in
- *     effect, and no node serves a client without a token
- * @param revision starts at 1, and rises with each change of users, roles or {@code isOn}
+ * @param usersEnabled whether {@code etcdctl auth enable} is in effect: users can log in, and authentication {@link #isOn}
+ * @param revision starts at 1, and rises with each change of users, roles or {@code usersEnabled}
  */
 public record Accounts(
         SortedMap<String, Token> tokens,
         Map<String, List<Token>> byName,
         NavigableMap<String, Role> roles,
-        boolean isOn,
+        boolean usersEnabled,
+        TokenRequirement requirement,
         long revision) {
     /** The accounts of a new store. */
-    public static final Accounts NONE = new Accounts(new TreeMap<>(), new TreeMap<>(), false, 1);
+    public static final Accounts NONE = new Accounts(new TreeMap<>(), new TreeMap<>(), false, TokenRequirement.NONE, 1);
 
-    Accounts(SortedMap<String, Token> tokens, NavigableMap<String, Role> roles, boolean isOn, long revision) {
-        this(tokens, tokens.values().stream().collect(Collectors.groupingBy(Token::name)), roles, isOn, revision);
+    Accounts(
+            SortedMap<String, Token> tokens,
+            NavigableMap<String, Role> roles,
+            boolean usersEnabled,
+            TokenRequirement requirement,
+            long revision) {
+        this(
+                tokens,
+                tokens.values().stream().collect(Collectors.groupingBy(Token::name)),
+                roles,
+                usersEnabled,
+                requirement,
+                revision);
+    }
+
+    /** Whether authentication is on in the cluster, and not only in a node's configuration: no node serves a client without a token. */
+    public boolean isOn() {
+        return isOn(usersEnabled, requirement);
+    }
+
+    static boolean isOn(boolean usersEnabled, TokenRequirement requirement) {
+        return usersEnabled || requirement == TokenRequirement.STORED;
+    }
+
+    /** Whether authentication is on, and only a root token of a configuration can turn it off. */
+    public boolean needsRootToken() {
+        return requirement == TokenRequirement.STORED || (usersEnabled && !hasRoot());
     }
 
     private Stream<Token> withName(String name) {
@@ -49,11 +75,11 @@ public record Accounts(
     }
 
     /**
-     * The user with this name if authentication is on, or else the only token with it; null if no token or several have
+     * The user with this name if users are enabled, or else the only token with it; null if no token or several have
      * it.
      */
     public @Nullable Token named(String name) {
-        Token user = isOn ? user(name) : null;
+        Token user = usersEnabled ? user(name) : null;
         if (user != null) {
             return user;
         }
@@ -66,7 +92,7 @@ public record Accounts(
         return !roles.isEmpty() || users().findAny().isPresent();
     }
 
-    /** Whether the user root has the role root, as it must while authentication is on. */
+    /** Whether the user root has the role root, as it must while users are enabled. */
     public boolean hasRoot() {
         Token root = user(Role.ROOT);
         return root != null && root.login() != null && root.login().isRoot();
@@ -124,7 +150,7 @@ public record Accounts(
      * @param decided null for a client without a token
      */
     public boolean allow(@Nullable TokenVersion decided, ClusterTime time) {
-        return allow(isOn, tokens, roles, decided, time);
+        return allow(isOn(), tokens, roles, decided, time);
     }
 
     static boolean allow(

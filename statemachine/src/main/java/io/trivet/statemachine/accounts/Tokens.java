@@ -7,6 +7,7 @@ import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
+import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.storage.ClusterTime;
@@ -28,14 +29,20 @@ public final class Tokens {
     private static final byte TOKEN = 8;
     private static final byte ROLE = 9;
 
-    /** The row with {@link Accounts#isOn} and {@link Accounts#revision}; absent before the first change. */
+    /** The row with {@link Accounts#usersEnabled} and {@link Accounts#revision}; absent before the first change. */
     private static final byte[] STATE = {10};
 
     private static final int STATE_VERSION = 1;
 
+    /** The row with {@link Accounts#requirement}; absent before its first change. */
+    private static final byte[] REQUIREMENT = {15};
+
+    private static final int REQUIREMENT_VERSION = 1;
+
     private final TreeMap<String, Token> tokens = new TreeMap<>();
     private final TreeMap<String, Role> roles = new TreeMap<>();
-    private boolean isOn = Accounts.NONE.isOn();
+    private boolean usersEnabled = Accounts.NONE.usersEnabled();
+    private TokenRequirement requirement = Accounts.NONE.requirement();
     private long revision = Accounts.NONE.revision();
     private long bytes;
 
@@ -60,8 +67,14 @@ public final class Tokens {
         if (state != null) {
             ByteReader in = new ByteReader(state, "state of authentication");
             in.version(STATE_VERSION);
-            isOn = in.unsignedByte() == 1;
+            usersEnabled = in.unsignedByte() == 1;
             revision = in.counter();
+        }
+        byte[] required = database.get(Family.META, REQUIREMENT);
+        if (required != null) {
+            ByteReader in = new ByteReader(required, "token requirement");
+            in.version(REQUIREMENT_VERSION);
+            requirement = TokenRequirement.read(in);
         }
     }
 
@@ -106,7 +119,7 @@ public final class Tokens {
 
     /** Whether a write may still be applied: its token is unchanged since it was checked, or it needs none. */
     public boolean allow(Write write, ClusterTime time) {
-        return Accounts.allow(isOn, tokens, roles, write.token(), time)
+        return Accounts.allow(Accounts.isOn(usersEnabled, requirement), tokens, roles, write.token(), time)
                 || (write.token() == null && isOfCluster(write.command()));
     }
 
@@ -118,6 +131,7 @@ public final class Tokens {
         return command instanceof Command.Expire
                 || command instanceof Command.KeepWaiting
                 || command instanceof Command.StoreWallDeadlines
+                || (command instanceof Command.RequireTokens require && require.isAutomatic())
                 || (command instanceof Command.Compact compact && compact.revision() == 0)
                 || command instanceof Command.ChangeMembers
                 || command instanceof Command.RaiseLevel;
@@ -216,9 +230,9 @@ public final class Tokens {
         batch.delete(Family.META, row(ROLE, name));
     }
 
-    /** Raises the revision of the accounts after a change, and stores whether authentication is on. */
-    public void changed(Batch batch, boolean isOnNow) {
-        isOn = isOnNow;
+    /** Raises the revision of the accounts after a change, and stores whether users are enabled. */
+    public void changed(Batch batch, boolean areEnabled) {
+        usersEnabled = areEnabled;
         revision++;
         copy = null;
         batch.put(
@@ -226,13 +240,26 @@ public final class Tokens {
                 STATE,
                 new ByteWriter(2 + Long.BYTES)
                         .unsignedByte(STATE_VERSION)
-                        .unsignedByte(isOn ? 1 : 0)
+                        .unsignedByte(usersEnabled ? 1 : 0)
                         .number(revision)
                         .toBytes());
     }
 
-    public boolean isOn() {
-        return isOn;
+    public boolean usersEnabled() {
+        return usersEnabled;
+    }
+
+    public TokenRequirement requirement() {
+        return requirement;
+    }
+
+    public void require(Batch batch, TokenRequirement next) {
+        requirement = next;
+        copy = null;
+        batch.put(
+                Family.META,
+                REQUIREMENT,
+                next.write(new ByteWriter(2).unsignedByte(REQUIREMENT_VERSION)).toBytes());
     }
 
     /** An immutable copy of the current accounts, which any thread may read. */
@@ -241,7 +268,8 @@ public final class Tokens {
             copy = new Accounts(
                     Collections.unmodifiableSortedMap(new TreeMap<>(tokens)),
                     Collections.unmodifiableNavigableMap(new TreeMap<>(roles)),
-                    isOn,
+                    usersEnabled,
+                    requirement,
                     revision);
         }
         return copy;

@@ -4,6 +4,7 @@ import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Tokens;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
@@ -43,6 +44,10 @@ public final class RestoredStore {
             Meta.putState(batch, Rebase.into(database, batch, state, new Leases(database), Meta.level(database), bump));
             if (!Migration.isPartial(Migration.of(database))) {
                 Migration.put(batch, null); // a complete copy is usable, even if etcd is gone
+            }
+            Tokens tokens = new Tokens(database);
+            if (tokens.requirement() == TokenRequirement.CLEARED) {
+                tokens.require(batch, TokenRequirement.NONE); // it was cleared for the old cluster's members
             }
             Meta.transfer(batch, clusterId);
             database.write(batch);

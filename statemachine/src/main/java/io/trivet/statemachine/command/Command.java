@@ -610,6 +610,26 @@ public sealed interface Command {
     }
 
     /**
+     * Changes the cluster's {@link TokenRequirement}. Takes no revision.
+     *
+     * @param isAutomatic whether the leader proposes it by itself. It then needs no token, and does nothing unless the current
+     *     requirement {@linkplain TokenRequirement#leadsTo leads to} this one
+     */
+    record RequireTokens(TokenRequirement requirement, boolean isAutomatic) implements Command {
+        static final int KIND = 51;
+
+        @Override
+        public void write(ByteWriter out) {
+            requirement.write(out.unsignedByte(KIND)).bool(isAutomatic);
+        }
+
+        @Override
+        public int level() {
+            return Level.TOKEN_REQUIREMENT;
+        }
+    }
+
+    /**
      * Changes users and roles, unless another change came first. Takes no revision of the store.
      *
      * @param revision the revision of the accounts against which the change was validated

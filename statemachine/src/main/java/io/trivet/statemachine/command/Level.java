@@ -128,6 +128,9 @@ public final class Level {
     /** No leader gives a vote to a member after the entry that removes it. */
     public static final int NO_LATE_VOTES = 11;
 
+    /** The cluster stores its {@link TokenRequirement}. */
+    public static final int TOKEN_REQUIREMENT = 11;
+
     /** The highest level that this build supports. */
     public static final int NEWEST = LASTING_KEYS;
 

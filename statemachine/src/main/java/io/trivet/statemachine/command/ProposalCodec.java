@@ -194,6 +194,7 @@ public final class ProposalCodec {
                 new Command.ChangeToken(in.text(), in.list(Permission.MIN_BYTES, Permission::read));
             case Command.DeleteToken.KIND -> new Command.DeleteToken(in.text());
             case Command.StoreWallDeadlines.KIND -> Command.StoreWallDeadlines.read(in);
+            case Command.RequireTokens.KIND -> new Command.RequireTokens(TokenRequirement.read(in), in.bool());
             case Command.ChangeAccounts.KIND -> new Command.ChangeAccounts(in.counter(), AccountChange.read(in));
             case Command.Compact.KIND -> new Command.Compact(in.counter());
             case Command.Compact.KIND_AUTOMATIC -> new Command.Compact(in.counter(), true);

@@ -12,6 +12,7 @@ import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param committed the members before the last change: a leader changes only a list that it has applied
  * @param wallMillis the leader's clock at the last write
  * @param clusterMillis the cluster's latest time
- * @param accountChanges the commands that change tokens, users or roles, by their index
+ * @param accountChanges the commands that change tokens, users, roles or whether tokens are required, by their index
  */
 record LogTail(
         long applied,
@@ -94,15 +95,21 @@ record LogTail(
     private static boolean changesAccounts(Command command) {
         return command instanceof Command.DeleteToken
                 || command instanceof Command.ChangeToken
+                || command instanceof Command.RequireTokens
                 || command instanceof Command.ChangeAccounts;
     }
 
     /** Whether an entry turns tokens on. */
     boolean enablesTokens() {
-        return accountChanges.stream()
-                .anyMatch(entry -> entry.getValue() instanceof Command.ChangeAccounts accounts
+        return accountChanges.stream().map(Map.Entry::getValue).anyMatch(LogTail::enablesTokens);
+    }
+
+    private static boolean enablesTokens(Command command) {
+        return command instanceof Command.RequireTokens require
+                ? require.requirement() == TokenRequirement.STORED
+                : command instanceof Command.ChangeAccounts accounts
                         && accounts.change() instanceof AccountChange.Enable enable
-                        && enable.isOn());
+                        && enable.isOn();
     }
 
     /**
@@ -131,6 +138,8 @@ record LogTail(
             return delete.id().equals(id);
         } else if (command instanceof Command.ChangeToken changed) {
             return changed.id().equals(id);
+        } else if (command instanceof Command.RequireTokens) {
+            return false;
         }
         AccountChange change = ((Command.ChangeAccounts) command).change();
         if (change instanceof AccountChange.PutUser put) {

@@ -8,6 +8,7 @@ import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.command.TokenVersion;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ class LogTailTest {
     private static final TokenVersion VERSION = new TokenVersion("t", 5);
     private static final Token TOKEN = new Token("t", "t", new byte[32], List.of(), 5, "1s", ExpiryTime.from(0, 1_000));
     private static final Accounts WITH =
-            new Accounts(new TreeMap<>(Map.of("t", TOKEN)), Map.of(), new TreeMap<>(), false, 1);
+            new Accounts(new TreeMap<>(Map.of("t", TOKEN)), Map.of(), new TreeMap<>(), false, TokenRequirement.NONE, 1);
 
     private static LogTail tail(long applied, Map<Long, Command> changes) {
         return new LogTail(applied, List.of(), Membership.NONE, Membership.NONE, 0, 0, List.copyOf(changes.entrySet()));
@@ -32,6 +33,16 @@ class LogTailTest {
         assertTrue(tail(5, Map.of()).isInvalid(VERSION, WITH, 1_000));
         assertTrue(tail(6, Map.of()).isInvalid(VERSION, Accounts.NONE, 0));
         assertFalse(tail(4, Map.of()).isInvalid(VERSION, Accounts.NONE, 0), "the store is behind");
+    }
+
+    @Test
+    void when_onlyTheLogHasTheRequirement_then_tokensAreOn_andNoTokenHasEnded() {
+        LogTail stored = tail(5, Map.of(6L, new Command.RequireTokens(TokenRequirement.STORED, true)));
+        LogTail cleared = tail(5, Map.of(6L, new Command.RequireTokens(TokenRequirement.CLEARED, false)));
+
+        assertTrue(stored.enablesTokens());
+        assertFalse(cleared.enablesTokens());
+        assertFalse(stored.isInvalid(VERSION, WITH, 0));
     }
 
     @Test

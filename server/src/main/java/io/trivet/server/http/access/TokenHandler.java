@@ -83,12 +83,12 @@ public final class TokenHandler {
         return token != null && token.login() != null;
     }
 
-    /** While authentication is on, there is always an administrator. */
+    /** While users are enabled, there is always an administrator. */
     private static AccountChange deletion(Accounts all, String id) {
         Token user = all.tokens().get(id);
         if (user == null) {
             throw ErrorResponses.tokenNotFound();
-        } else if (all.isOn() && user.name().equals(Role.ROOT)) {
+        } else if (all.usersEnabled() && user.name().equals(Role.ROOT)) {
             throw ErrorResponses.isUser("the user root can be deleted after etcdctl auth disable");
         }
         return new AccountChange.DeleteUser(id);

@@ -26,6 +26,7 @@ import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.AccountChange.Role;
+import io.trivet.statemachine.command.TokenRequirement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,7 @@ final class AuthCalls {
     }
 
     private static @Nullable AccountChange enable(Accounts all) {
-        if (all.isOn()) {
+        if (all.usersEnabled()) {
             return null;
         }
         Token root = all.user(Role.ROOT);
@@ -90,18 +91,23 @@ final class AuthCalls {
     }
 
     /**
-     * Refused if this node has a root token in its configuration: it would keep requiring tokens, while other nodes
-     * would not.
+     * Refused if tokens would still be required afterwards: by the cluster's stored requirement, or by this node's root token.
      */
     private @Nullable AccountChange disable(Accounts all) {
-        if (authenticator.isConfigured()) {
+        if (all.requirement() == TokenRequirement.STORED) {
+            throw new GrpcStatus(
+                            Code.FAILED_PRECONDITION,
+                            "etcdserver: the cluster has stored that it requires tokens: run trivet auth clear with the root token,"
+                                    + " and then remove auth.root_token and auth.root_token_file from the configuration of each node")
+                    .exception();
+        } else if (authenticator.isConfigured()) {
             throw new GrpcStatus(
                             Code.FAILED_PRECONDITION,
                             "etcdserver: the configuration of this node turns authentication on: remove auth.root_token and"
                                     + " auth.root_token_file there")
                     .exception();
         }
-        return all.isOn() ? new AccountChange.Enable(false) : null;
+        return all.usersEnabled() ? new AccountChange.Enable(false) : null;
     }
 
     private CompletableFuture<AuthenticateResponse> authenticate(Request request, AuthenticateRequest message) {

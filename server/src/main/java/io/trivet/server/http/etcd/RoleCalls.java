@@ -118,7 +118,7 @@ final class RoleCalls {
     }
 
     private static AccountChange deletion(Accounts all, String name) {
-        if (all.isOn() && name.equals(Role.ROOT)) {
+        if (all.usersEnabled() && name.equals(Role.ROOT)) {
             throw EtcdErrors.INVALID_MANAGEMENT.exception();
         }
         return new AccountChange.DeleteRole(role(all, name).name());

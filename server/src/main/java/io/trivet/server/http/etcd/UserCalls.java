@@ -182,7 +182,7 @@ final class UserCalls {
 
     /** While authentication is on, there is always an administrator. */
     private static void requireNotRoot(Accounts all, Token user) {
-        if (all.isOn() && user.name().equals(Role.ROOT)) {
+        if (all.usersEnabled() && user.name().equals(Role.ROOT)) {
             throw EtcdErrors.INVALID_MANAGEMENT.exception();
         }
     }
