@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class Authenticator implements AutoCloseable {
     private static final Pattern BEARER = Pattern.compile("Bearer +(\\S+) *", Pattern.CASE_INSENSITIVE);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final String ROOT = "root";
 
     private final Scheduler scheduler;
     private final boolean isConfigured;
@@ -185,11 +184,7 @@ public final class Authenticator implements AutoCloseable {
         byte[] hash = Secrets.hash(secret);
         TokenService service = tokens;
         if (roots.contain(hash)) {
-            return CompletableFuture.completedFuture(Authorization.of(
-                    new Caller(ROOT, ROOT, address),
-                    Permissions.ALL,
-                    service == null ? null : service.root(),
-                    () -> roots.contain(hash)));
+            return new RootGrant(roots, hash, service).authorization(address, latest, thread);
         }
         String id = Secrets.id(secret);
         if (id == null) {
@@ -210,7 +205,8 @@ public final class Authenticator implements AutoCloseable {
         return isOnNow(thread).thenApply(isOn -> {
             if (isOn) {
                 throw unauthenticated(
-                        "a token is needed, as Authorization: Bearer …; the command trivet takes it from --token-file");
+                        "a token is needed, as Authorization: Bearer …; the command trivet takes it from --token-file"
+                                + rootTokenHint());
             }
             return withoutTokens(address);
         });
@@ -262,7 +258,7 @@ public final class Authenticator implements AutoCloseable {
     }
 
     private static @Nullable Token user(Accounts all, String name) {
-        return all.isOn() ? all.user(name) : null;
+        return all.usersEnabled() ? all.user(name) : null;
     }
 
     /** Retries a login with the latest accounts, as this node may not have known the user, or its new password. */
@@ -307,8 +303,17 @@ public final class Authenticator implements AutoCloseable {
         return new FailureException(new Failure.Unauthenticated(detail));
     }
 
+    /** Names the way in, if this node has no root token although the cluster relies on one. */
+    private String rootTokenHint() {
+        TokenService service = tokens;
+        return !isConfigured && service != null && service.known().needsRootToken()
+                ? ". This node has no root token: set auth.root_token_file in its configuration"
+                : "";
+    }
+
     private <T> CompletableFuture<T> refused(InetAddress address) {
-        FailureException why = unauthenticated("the token is not known; it may have expired, or was revoked");
+        FailureException why =
+                unauthenticated("the token is not known; it may have expired, or was revoked" + rootTokenHint());
         long delay = wrong.delayNanos(address);
         return delay == 0
                 ? CompletableFuture.failedFuture(why)

@@ -20,7 +20,8 @@ public final class Authorization {
     /** The source of a client's permissions, which may change during its request. Thread-safe; no method blocks. */
     interface Grant {
         /** See {@link Authorization#token}. */
-        @Nullable TokenVersion version();
+        @Nullable
+        TokenVersion version();
 
         /** See {@link Authorization#isCurrent}. */
         boolean isCurrent();
@@ -166,6 +167,15 @@ public final class Authorization {
             markChecked();
         } else {
             require(Access.ADMIN, null);
+        }
+    }
+
+    /** Requires a root token of the configuration. No stored token or user is enough, nor is a node on which tokens are off. */
+    void requireRoot() {
+        checked = true;
+        if (!caller.token().equals(TokenVersion.ROOT.id())) {
+            throw new FailureException(
+                    new Failure.Forbidden("this needs the root token, at a node that has it in its configuration"));
         }
     }
 

@@ -25,6 +25,7 @@ import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.Permission.Access;
+import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.storage.StoreOptions;
@@ -76,6 +77,12 @@ class AuthenticatorTest {
 
     @BeforeEach
     void open(@TempDir Path directory) throws Exception {
+        openNewStore(directory);
+        log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
+        start();
+    }
+
+    private void openNewStore(Path directory) {
         store = Store.open(directory.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         log = new AppliedLog(store) {
             @Override
@@ -92,8 +99,6 @@ class AuthenticatorTest {
                 return clusterMillis;
             }
         };
-        log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
-        start();
     }
 
     private void configure(String... settings) throws ConfigException {
@@ -190,6 +195,41 @@ class AuthenticatorTest {
         assertFails(Failure.Unauthenticated.class, withToken(null, false));
         withoutQuorum = null;
         assertTrue(withToken(null, false).join().allowsAll());
+    }
+
+    @Test
+    void when_aNodeHasMissedTheFirstLevel_then_rootsRefusedWriteIsRepeatedWithItsToken(@TempDir Path directory)
+            throws Exception {
+        store.close();
+        openNewStore(directory);
+        start("auth.root_token=" + ROOT_TOKEN);
+        commit(new Command.RaiseLevel(Level.NEWEST));
+        Authorization early = withToken(ROOT_TOKEN, false).join();
+        assertNull(early.token());
+        withoutQuorum = FailureException.noLeader("");
+        assertTrue(withToken(ROOT_TOKEN, true).join().allowsAll());
+
+        withoutQuorum = null;
+        assertEquals(TokenVersion.ROOT, withToken(ROOT_TOKEN, true).join().token());
+        assertEquals(TokenVersion.ROOT, early.token(), "for the next write of a stream");
+    }
+
+    @Test
+    void when_theClusterRequiresTokens_then_onlyRootClearsThat_andANodeWithoutARootTokenSaysSo() throws Exception {
+        Write clear = new Write(new Command.RequireTokens(TokenRequirement.CLEARED, false));
+        assertThrows(FailureException.class, () -> withToken(null, false).join().require(clear));
+        commit(new Command.RequireTokens(TokenRequirement.STORED, true));
+        catchUp();
+        String hint = "has no root token";
+        assertTrue(assertFails(Failure.Unauthenticated.class, withToken(ROOT_TOKEN, false))
+                .detail()
+                .contains(hint));
+
+        start("auth.root_token=" + ROOT_TOKEN);
+        assertFalse(assertFails(Failure.Unauthenticated.class, withToken(null, false))
+                .detail()
+                .contains(hint));
+        withToken(ROOT_TOKEN, false).join().require(clear);
     }
 
     @Test
