@@ -29,6 +29,7 @@ import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.RootToken;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -136,7 +137,8 @@ class MonitorTest {
                                     integrity,
                                     Candidacy.DEFAULT,
                                     false,
-                                    MemberStatus.UNKNOWN_SPACE),
+                                    MemberStatus.UNKNOWN_SPACE,
+                                    RootToken.UNKNOWN),
                     lag);
         }
 

@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Raises the cluster's {@link Level} once every member's version understands a higher one. The leader checks this twice a
  * second, and at once when a request needs it, so that a new cluster can do everything from its first write on.
+ * A {@link RequirementUpdate} follows each check, so that write also finds the cluster closed.
  *
  * <p>Thread-safe; nothing blocks.
  */
@@ -40,6 +41,7 @@ public final class ClusterLevel {
     private final Leadership leadership;
     private final Probe members;
     private final Proposer proposer;
+    private final RequirementUpdate requirement;
 
     private CompletableFuture<ClusterStatus> running = CompletableFuture.completedFuture(null);
 
@@ -50,6 +52,7 @@ public final class ClusterLevel {
         this.leadership = leadership;
         this.members = members;
         this.proposer = proposer;
+        this.requirement = new RequirementUpdate(scheduler, store, leadership, proposer);
     }
 
     /** The cluster's level in this node's store. */
@@ -59,8 +62,8 @@ public final class ClusterLevel {
 
     /** Raises the level if this node leads and all members have reported that they understand a higher one. */
     public synchronized void update(ClusterStatus found) {
-        if (current() < Level.NEWEST && running.isDone()) {
-            running = raise(found);
+        if (running.isDone()) {
+            running = follow(found);
         }
     }
 
@@ -95,9 +98,13 @@ public final class ClusterLevel {
      */
     synchronized CompletableFuture<ClusterStatus> askAndRaise() {
         if (running.isDone()) {
-            running = members.ask().thenCompose(this::raise);
+            running = members.ask().thenCompose(this::follow);
         }
         return running;
+    }
+
+    private CompletableFuture<ClusterStatus> follow(ClusterStatus found) {
+        return raise(found).thenCompose(requirement::run).thenApply(done -> found);
     }
 
     private CompletableFuture<ClusterStatus> raise(ClusterStatus found) {

@@ -8,6 +8,7 @@ import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.RootToken;
 import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
@@ -27,6 +28,7 @@ public final class OwnStatus implements OwnCondition {
     private final Store store;
     private final String version;
     private final boolean holdsLevel;
+    private final RootToken rootToken;
     private final RaftStorage storage;
     private final RaftSnapshots snapshots;
     private final TimeBehind behind;
@@ -48,6 +50,7 @@ public final class OwnStatus implements OwnCondition {
             Store store,
             String version,
             boolean holdsLevel,
+            RootToken rootToken,
             RaftStorage storage,
             RaftSnapshots snapshots,
             TimeBehind behind,
@@ -60,6 +63,7 @@ public final class OwnStatus implements OwnCondition {
         this.store = store;
         this.version = version;
         this.holdsLevel = holdsLevel;
+        this.rootToken = rootToken;
         this.storage = storage;
         this.snapshots = snapshots;
         this.behind = behind;
@@ -124,7 +128,8 @@ public final class OwnStatus implements OwnCondition {
                 new Integrity(check.get(), corruption != null, lastRepair),
                 placement.candidacy(isPartitioned()),
                 !hang.isEmpty(),
-                freeBytes());
+                freeBytes(),
+                rootToken);
     }
 
     /** Whether this node has a leader, and cannot connect to it. */

@@ -5,6 +5,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.PeerTransport;
+import io.trivet.server.raft.peer.RootToken;
 import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
@@ -75,6 +76,7 @@ public record RaftContext(
                 store,
                 version,
                 holdsLevel,
+                RootToken.of(config.auth().isOn()),
                 storage,
                 snapshots,
                 behind,

@@ -24,6 +24,19 @@ public record ClusterStatus(@Nullable String leader, long term, long revision, i
         return leading == null ? own : leading.status().behind().getOrDefault(id, own);
     }
 
+    /** The ids of the members that have reported this. */
+    public List<String> membersWith(RootToken rootToken) {
+        return members.stream()
+                .filter(view -> view.status().rootToken() == rootToken)
+                .map(view -> view.member().id())
+                .toList();
+    }
+
+    /** Whether every member, voter or not, has responded that it has a root token. */
+    public boolean allHaveRootTokens() {
+        return membersWith(RootToken.PRESENT).size() == members.size();
+    }
+
     /** The member with an id, or null if there is none. */
     public @Nullable MemberView member(@Nullable String id) {
         return members.stream()

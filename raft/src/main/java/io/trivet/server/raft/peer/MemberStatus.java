@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param candidacy sent only together with {@code integrity}
  * @param hangs whether the fault keeps it from storing entries. A corrupt member still stores them
  * @param freeBytes how much of its disk it may still use; {@link #UNKNOWN_SPACE} if it does not say
+ * @param rootToken sent only together with {@code integrity}
  */
 public record MemberStatus(
         Role role,
@@ -51,7 +52,8 @@ public record MemberStatus(
         @Nullable Integrity integrity,
         Candidacy candidacy,
         boolean hangs,
-        long freeBytes) {
+        long freeBytes,
+        RootToken rootToken) {
 
     /** The {@link #freeBytes} of a member that does not respond, or of a build before 0.10.0. */
     public static final long UNKNOWN_SPACE = Long.MAX_VALUE;
@@ -92,7 +94,8 @@ public record MemberStatus(
                 null,
                 Candidacy.DEFAULT,
                 false,
-                UNKNOWN_SPACE);
+                UNKNOWN_SPACE,
+                RootToken.UNKNOWN);
     }
 
     /**
@@ -141,7 +144,8 @@ public record MemberStatus(
                         integrity,
                         candidacy,
                         hangs,
-                        freeBytes);
+                        freeBytes,
+                        rootToken);
     }
 
     /** Whether it has found corruption that is not repaired yet. */
@@ -179,7 +183,8 @@ public record MemberStatus(
                 new Integrity(Integrity.Check.NONE, true, null),
                 Candidacy.DEFAULT,
                 false,
-                UNKNOWN_SPACE);
+                UNKNOWN_SPACE,
+                RootToken.UNKNOWN);
     }
 
     /** The status of a member that did not respond. */

@@ -10,6 +10,7 @@ import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.RootToken;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -116,7 +117,8 @@ class ClusterProbeTest {
                 null,
                 Candidacy.DEFAULT,
                 false,
-                MemberStatus.UNKNOWN_SPACE);
+                MemberStatus.UNKNOWN_SPACE,
+                RootToken.UNKNOWN);
     }
 
     private static ClusterStatus combine(MemberStatus... statuses) {

@@ -10,6 +10,7 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.RootToken;
 import io.trivet.server.raft.peer.Statuses;
 import java.time.Duration;
 import java.util.List;
@@ -119,7 +120,8 @@ class ClusterSpaceTest implements OwnCondition {
                 null,
                 MemberStatus.Candidacy.DEFAULT,
                 false,
-                bytes);
+                bytes,
+                RootToken.UNKNOWN);
     }
 
     @Override

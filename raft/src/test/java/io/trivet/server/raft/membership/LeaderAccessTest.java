@@ -10,6 +10,7 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.RootToken;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -105,7 +106,8 @@ class LeaderAccessTest {
                         null,
                         new MemberStatus.Candidacy(50, unreachable, "", word.startsWith("X")),
                         false,
-                        MemberStatus.UNKNOWN_SPACE);
+                        MemberStatus.UNKNOWN_SPACE,
+                        RootToken.UNKNOWN);
         return new MemberView(new NodeConfig.Member(String.valueOf(number), address, address), false, status, 0);
     }
 }

@@ -15,6 +15,7 @@ import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.RootToken;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,8 @@ class LeaderPlacementTest {
                     integrity,
                     new Candidacy(priority, unreachable, "", false),
                     false,
-                    MemberStatus.UNKNOWN_SPACE);
+                    MemberStatus.UNKNOWN_SPACE,
+                    RootToken.UNKNOWN);
         }
     }
 

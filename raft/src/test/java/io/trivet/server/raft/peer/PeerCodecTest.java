@@ -110,13 +110,12 @@ class PeerCodecTest {
                                 "aside-1")),
                 new Candidacy(90, List.of("node3", "node4"), "node1 has a slow disk", true),
                 true,
-                11);
+                11,
+                RootToken.ABSENT);
         assertEquals(status, PeerCodec.decodeStatus(PeerCodec.encode(status)));
-        assertEquals(
-                MemberStatus.UNKNOWN_SPACE,
-                PeerCodec.decodeStatus(without(Long.BYTES, PeerCodec.encode(status)))
-                        .freeBytes(),
-                "of 0.9.0");
+        MemberStatus older = PeerCodec.decodeStatus(without(Long.BYTES + 1, PeerCodec.encode(status)));
+        assertEquals(MemberStatus.UNKNOWN_SPACE, older.freeBytes(), "of 0.9.0");
+        assertEquals(RootToken.UNKNOWN, older.rootToken(), "of 0.9.0");
         assertEquals(MemberStatus.UNREACHABLE, PeerCodec.decodeStatus(PeerCodec.encode(MemberStatus.UNREACHABLE)));
     }
 

@@ -35,7 +35,32 @@ public final class Statuses {
                 integrity,
                 MemberStatus.Candidacy.DEFAULT,
                 !fault.isEmpty() && !fault.startsWith(MemberStatus.CORRUPT),
-                MemberStatus.UNKNOWN_SPACE);
+                MemberStatus.UNKNOWN_SPACE,
+                RootToken.UNKNOWN);
+    }
+
+    /** That of a healthy follower with this build and configuration. */
+    public static MemberStatus reporting(int level, RootToken rootToken) {
+        return new MemberStatus(
+                Role.FOLLOWER,
+                1,
+                "a",
+                1,
+                1,
+                0,
+                "",
+                level,
+                1,
+                "",
+                Loading.NONE,
+                Map.of(),
+                "",
+                Duration.ZERO,
+                null,
+                MemberStatus.Candidacy.DEFAULT,
+                false,
+                MemberStatus.UNKNOWN_SPACE,
+                rootToken);
     }
 
     /** That of a follower that begins to load a snapshot. */

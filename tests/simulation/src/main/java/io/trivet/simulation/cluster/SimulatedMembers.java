@@ -19,6 +19,7 @@ import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.RootToken;
 import io.trivet.server.raft.read.Confirmations;
 import io.trivet.server.raft.rejoin.Rejoins;
 import io.trivet.simulation.engine.SimulatedScheduler;
@@ -146,7 +147,8 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
                 null,
                 new MemberStatus.Candidacy(0, unreachable, "", other.isCutOff()),
                 false,
-                MemberStatus.UNKNOWN_SPACE);
+                MemberStatus.UNKNOWN_SPACE,
+                RootToken.UNKNOWN);
     }
 
     @Override

@@ -1,0 +1,13 @@
+package io.trivet.server.raft.peer;
+
+/** Whether a member's configuration has a root token, and so demands tokens of its clients. */
+public enum RootToken {
+    PRESENT,
+    ABSENT,
+    /** The member does not respond, or runs a build before 0.10.0. */
+    UNKNOWN;
+
+    public static RootToken of(boolean isPresent) {
+        return isPresent ? PRESENT : ABSENT;
+    }
+}
