@@ -106,9 +106,11 @@ public final class EtcdAccounts {
                 .toList();
     }
 
-    /** Whether authentication is on, but cannot be in etcd: there is no user root, or it would lose its password. */
-    public static boolean losesAuthentication(Accounts all) {
-        return all.isOn() && (!all.hasRoot() || losingPassword(stored(all)).contains(Role.ROOT));
+    /** Whether etcd would have authentication on with these accounts: users are enabled, and root exists and keeps its password. */
+    public static boolean closeEtcd(Accounts all) {
+        return all.usersEnabled()
+                && all.hasRoot()
+                && !losingPassword(stored(all)).contains(Role.ROOT);
     }
 
     /** Converts Trivet's accounts for etcd, sorted by name. */
@@ -126,7 +128,7 @@ public final class EtcdAccounts {
                 .map(EtcdAccounts::stored)
                 .sorted(byName(StoredRole::getName))
                 .forEach(stored::addRoles);
-        return stored.setEnabled(all.isOn()).build();
+        return stored.setEnabled(all.usersEnabled()).build();
     }
 
     private static <T> Comparator<T> byName(Function<T, ByteString> name) {

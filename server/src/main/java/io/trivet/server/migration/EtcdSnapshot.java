@@ -31,7 +31,7 @@ public final class EtcdSnapshot {
     public EtcdSnapshot(RecordsByRevision store) throws IOException {
         this.store = store;
         Accounts all = store.accounts();
-        if (EtcdAccounts.losesAuthentication(all)) {
+        if (all.isOn() && !EtcdAccounts.closeEtcd(all)) {
             throw new IOException("etcd would restore the snapshot with authentication off");
         }
         this.accounts = EtcdAccounts.stored(all);

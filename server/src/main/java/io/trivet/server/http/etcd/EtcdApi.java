@@ -74,7 +74,7 @@ public final class EtcdApi {
                 .addTo(methods, config.limits());
         new ClusterCalls(services, headers, config.limits().maxStoreBytes()).addTo(methods);
         new HashCall(services, headers).addTo(methods);
-        new SnapshotCall(services, config.http().idleTimeout()).addTo(methods);
+        new SnapshotCall(services, config).addTo(methods);
         new MigrationCalls(services, config).addTo(methods);
         new AuthCalls(services, authenticator, headers).addTo(methods, config.limits());
         MissingCalls.addTo(methods);

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.trivet.etcd.SnapshotRequest;
 import io.trivet.etcd.SnapshotResponse;
 import io.trivet.server.auth.Authorization;
+import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
@@ -25,10 +26,10 @@ import io.trivet.server.service.BackupService;
 import io.trivet.server.service.BackupService.Backup;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.server.service.TokenService;
+import io.trivet.statemachine.accounts.Accounts;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -47,15 +48,21 @@ public final class SnapshotCall {
             "etcd would restore this snapshot with authentication off, as it cannot use the user root; run etcdctl user add root"
                     + " and user grant-role root root, or user passwd root if the user exists");
 
+    private static final GrpcStatus NO_USERS = new GrpcStatus(
+            GrpcStatus.Code.FAILED_PRECONDITION,
+            "etcd would restore this snapshot with authentication off, as it has no tokens; run etcdctl user add root,"
+                    + " user grant-role root root and auth enable first, or save a backup with trivet snapshot save");
+
     private final BackupService backups;
+    private final boolean hasRootToken;
     private final TokenService tokens;
     private final ResponseLimits limits;
 
-    /** @param idleTimeout how long a client may read nothing */
-    public SnapshotCall(Services services, Duration idleTimeout) {
+    public SnapshotCall(Services services, NodeConfig config) {
+        this.hasRootToken = config.auth().isOn();
         this.backups = services.backups();
         this.tokens = services.tokens();
-        this.limits = new ResponseLimits(services.scheduler(), idleTimeout);
+        this.limits = new ResponseLimits(services.scheduler(), config.http().idleTimeout());
     }
 
     public void addTo(EtcdMethods methods) {
@@ -90,9 +97,10 @@ public final class SnapshotCall {
 
     /** Refuses while the response has not begun. {@link EtcdSnapshot} could only abort it. */
     private Backup requireAuthenticationKept(Backup backup) {
-        if (EtcdAccounts.losesAuthentication(tokens.known())) {
+        Accounts all = tokens.known();
+        if ((hasRootToken || all.isOn()) && !EtcdAccounts.closeEtcd(all)) {
             backup.close();
-            throw NO_ROOT.exception();
+            throw (all.usersEnabled() ? NO_ROOT : NO_USERS).exception();
         }
         return backup;
     }
