@@ -50,7 +50,16 @@ final class AdminJson {
                 all(json.path("members"), AdminJson::member),
                 json.path("takeover").isObject() ? takeover(json.path("takeover")) : null,
                 all(json.path("alerts"), AdminJson::alert),
-                json.path("archive").isObject() ? archive(json.path("archive")) : null);
+                json.path("archive").isObject() ? archive(json.path("archive")) : null,
+                json.path("auth").isObject() ? auth(json.path("auth")) : null);
+    }
+
+    private static ClusterStatus.Auth auth(JsonNode json) {
+        return new ClusterStatus.Auth(
+                json.path("requirement").asText(),
+                json.path("users_enabled").asBoolean(),
+                all(json.path("with_root_token"), JsonNode::asText),
+                all(json.path("without_root_token"), JsonNode::asText));
     }
 
     private static ClusterStatus.Archive archive(JsonNode json) {

@@ -68,6 +68,7 @@ public final class AsyncTrivetClient {
     private static final String LEASES = "/v1/leases";
     private static final String LOCKS = "/v1/locks";
     private static final String SNAPSHOT = "/v1/snapshot";
+    private static final String REQUIREMENT = "/v1/auth/requirement";
     private static final String TOKENS = "/v1/auth/tokens";
     private static final String TEXT = "text/plain; charset=utf-8";
     private static final String BYTES = "application/octet-stream";
@@ -637,6 +638,14 @@ public final class AsyncTrivetClient {
         Call call = new Call(Kind.WRITE, "PUT", TOKENS + "/" + Json.path(id), timeout)
                 .body(Json.bytes(AdminJson.allow(List.of(allow))));
         return send(call, AdminJson::token);
+    }
+
+    public CompletableFuture<Void> requireTokens() {
+        return change("PUT", REQUIREMENT, null);
+    }
+
+    public CompletableFuture<Void> clearTokenRequirement() {
+        return change("DELETE", REQUIREMENT, null);
     }
 
     public CompletableFuture<Boolean> deleteToken(String id) {

@@ -523,6 +523,19 @@ public final class TrivetClient implements AutoCloseable {
     }
 
     /**
+     * Makes every member require tokens, even one whose configuration has no root token. The cluster does that by itself once all members
+     * run with one. Needs the root token, and 0.10.0 or later on all members.
+     */
+    public void requireTokens() {
+        write(calls.requireTokens());
+    }
+
+    /** Undoes {@link #requireTokens}, so that a member without a root token lets every client in. Needs the root token. */
+    public void clearTokenRequirement() {
+        write(calls.clearTokenRequirement());
+    }
+
+    /**
      * Writes a backup of the whole store, for {@code trivet restore}, and returns its revision. After a failure, discard what was written.
      * The stream stays open.
      */

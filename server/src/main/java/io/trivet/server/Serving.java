@@ -111,6 +111,7 @@ final class Serving {
                 raft::reportCorruption,
                 metrics));
         warnIfOpen();
+        warnIfRootTokenIsMissing();
         local.memory().shortfall().ifPresent(local.memory().hasDefaultLimit() ? LOG::info : LOG::warn);
         retention.start();
         expiry.start();
@@ -164,6 +165,14 @@ final class Serving {
         Duration leaderTimeout = config.raft().maxStalenessForWatches();
         return new WatchService(
                 scheduler, keys, store, quota, config.retention().revisions(), leaderTimeout, metrics);
+    }
+
+    private void warnIfRootTokenIsMissing() {
+        if (!config.auth().isOn() && store.accounts().needsRootToken()) {
+            LOG.warn(
+                    "the cluster requires tokens, but this node has no root token: set auth.root_token_file ({})",
+                    Installation.file("docs/tokens.md"));
+        }
     }
 
     /** Warns if this node requires no token, even if other members do. */

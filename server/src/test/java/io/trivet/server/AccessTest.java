@@ -62,6 +62,8 @@ class AccessTest {
         call("GET /v1/auth/tokens/{key}", "admin", "/v1/auth/tokens/0", "");
         call("PUT /v1/auth/tokens/{key}", "admin", "/v1/auth/tokens/0", "{'allow':[{'access':'admin'}]}");
         call("DELETE /v1/auth/tokens/{key}", "admin", "/v1/auth/tokens/0", "");
+        call("PUT /v1/auth/requirement", "root", "/v1/auth/requirement", "");
+        call("DELETE /v1/auth/requirement", "root", "/v1/auth/requirement", "");
         call("GET /livez", "nothing", "/livez", "");
         call("GET /readyz", "nothing", "/readyz", "");
         call("GET /openapi.json", "nothing", "/openapi.json", "");
@@ -171,7 +173,7 @@ class AccessTest {
         }
         for (String side : List.of("in/", "out/")) {
             TOKENS.forEach((allows, token) -> requireAnswer(token, allows, route, call, side));
-            requireAnswer(ROOT, "admin", route, call, side);
+            requireAnswer(ROOT, "root", route, call, side);
         }
     }
 
@@ -195,7 +197,8 @@ class AccessTest {
         boolean everything = allows.endsWith(" everything");
         boolean writes = allows.startsWith("write");
         boolean reads = writes || allows.startsWith("read");
-        return allows.equals("admin")
+        return allows.equals("root")
+                || (allows.equals("admin") && !needs.equals("root"))
                 || switch (needs) {
                     case "nothing", "any" -> true;
                     case "read" -> reads && (everything || inside);
@@ -211,6 +214,12 @@ class AccessTest {
     @Test
     void when_aTokenIsForBackups_then_etcdsApiGivesItOnlyThose() {
         String token = TOKENS.get("backup");
+        HttpResponse<String> open = send(token, "POST", "/v3/maintenance/snapshot", "{}");
+        assertTrue(open.body().contains("etcd would restore this snapshot with authentication off"), open.body());
+        send(ROOT, "POST", "/v3/auth/user/add", "{'name':'root','password':'r'}");
+        send(ROOT, "POST", "/v3/auth/user/grant", "{'user':'root','role':'root'}");
+        assertEquals(400, send(token, "POST", "/v3/maintenance/snapshot", "{}").statusCode());
+        send(ROOT, "POST", "/v3/auth/enable", "{}");
         assertEquals(200, send(token, "POST", "/v3/maintenance/snapshot", "{}").statusCode());
         assertEquals(
                 403,

@@ -85,7 +85,7 @@ class AuditTest {
         assertEquals(answer.statusCode(), line.path("status").intValue());
         assertFalse(line.toString().contains(SECRET), line::toString);
         boolean isNamedByNode = method.equals("POST") && !path.contains("{key}") && !BODIES.containsKey(path);
-        boolean isAboutNode = path.equals("/v1/archive");
+        boolean isAboutNode = path.equals("/v1/archive") || path.equals("/v1/auth/requirement");
         assertTrue(isNamedByNode || isAboutNode || line.toString().contains("of-the-"), line::toString);
     }
 

@@ -12,6 +12,7 @@ import io.trivet.server.auth.Authenticator;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.access.ClientWrites;
+import io.trivet.server.http.access.RequirementHandler;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.access.TokenHandler;
@@ -128,6 +129,7 @@ final class Routes {
         KeyValueService keys = services.keys();
         ClientWrites writes = new ClientWrites(keys, services.leases());
         TokenHandler token = new TokenHandler(services, authenticator);
+        RequirementHandler requirement = new RequirementHandler(writes);
         JsonKvHandler json = new JsonKvHandler(keys, writes);
         KvHandler key = new KvHandler(keys, services.waits(), writes);
         ListHandler list = new ListHandler(services.lists());
@@ -137,7 +139,7 @@ final class Routes {
         UsageHandler usage = new UsageHandler(services.usage());
         TransactionHandler transaction = new TransactionHandler(keys, writes);
         WatchHandler watch = new WatchHandler(services, responseLimits);
-        ClusterHandler node = new ClusterHandler(services.cluster(), monitor);
+        ClusterHandler node = new ClusterHandler(services.cluster(), services.tokens(), monitor);
         TakeoverHandler takeover = new TakeoverHandler(services.cluster());
         SnapshotHandler snapshot = new SnapshotHandler(services, config.http().idleTimeout());
         ArchiveHandler archive = new ArchiveHandler(services);
@@ -189,6 +191,8 @@ final class Routes {
                 read(TOKEN, Rule.ADMIN, token::get).query("timeout"),
                 write("PUT", TOKEN, Rule.ADMIN, token::change).body(PERMISSIONS),
                 write("DELETE", TOKEN, Rule.ADMIN, token::delete),
+                write("PUT", RequirementHandler.PATH, Rule.ADMIN, requirement::store),
+                write("DELETE", RequirementHandler.PATH, Rule.ADMIN, requirement::clear),
                 read("/v1/cluster", Rule.ANY_TOKEN, node::status),
                 read("/v1/cluster/history", Rule.ANY_TOKEN, monitor::history).query("after"),
                 read("/v1/cluster/load", Rule.OPERATE_ALONE, monitor::load),

@@ -15,7 +15,10 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.RootToken;
 import io.trivet.server.service.ClusterService;
+import io.trivet.server.service.TokenService;
+import io.trivet.statemachine.accounts.Accounts;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
@@ -29,9 +32,11 @@ public final class ClusterHandler {
     private static final String OBSERVER = "observer";
 
     private final ClusterService cluster;
+    private final TokenService tokens;
     private final MonitorHandler monitor;
 
-    public ClusterHandler(ClusterService cluster, MonitorHandler monitor) {
+    public ClusterHandler(ClusterService cluster, TokenService tokens, MonitorHandler monitor) {
+        this.tokens = tokens;
         this.cluster = cluster;
         this.monitor = monitor;
     }
@@ -53,9 +58,17 @@ public final class ClusterHandler {
         if (cluster.incarnation().takeover() != null) {
             body.set("takeover", TakeoverHandler.decided(cluster.incarnation()));
         }
+        auth(body.putObject("auth"), status);
         monitor.addArchive(body);
         monitor.addAlerts(body.putArray("alerts"), status);
         return body;
+    }
+
+    private void auth(ObjectNode auth, ClusterStatus status) {
+        Accounts all = tokens.known();
+        auth.put("requirement", all.requirement().word()).put("users_enabled", all.usersEnabled());
+        status.membersWith(RootToken.PRESENT).forEach(auth.putArray("with_root_token")::add);
+        status.membersWith(RootToken.ABSENT).forEach(auth.putArray("without_root_token")::add);
     }
 
     private void member(ObjectNode node, MemberView view, @Nullable Duration behind) {
