@@ -312,8 +312,17 @@ public final class Endpoints {
 
     /** The TLS context with the trusted CAs and the client certificate; null for the JVM's default. */
     public @Nullable SSLContext tls() {
+        return tls(installedAuthorities(), null, null);
+    }
+
+    /** Like {@link #tls()}, without the client certificate. */
+    public @Nullable SSLContext anonymousTls() {
+        return anonymousTls(installedAuthorities());
+    }
+
+    private @Nullable Path installedAuthorities() {
         InstalledNode node = given(authorities) == null ? configured() : null;
-        return tls(node == null ? null : node.authorities(), null, null);
+        return node == null ? null : node.authorities();
     }
 
     /** The TLS context for another server. Each non-null file replaces the one in these options. */
@@ -325,6 +334,20 @@ public final class Endpoints {
         if ((own == null) != (ownKey == null)) {
             throw new CommandLine.ParameterException(spec.commandLine(), "--cert and --key go together");
         }
+        return context(trusted, own, ownKey);
+    }
+
+    /** Whether these options name a client certificate. */
+    public boolean hasCertificate() {
+        return given(certificate) != null;
+    }
+
+    /** The TLS context without the client certificate. A non-null file replaces the CAs in these options. */
+    public @Nullable SSLContext anonymousTls(@Nullable Path otherAuthorities) {
+        return context(otherAuthorities != null ? otherAuthorities : given(authorities), null, null);
+    }
+
+    private @Nullable SSLContext context(@Nullable Path trusted, @Nullable Path own, @Nullable Path ownKey) {
         try {
             return trusted == null && own == null
                     ? null
