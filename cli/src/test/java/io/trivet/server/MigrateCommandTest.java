@@ -232,9 +232,9 @@ class MigrateCommandTest {
         call(etcd, "auth/user/grant", "{'user':'root','role':'root'}");
         call(etcd, "auth/user/add", "{'name':'api','options':{'no_password':true}}");
         call(etcd, "auth/enable", "{}");
-        requireRefusal("user api has only a certificate", finish("--from-user=root:r"));
+        requireRefusal("user api has only a certificate", finish("--from-user=root:r", "--allow-open"));
         assertEquals(600, copiedLease(7).path("grantedTTL").asLong());
-        finish("--from-user=root:r", "--skip-users").succeeds("users and roles do not come along");
+        finish("--from-user=root:r", "--skip-users", "--allow-open").succeeds("users and roles do not come along");
     }
 
     @Test
@@ -285,6 +285,23 @@ class MigrateCommandTest {
     }
 
     @Test
+    void when_etcdRequiresPasswords_then_nothingIsCopiedUntilTheClusterRequiresTokens() throws Exception {
+        call(etcd, "auth/user/add", "{'name':'root','password':'r'}");
+        call(etcd, "auth/user/grant", "{'user':'root','role':'root'}");
+        call(etcd, "auth/enable", "{}");
+        String empty = content(node);
+
+        requireRefusal("--allow-open", migrate("--from-user=root:r"));
+        requireRefusal("lets every client in", finish("--from-user=root:r", "--skip-users"));
+        assertEquals(empty, content(node));
+
+        node.restartWith("auth.root_token=secret");
+        node.awaitReady();
+        finish("--from-user=root:r", "--token-file=" + Files.writeString(folder.resolve("token"), "secret"))
+                .succeeds("finished");
+    }
+
+    @Test
     void when_etcdHasUsers_then_theyComeWithTheirPasswords() throws Exception {
         call(etcd, "auth/user/add", "{'name':'root','password':'pässword'}");
         call(etcd, "auth/user/grant", "{'user':'root','role':'root'}");
@@ -292,9 +309,11 @@ class MigrateCommandTest {
         requireRefusal("--from-user", finish());
         Path password = Files.writeString(folder.resolve("password"), "\uFEFFpässword\r\n");
         call(node, "auth/user/add", "{'name':'eve','password':'e'}");
-        requireRefusal("the cluster has users or roles of its own", finish("--from-user=root:pässword"));
+        requireRefusal(
+                "the cluster has users or roles of its own", finish("--from-user=root:pässword", "--allow-open"));
         call(node, "auth/user/delete", "{'name':'eve'}");
-        finish("--from-user=root", "--from-password-file=" + password).succeeds();
+        finish("--from-user=root", "--from-password-file=" + password, "--allow-open")
+                .succeeds();
 
         assertEquals(401, node.send("GET", "/v1/kv/2", null).statusCode());
         assertEquals(

@@ -303,7 +303,7 @@ class MigrateFinishTest {
         Move.call(move.etcd, "auth/user/add", "{'name':'root','password':'r'}");
         Move.call(move.etcd, "auth/user/grant", "{'user':'root','role':'root'}");
         Move.call(move.etcd, "auth/enable", "{}");
-        move.finish("--from-user=root:r").exits(0, "finished: ");
+        move.finish("--from-user=root:r", "--allow-open").exits(0, "finished: ");
         move.finish("--from-user=root:r").exits(0, "finished already");
     }
 }

@@ -27,7 +27,7 @@ public final class CallException extends Exception {
         this.kind = kind;
     }
 
-    static CallException refused(String message) {
+    public static CallException refused(String message) {
         return new CallException(Kind.REFUSED, message);
     }
 

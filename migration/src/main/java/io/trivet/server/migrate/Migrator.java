@@ -27,6 +27,11 @@ public final class Migrator implements AutoCloseable {
      */
     public record Cutover(Duration quietTime, @Nullable Path temporary) {}
 
+    /** A check that runs when both sides have responded, and before anything is copied. */
+    public interface Precondition {
+        void require() throws CallException, InterruptedException;
+    }
+
     /** @param lines receives progress and results */
     public Migrator(Peer cluster, Consumer<String> lines, Consumer<String> warnings) {
         this.cluster = cluster;
@@ -54,13 +59,14 @@ public final class Migrator implements AutoCloseable {
      * @param skipsV2 whether etcd may have keys of the v2 API, which are not copied
      * @param cutover null to follow etcd until another command finishes or aborts the migration
      */
-    public void migrate(Peer from, boolean skipsV2, @Nullable Cutover cutover)
+    public void migrate(Peer from, boolean skipsV2, Precondition precondition, @Nullable Cutover cutover)
             throws CallException, InterruptedException {
         try (Connection connection = new Connection(from)) {
             Reads etcd = new Reads(connection);
             if (isFinished(from, etcd, cutover != null)) {
                 return;
             }
+            precondition.require();
             if (!skipsV2) {
                 V2Keys.requireNone(etcd.node(), from.tls());
             }
@@ -69,10 +75,6 @@ public final class Migrator implements AutoCloseable {
                     Witness witness = new Witness(from, etcd, screen)) {
                 mirror.check();
                 etcd.requireIntact();
-                if (from.login() != null && cluster.token().isEmpty() && cutover == null) {
-                    screen.warn(
-                            "etcd has users, but until --finish any client that reaches the cluster can read the copy");
-                }
                 if (cutover != null) {
                     finish(etcd, mirror, leases, witness, cutover);
                 } else {

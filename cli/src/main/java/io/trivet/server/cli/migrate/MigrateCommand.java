@@ -2,6 +2,7 @@ package io.trivet.server.cli.migrate;
 
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
+import io.trivet.client.TrivetClient;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.client.ClusterException;
@@ -9,6 +10,7 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.migrate.CallException;
 import io.trivet.server.migrate.Migrator;
 import io.trivet.server.migrate.Migrator.Cutover;
+import io.trivet.server.migrate.Migrator.Precondition;
 import io.trivet.server.migrate.Peer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,6 +57,11 @@ public final class MigrateCommand extends ClusterCommand {
     @Option(names = "--skip-users", description = "with --finish: omits etcd's users and roles")
     private boolean skipsUsers;
 
+    @Option(
+            names = "--allow-open",
+            description = "copies an etcd that requires authentication although the cluster lets every client in")
+    private boolean allowsOpen;
+
     @Option(names = "--skip-v2", description = "migrates although etcd has keys of the v2 API, which are not copied")
     private boolean skipsV2;
 
@@ -77,12 +84,16 @@ public final class MigrateCommand extends ClusterCommand {
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         LIBRARIES.forEach(logger -> logger.setLevel(Level.OFF));
         Peer cluster = new Peer(Peer.TRIVET, endpoints.all(), endpoints.tls(), endpoints.token(), null);
-        try (Migrator migrator = new Migrator(cluster, this::print, this::warn)) {
+        try (Migrator migrator = new Migrator(cluster, this::print, this::warn);
+                TrivetClient client = endpoints.connect()) {
             if (aborts) {
                 migrator.abort();
             } else {
                 Cutover cutover = finishes ? new Cutover(quietTime, skipsUsers ? null : temporary) : null;
-                migrator.migrate(source.peer(endpoints), skipsV2, cutover);
+                Peer etcd = source.peer(endpoints);
+                Precondition protection =
+                        allowsOpen ? () -> {} : new CopyProtection(source, endpoints, etcd, cluster, client);
+                migrator.migrate(etcd, skipsV2, protection, cutover);
             }
         } catch (CallException e) {
             throw new ClusterException(String.valueOf(e.getMessage()));

@@ -86,6 +86,16 @@ final class SourceOptions {
         return new Peer(Peer.ETCD, nodes, cluster.tls(trusted, own, ownKey), "", login());
     }
 
+    /** Whether {@link #peer} has a password or a client certificate. */
+    boolean hasCredentials(Endpoints cluster) {
+        return (user != null && !user.isEmpty()) || Endpoints.given(certificate) != null || cluster.hasCertificate();
+    }
+
+    /** The result of {@link #peer} without its credentials. */
+    Peer stranger(Peer etcd, Endpoints cluster) {
+        return new Peer(Peer.ETCD, etcd.nodes(), cluster.anonymousTls(Endpoints.given(authorities)), "", null);
+    }
+
     /** Parses a member's URL. As in etcdctl, TLS files imply https when no scheme is given. */
     private URI parse(String url, boolean hasFiles) {
         try {

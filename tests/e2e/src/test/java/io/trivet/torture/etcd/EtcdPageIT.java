@@ -218,6 +218,8 @@ class EtcdPageIT {
     }
 
     private static void finish(URI from, URI to, String user) {
-        Page.section(MOVE, "Migrate").run(1, Map.of("OLD", from, "NEW", to, "ETCDCTL_USER", user));
+        Page.section(MOVE, "Migrate")
+                .replace("--finish", user.isEmpty() ? "--finish" : "--finish --allow-open")
+                .run(1, Map.of("OLD", from, "NEW", to, "ETCDCTL_USER", user));
     }
 }

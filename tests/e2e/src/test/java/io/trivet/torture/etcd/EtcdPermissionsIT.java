@@ -105,6 +105,7 @@ class EtcdPermissionsIT {
                             "--quiet-for=1s",
                             "--from=" + etcd.address(),
                             "--from-user=root:root",
+                            "--allow-open",
                             "--endpoint=" + trivet)
                     .checked();
             open.as("root").call("auth/user/add", Map.of("name", "api", "options", Map.of("no_password", true)));

@@ -1,0 +1,52 @@
+package io.trivet.server.cli.migrate;
+
+import io.trivet.client.TrivetClient;
+import io.trivet.client.admin.ClusterStatus;
+import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.config.Installation;
+import io.trivet.server.migrate.CallException;
+import io.trivet.server.migrate.Migrator;
+import io.trivet.server.migrate.Peer;
+import io.trivet.server.migrate.Stranger;
+import io.trivet.statemachine.command.TokenRequirement;
+
+/** Refuses to copy an etcd that keeps strangers out into a cluster that does not. */
+record CopyProtection(SourceOptions source, Endpoints endpoints, Peer etcd, Peer cluster, TrivetClient client)
+        implements Migrator.Precondition {
+    @Override
+    public void require() throws CallException, InterruptedException {
+        if (!source.hasCredentials(endpoints) || Stranger.at(source.stranger(etcd, endpoints)) == Stranger.READS) {
+            return;
+        }
+        String why = whyOpen(client.status());
+        if (!why.isEmpty() && !requiresCertificates()) {
+            throw CallException.refused("etcd requires authentication, but " + why
+                    + ", so anyone could read the copy. Enable tokens on all members ("
+                    + Installation.file("docs/tokens.md") + "), or accept that with --allow-open");
+        }
+    }
+
+    private boolean requiresCertificates() throws InterruptedException {
+        return endpoints.hasCertificate()
+                && Stranger.at(new Peer(Peer.TRIVET, cluster.nodes(), endpoints.anonymousTls(), "", null))
+                        == Stranger.CANNOT_CONNECT;
+    }
+
+    /** Returns an empty text only if every member is known to require tokens. */
+    private static String whyOpen(ClusterStatus status) {
+        ClusterStatus.Auth auth = status.auth();
+        if (auth == null) {
+            return "a node before 0.10.0 does not say whether all members require tokens";
+        } else if (auth.usersEnabled() || auth.requirement().equals(TokenRequirement.STORED.word())) {
+            return "";
+        } else if (!auth.withoutRootToken().isEmpty()) {
+            return "the cluster lets every client in at " + String.join(", ", auth.withoutRootToken());
+        }
+        return status.members().stream()
+                .map(ClusterStatus.Member::id)
+                .filter(id -> !auth.withRootToken().contains(id))
+                .findFirst()
+                .map(id -> id + " has not reported that it requires tokens")
+                .orElse("");
+    }
+}
