@@ -3,9 +3,11 @@ package io.trivet.server;
 import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.statemachine.disk.Disk;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,6 +77,24 @@ class RestoredTokensTest {
         assertFalse(restored.err().contains("warning"), restored.err());
         assertEquals(status, node.status("GET", "/v1/kv/k", "", billing));
         assertEquals(200, node.status("GET", "/v1/kv/k", "", ROOT));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"keep, 200, only the backup's tokens work", "drop, 401, To let anybody in"})
+    void when_theNodeHasNoRootToken_then_itIsClosed_andSaysHowToGetIn(String choice, int status, String warning)
+            throws Exception {
+        restore("--tokens=" + choice, "--set=auth.root_token=none").expect(0, warning, "set auth.root_token_file");
+        node.restartWith("auth.root_token=none");
+        node.awaitReady();
+
+        HttpResponse<String> refused = node.send("GET", "/v1/kv/k", "");
+        assertEquals(401, refused.statusCode());
+        assertTrue(refused.body().contains("set auth.root_token_file"), refused.body());
+        assertEquals(status, node.status("GET", "/v1/kv/k", "", billing));
+
+        node.restartWith("auth.root_token=another");
+        node.awaitReady();
+        assertEquals(200, node.status("GET", "/v1/kv/k", "", "Authorization", "Bearer another"));
     }
 
     private Run restore(String... options) {

@@ -50,13 +50,16 @@ record BackupAccounts(Accounts all) {
         return joined.isEmpty() ? "" : "; " + label + ": " + joined;
     }
 
-    /** Warns if a node lacks the root token that the restored cluster needs, to let somebody in or to keep strangers out. */
+    /** Warns if a node lacks the root token that the restored cluster needs, to let its operator in or to keep strangers out. */
     List<String> warnings(boolean isDropped, NodeConfig.Auth node) {
         if (node.isOn()) {
             return List.of();
         } else if (all.isOn() && (isDropped || all.tokens().isEmpty())) {
             return List.of("the restored cluster requires tokens and has none, and this node has no root token. To let"
                     + " anybody in, " + SET_ROOT_TOKEN);
+        } else if (all.needsRootToken()) {
+            return List.of("the restored cluster requires tokens, and this node has no root token, so only the backup's"
+                    + " tokens work. To manage it, " + SET_ROOT_TOKEN);
         } else if (!all.isOn() && all.tokens().values().stream().anyMatch(token -> token.login() == null)) {
             return List.of("the backup has tokens, but this node has no root token, and will let every client in. To"
                     + " require tokens, " + SET_ROOT_TOKEN);
