@@ -41,6 +41,7 @@ import picocli.CommandLine.Model.CommandSpec;
             CheckCommand.class,
             LeaderCommand.class,
             MemberCommand.class,
+            AuthCommand.class,
             LogLevelCommand.class,
             SnapshotCommand.class,
             RestoreCommand.class,

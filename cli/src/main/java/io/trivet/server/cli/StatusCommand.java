@@ -110,6 +110,9 @@ final class StatusCommand extends ClusterCommand {
                 printf("%s has no space for more data: %s%n", member.id(), member.shortage());
             }
         }
+        if (status.auth() != null) {
+            AuthText.of(status.auth(), status.level()).forEach(this::print);
+        }
         Takeover takeover = status.takeover();
         if (takeover != null) {
             print(TakeoverText.origin(takeover));
