@@ -4,6 +4,7 @@ import io.trivet.testing.Poll;
 import io.trivet.torture.client.KvClient;
 import io.trivet.torture.client.RecordCalls;
 import io.trivet.torture.client.Reply;
+import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.expiry.ExpiringClient;
@@ -56,6 +57,7 @@ final class Load implements AutoCloseable {
     private static final int LOCK_CLIENTS = 3;
     private static final int CANDIDATE = 6500;
     private static final int COMPACTOR = 7000;
+    private static final int REQUIREMENT = 7500;
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     /**
@@ -83,6 +85,7 @@ final class Load implements AutoCloseable {
     private final LongAdder etcdResponses = new LongAdder();
     private final List<Node> nodes;
     private final Compactor compactor;
+    private final RequirementClient requirement;
     private final ElectionClient election;
     private final RegistrationClient registration;
     private final CacheClient cache;
@@ -98,6 +101,10 @@ final class Load implements AutoCloseable {
                 .toList();
         compactor =
                 new Compactor(nodes.stream().map(Node::client).toList(), watchers, history, options.random(COMPACTOR));
+        List<KvClient> asRoot = nodes.stream()
+                .map(node -> node.client().with(ClusterSpec.ROOT_TOKEN))
+                .toList();
+        requirement = new RequirementClient(asRoot, history, options.random(REQUIREMENT));
         List<URI> addresses = cluster.nodes().stream().map(NodeProcess::http).toList();
         Session candidate = new Session(CANDIDATE, nodes, multiKeyCalls, history);
         election = new ElectionClient(candidate, addresses, token, options.random(CANDIDATE), this::awaitTurn);
@@ -160,6 +167,7 @@ final class Load implements AutoCloseable {
         load.watchers.forEach(watcher -> load.watching.add(load.threads.submit(watcher)));
         if (options.everything) {
             load.run(() -> load.compactor.run(load::awaitTurn));
+            load.run(() -> load.requirement.run(load::awaitTurn));
         }
         return load;
     }
@@ -208,6 +216,11 @@ final class Load implements AutoCloseable {
 
     Compactor compactor() {
         return compactor;
+    }
+
+    /** How often the requirement of tokens was cleared or stored. */
+    long requirementChanges() {
+        return requirement.changes();
     }
 
     /** How many requests about single keys have succeeded with etcd's API. */

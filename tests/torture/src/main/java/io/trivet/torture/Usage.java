@@ -40,6 +40,7 @@ record Usage(Map<String, Long> counts) {
                                 && Objects.toString(write.result(), "").length() >= LONG_VALUE_BYTES));
         counts.putAll(load.recipeChecks());
         counts.put("compactions", load.compactor().compactions());
+        counts.put("changes of the token requirement", load.requirementChanges());
         counts.put("member changes", (long) cluster.operator().memberChanges());
         counts.put(
                 "restarts",
