@@ -10,6 +10,7 @@ import io.trivet.server.tls.TlsFiles;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,9 +34,18 @@ public final class ConfiguredFiles {
             } catch (IOException e) {
                 String user = System.getProperty("user.name");
                 String reason = Disk.reason(e) + (e instanceof AccessDeniedException ? remedy(user, token) : "");
-                throw unreadable("the user " + user + " cannot read the root token in " + token + ": " + reason, e);
+                throw unreadable(
+                        "the user " + user + " cannot read the root token in " + shown(token) + ": " + reason, e);
             }
         }
+    }
+
+    /** A path that leads nowhere may be the token itself, in the wrong setting. */
+    private static String shown(Path token) {
+        Path directory = token.getParent();
+        boolean isPath =
+                Files.exists(token) || (directory != null && token.getNameCount() > 1 && Files.exists(directory));
+        return isPath ? token.toString() : "the file that auth.root_token_file names";
     }
 
     /** Why this process could not start a node with the files as they are now; empty when it could. */
