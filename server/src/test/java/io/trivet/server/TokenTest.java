@@ -218,6 +218,24 @@ class TokenTest {
                 .endsWith("cannot read the root token in " + file + ": there is no such file or directory"));
     }
 
+    /** As a script leaves it whose variable is not set, or whose {@code jq -r} has found nothing. */
+    @Test
+    void when_theRootTokensFileHasAPlaceholder_then_theNodeDoesNotStart() throws Exception {
+        for (String text : List.of("", "\n", "null\n", "none", "${ROOT_TOKEN}")) {
+            Path file = Files.writeString(folder.resolve("root"), text);
+            Refusal refusal = assertThrows(Refusal.class, () -> new TestNode(folder, "auth.root_token_file=" + file));
+            assertTrue(refusal.getMessage().contains("it must have one token"), refusal.getMessage());
+        }
+    }
+
+    @Test
+    void when_theRootTokenIsGivenAsItsFile_then_theRefusalDoesNotRepeatIt() {
+        for (String secret : List.of("c0ffee5ec4e7c0ffee5ec4e7", "k3Jx+9a/Qe0Zr7LmW2pYg==")) {
+            Refusal refusal = assertThrows(Refusal.class, () -> new TestNode(folder, "auth.root_token_file=" + secret));
+            assertFalse(refusal.getMessage().contains(secret), refusal.getMessage());
+        }
+    }
+
     @Test
     void when_tokensAreOff_then_theyAreIgnoredAndNoneCanBeMade() throws Exception {
         try (TestNode node = TestNode.ready(folder)) {

@@ -4,10 +4,17 @@ import io.trivet.server.config.ConfigException.Problem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Collects errors, so that all of them are reported at once. */
 public final class ConfigErrors {
+    /** The beginning of a key or certificate. */
+    static final String PEM = "-----BEGIN";
+
     private static final int MAX_SHOWN = 60;
+
+    /** What follows may be a secret: a root token after a mistyped separator, or a key instead of its file. */
+    private static final Pattern SECRET = Pattern.compile("(root_token\\W|" + PEM + ").+", Pattern.DOTALL);
 
     private final List<Problem> found = new ArrayList<>();
 
@@ -24,13 +31,14 @@ public final class ConfigErrors {
         }
     }
 
-    /** Quotes a user's text, shortened and sanitized to fit on one line. */
+    /** Quotes a user's text, without secrets, shortened and sanitized to fit on one line. */
     static String quoted(String text) {
         return '"' + printable(text) + '"';
     }
 
     private static String printable(String text) {
-        String shown = text.length() > MAX_SHOWN ? text.substring(0, MAX_SHOWN) + "..." : text;
+        String safe = SECRET.matcher(text).replaceFirst("$1...");
+        String shown = safe.length() > MAX_SHOWN ? safe.substring(0, MAX_SHOWN) + "..." : safe;
         return shown.replaceAll("\\p{Cntrl}", "?");
     }
 }

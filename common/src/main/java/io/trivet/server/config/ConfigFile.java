@@ -16,13 +16,18 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -35,6 +40,15 @@ import org.yaml.snakeyaml.reader.ReaderException;
 final class ConfigFile {
     private static final int MAX_BYTES = 1 << 20;
     private static final String MEMBERS = "members";
+    private static final String AUTH = "auth";
+
+    /** The sections that protect a node. Whoever reads the file would take an empty one for protection. */
+    private static final Set<String> PROTECTIVE = Set.of(AUTH, "http.tls", "raft.tls");
+
+    /** The tags that leave a value as it is written. */
+    private static final Set<String> PLAIN_TAGS = Stream.of(Tag.STR, Tag.INT, Tag.FLOAT, Tag.BOOL, Tag.SEQ, Tag.MAP)
+            .map(Tag::getValue)
+            .collect(Collectors.toUnmodifiableSet());
 
     /** Non-breaking and other wide spaces where YAML expects plain ones. Those inside a value are kept. */
     private static final Pattern WIDE_SPACE = Pattern.compile("(?<![^\\s:,\\-\\[{W])[W]|[W](?=[W]*(?:[#\\r\\n]|$))"
@@ -63,7 +77,9 @@ final class ConfigFile {
      */
     boolean read() {
         try {
-            return document(text(file));
+            String text = text(file);
+            refuseTags(text);
+            return document(text);
         } catch (NoSuchFileException e) {
             problems.add("", 0, "there is no such file");
         } catch (AccessDeniedException e) {
@@ -72,12 +88,10 @@ final class ConfigFile {
             problems.add("", 0, "it cannot be read: " + e.getMessage());
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark();
-            boolean isAddress =
-                    mark != null && BARE_IPV6.matcher(mark.get_snippet()).find();
             problems.add(
                     "",
                     mark == null ? 0 : line(mark),
-                    "it is not YAML: " + e.getProblem() + (isAddress ? "; " + Addresses.IPV6_IN_YAML : ""));
+                    "it is not YAML: " + problem(e, mark == null ? "" : mark.get_snippet()));
         } catch (ReaderException e) {
             problems.add(
                     "",
@@ -91,6 +105,30 @@ final class ConfigFile {
                             + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
         }
         return false;
+    }
+
+    /** The parser's messages repeat aliases and tags, which in the root token's place may be the secret. */
+    private static String problem(MarkedYAMLException e, String snippet) {
+        if (snippet.contains(Settings.ROOT_TOKEN.name() + ":")) {
+            return "check the quotes and indentation of this line, which is not shown as it may have a secret";
+        }
+        return e.getProblem() + (BARE_IPV6.matcher(snippet).find() ? "; " + Addresses.IPV6_IN_YAML : "");
+    }
+
+    /** Other programs replace {@code !env NAME} by a value. Here, the name would become the value. */
+    private void refuseTags(String text) {
+        for (Event event : new Yaml(new LoaderOptions()).parse(new StringReader(text))) {
+            String tag = event instanceof ScalarEvent scalar
+                    ? scalar.getTag()
+                    : event instanceof CollectionStartEvent start ? start.getTag() : null;
+            if (tag != null && !PLAIN_TAGS.contains(tag)) {
+                problems.add(
+                        "",
+                        line(event.getStartMark()),
+                        "a tag such as !env is not evaluated; write the value itself, or keep a root token in"
+                                + " auth.root_token_file");
+            }
+        }
     }
 
     private static String text(Path file) throws IOException {
@@ -137,9 +175,7 @@ final class ConfigFile {
         Iterator<Node> documents =
                 new Yaml(new LoaderOptions()).composeAll(new StringReader(text)).iterator();
         Node root = documents.hasNext() ? documents.next() : null;
-        if (root == null
-                || isEmpty(root)
-                || (root instanceof MappingNode mapping && mapping.getValue().isEmpty())) {
+        if (root == null || hasNoKeys(root)) {
             problems.add("", 0, "it is empty; without --config a node is a cluster of one with all defaults");
             return false;
         } else if (root instanceof MappingNode mapping) {
@@ -187,7 +223,9 @@ final class ConfigFile {
     }
 
     private void value(Setting<?> setting, int line, Node node) {
-        if (node instanceof ScalarNode scalar
+        if (setting.type().isSecret() && node.getAnchor() != null) {
+            values.refuse(setting, "an anchor or alias, and other settings are not secret", setting.path(), line);
+        } else if (node instanceof ScalarNode scalar
                 && (!isEmpty(node) || scalar.getValue().equals("~"))) {
             String text = CURLY_QUOTES.matcher(scalar.getValue()).replaceFirst("$1");
             values.set(setting, PathVariables.expand(setting, text, file), setting.path(), line);
@@ -205,12 +243,15 @@ final class ConfigFile {
                 .collect(Collectors.joining(", ", "[", "]"));
     }
 
-    /** A section whose keys are all missing or commented out is ignored. */
+    /** A section whose keys are all missing or commented out is ignored, unless it is {@link #PROTECTIVE}. */
     private void section(String path, int line, Node node) {
-        if (node instanceof MappingNode mapping) {
+        if (PROTECTIVE.contains(path) && hasNoKeys(node)) {
+            problems.add(path, line, "is empty, so it protects nothing; fill it in, or remove it");
+        } else if (node instanceof MappingNode mapping) {
             keys(path, mapping);
         } else if (!isEmpty(node)) {
-            problems.add(path, line, "must be a section with keys of its own, but is " + describe(node));
+            String found = path.equals(AUTH) ? ", such as root_token_file" : ", but is " + describe(node);
+            problems.add(path, line, "must be a section with keys of its own" + found);
         }
     }
 
@@ -234,6 +275,11 @@ final class ConfigFile {
             problems.add(path, line(node), "must be a member with id, raft and http, but is " + describe(node));
             Settings.ofMember(index).forEach(values::obscure);
         }
+    }
+
+    private static boolean hasNoKeys(Node node) {
+        return isEmpty(node)
+                || (node instanceof MappingNode mapping && mapping.getValue().isEmpty());
     }
 
     private static boolean isEmpty(Node node) {

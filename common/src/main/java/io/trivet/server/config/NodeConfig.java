@@ -252,8 +252,9 @@ public record NodeConfig(
 
         private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/=-]{1,1000}");
 
+        /** Whether a text has that form, and is no placeholder such as {@code null}. */
         public static boolean isToken(String text) {
-            return TOKEN.matcher(text).matches();
+            return TOKEN.matcher(text).matches() && !Lookalikes.isPlaceholder(text);
         }
 
         @Override

@@ -35,6 +35,9 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     /** Stands for a blank element in the text of a list, which would otherwise read as an empty list. */
     static final String BLANK = "\"\"";
 
+    /** Turns a protection off. Only this spelling does: a template writes None for a variable that is not set. */
+    private static final String OFF = "none";
+
     private static final Pattern LIST = Pattern.compile("\\[(.*)]");
     private static final Pattern ORIGIN =
             Pattern.compile("([a-z][a-z0-9+.-]*://[!-~&&[^/?#@*,]]+)/?", Pattern.CASE_INSENSITIVE);
@@ -46,7 +49,8 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     @FunctionalInterface
     public interface Parser<T> {
         /** The value, or null when the text is not allowed. */
-        @Nullable T parse(String text);
+        @Nullable
+        T parse(String text);
     }
 
     ValueType(String expected, Parser<T> parser, UnaryOperator<String> advice) {
@@ -64,16 +68,13 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
 
     /** Why a text is not allowed, to follow the name of the key or parameter in a sentence. */
     public String refusal(String text) {
-        if (isSecret()) {
-            return "must be " + expected;
-        }
         String better = advice.apply(text);
-        return "must be " + expected + ", but is " + ConfigErrors.quoted(text)
+        return "must be " + expected + (isSecret() ? "" : ", but is " + ConfigErrors.quoted(text))
                 + (better.isEmpty() ? "" : "; " + better);
     }
 
-    private boolean isSecret() {
-        return parse("none") instanceof Secret;
+    boolean isSecret() {
+        return parse(OFF) instanceof Secret;
     }
 
     /** The text for display, with secrets hidden. */
@@ -109,16 +110,37 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
         ValueType<Path> path = path();
         return new ValueType<>(
                 "the path of a file or none",
-                text -> text.strip().equalsIgnoreCase("none") ? NONE : path.parse(text),
+                text -> {
+                    if (text.strip().equals(OFF)) {
+                        return NONE;
+                    }
+                    boolean isFile = !Lookalikes.isPlaceholder(text.strip()) && !text.contains(ConfigErrors.PEM);
+                    return isFile ? path.parse(text) : null;
+                },
                 path.advice);
     }
 
     /** A token, or none. Messages do not repeat it. */
     static ValueType<Secret> secret() {
-        return new ValueType<>("a token of " + Secret.FORM + ", or none", text -> {
-            String token = text.strip().equalsIgnoreCase("none") ? "" : text.strip();
-            return token.isEmpty() || Secret.isToken(token) ? new Secret(token) : null;
-        });
+        return new ValueType<>(
+                "a token of " + Secret.FORM + ", or none",
+                text -> {
+                    String token = text.strip();
+                    if (token.equals(OFF)) {
+                        return new Secret("");
+                    }
+                    return Secret.isToken(token) && !Lookalikes.isPath(token) ? new Secret(token) : null;
+                },
+                text -> adviceOnSecret(text.strip()));
+    }
+
+    private static String adviceOnSecret(String text) {
+        if (text.isEmpty()) {
+            return "it is empty, perhaps because a variable is not set";
+        } else if (Lookalikes.isPlaceholder(text) || text.contains("$") || text.contains("{{")) {
+            return "it is a placeholder, and nothing replaces it here: write the token, or set auth.root_token_file";
+        }
+        return Secret.isToken(text) ? "it looks like a path, and a file belongs in auth.root_token_file" : "";
     }
 
     static ValueType<Boolean> yesOrNo() {
@@ -168,7 +190,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     static ValueType<List<String>> certificateNames() {
         return list(
                 "a list of names without wildcards, such as [node1, node2.example.com]",
-                text -> parseList(text, CERTIFICATE_NAME));
+                text -> text.isBlank() ? null : parseList(text, CERTIFICATE_NAME));
     }
 
     private static ValueType<List<String>> list(String expected, Parser<List<String>> parser) {

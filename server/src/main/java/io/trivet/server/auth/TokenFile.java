@@ -19,7 +19,7 @@ public final class TokenFile {
             String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
             String token = (text.startsWith("\uFEFF") ? text.substring(1) : text).strip();
             if (!Secret.isToken(token)) {
-                throw new IOException("it must have one token, " + Secret.FORM);
+                throw new IOException("it must have one token, " + Secret.FORM + ", and no placeholder such as null");
             }
             return token;
         }

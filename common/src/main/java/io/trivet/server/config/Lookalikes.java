@@ -1,0 +1,29 @@
+package io.trivet.server.config;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/** Recognizes what a template, a script or a slip leaves where a secret belongs. Anyone could guess such a token. */
+final class Lookalikes {
+    /** What YAML, Python, Go, Ruby and JavaScript write for a missing value, and the values of a switch. */
+    private static final Pattern NO_VALUE =
+            Pattern.compile("~|none|null|nil|undefined|true|false|yes|no|on|off", Pattern.CASE_INSENSITIVE);
+
+    private static final Pattern VARIABLE = Pattern.compile("[A-Z_]*ROOT_TOKEN[A-Z_]*");
+
+    /** Random bytes in base64 may have slashes too, but have capital letters, and no other punctuation of paths. */
+    private static final Pattern BASE64 = Pattern.compile("(?=.*[A-Z])[A-Za-z0-9+/]+=*");
+
+    private Lookalikes() {}
+
+    /** Whether a text stands for a value that is missing. */
+    static boolean isPlaceholder(String text) {
+        return NO_VALUE.matcher(text).matches() || VARIABLE.matcher(text).matches();
+    }
+
+    /** Whether a text of a token's characters is meant as the path of a file. */
+    static boolean isPath(String token) {
+        return (token.contains("/") && !BASE64.matcher(token).matches()) || Files.isRegularFile(Path.of(token));
+    }
+}
