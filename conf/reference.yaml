@@ -53,6 +53,8 @@ http:
   max_connections: 12000  # an integer from 1 to 1000000
   # Other origins that may call this node from a browser (CORS); all others are rejected.
   allowed_origins: []  # a list of origins such as [https://app.example.com]
+  # Public names that clients may use for this node while it has neither tokens nor TLS; "*" allows all.
+  allowed_hosts: []  # a list of names without ports, such as [kv.example.com], or [.example.com] for a whole domain
   tls:
     # The server certificate for clients, in PEM, with its intermediate certificates; enables TLS.
     certificate: none  # the path of a file or none
@@ -107,6 +109,8 @@ auth:
   client_certificates: false  # true or false
   # Whether /metrics can be read without a token.
   open_metrics: true  # true or false
+  # How long a node without a leader serves stale reads to tokens and users, which may have been revoked.
+  max_stale: 30s  # a duration from 1s to 720h
 
 limits:
   # The maximum size of a key.

@@ -215,6 +215,7 @@ public final class ConfigLoader {
                 values.require(Settings.SLOW_REQUEST),
                 values.require(Settings.MAX_CONNECTIONS),
                 values.require(Settings.ALLOWED_ORIGINS),
+                values.require(Settings.ALLOWED_HOSTS),
                 tls(
                         values,
                         Settings.HTTP_CERTIFICATE,
@@ -278,6 +279,7 @@ public final class ConfigLoader {
                 file.equals(ValueType.NONE) ? null : file,
                 values.require(Settings.CLIENT_CERTIFICATES),
                 values.require(Settings.OPEN_METRICS),
+                values.require(Settings.AUTH_MAX_STALE),
                 !http.listen().isLoopback());
     }
 

@@ -48,6 +48,7 @@ public record NodeConfig(
                 http.slowRequest(),
                 connections,
                 http.allowedOrigins(),
+                http.allowedHosts(),
                 http.tls());
         return new NodeConfig(
                 nodeId,
@@ -144,6 +145,7 @@ public record NodeConfig(
             Duration slowRequest,
             int maxConnections,
             List<String> allowedOrigins,
+            List<String> allowedHosts,
             @Nullable Tls tls) {}
 
     /**
@@ -229,6 +231,7 @@ public record NodeConfig(
      * @param rootTokenFile null for none
      * @param clientCertificates whether the common name of a certificate counts as a token
      * @param openMetrics whether metrics need no token
+     * @param maxStale how long stored tokens may read after the cluster has last confirmed them
      * @param isOnNetwork whether clients can connect from beyond loopback
      */
     public record Auth(
@@ -236,6 +239,7 @@ public record NodeConfig(
             @Nullable Path rootTokenFile,
             boolean clientCertificates,
             boolean openMetrics,
+            Duration maxStale,
             boolean isOnNetwork) {
         public boolean isOn() {
             return !rootToken.text().isEmpty() || rootTokenFile != null;

@@ -5,6 +5,7 @@ import static io.trivet.server.config.ValueType.certificateNames;
 import static io.trivet.server.config.ValueType.count;
 import static io.trivet.server.config.ValueType.duration;
 import static io.trivet.server.config.ValueType.file;
+import static io.trivet.server.config.ValueType.hosts;
 import static io.trivet.server.config.ValueType.integer;
 import static io.trivet.server.config.ValueType.listenAddress;
 import static io.trivet.server.config.ValueType.name;
@@ -134,6 +135,11 @@ public final class Settings {
             origins(),
             "[]",
             "Other origins that may call this node from a browser (CORS); all others are rejected.");
+    static final Setting<List<String>> ALLOWED_HOSTS = setting(
+            "http.allowed_hosts",
+            hosts(),
+            "[]",
+            "Public names that clients may use for this node while it has neither tokens nor TLS; \"*\" allows all.");
     static final Setting<Path> HTTP_CERTIFICATE = setting(
             "http.tls.certificate",
             file(),
@@ -244,6 +250,11 @@ public final class Settings {
             "Whether a client without a token is authenticated as the user or token in its certificate's common name (CN).");
     static final Setting<Boolean> OPEN_METRICS =
             setting("auth.open_metrics", yesOrNo(), "true", "Whether /metrics can be read without a token.");
+    static final Setting<Duration> AUTH_MAX_STALE = setting(
+            "auth.max_stale",
+            duration("1s", "720h"),
+            "30s",
+            "How long a node without a leader serves stale reads to tokens and users, which may have been revoked.");
 
     static final Setting<Integer> MAX_KEY = setting(
             "limits.max_key",

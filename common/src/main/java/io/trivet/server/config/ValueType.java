@@ -41,6 +41,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     private static final Pattern LIST = Pattern.compile("\\[(.*)]");
     private static final Pattern ORIGIN =
             Pattern.compile("([a-z][a-z0-9+.-]*://[!-~&&[^/?#@*,]]+)/?", Pattern.CASE_INSENSITIVE);
+    private static final Pattern HOST = Pattern.compile("(\\*|\\.?[\\w-]+(?:\\.[\\w-]+)*)\\.?");
     private static final Pattern CERTIFICATE_NAME = Pattern.compile("([^\\[\\]\"'*?=\\p{Cntrl}]+)");
     private static final Pattern FOR_SHELL = Pattern.compile("^~|\\$[A-Za-z_{(]");
     private static final String PORTS = "with a port from " + Addresses.MIN_PORT + " to " + Addresses.MAX_PORT;
@@ -184,6 +185,13 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
         return list(
                 "a list of origins such as [https://app.example.com]",
                 text -> parseList(text.replace(BLANK, ""), ORIGIN));
+    }
+
+    /** Host names without a port. A leading dot stands for all names in a domain, and {@code *} for all. */
+    static ValueType<List<String>> hosts() {
+        return list(
+                "a list of names without ports, such as [kv.example.com], or [.example.com] for a whole domain",
+                text -> parseList(text, HOST));
     }
 
     /** A list of subject names of certificates. */

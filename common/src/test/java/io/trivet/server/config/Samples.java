@@ -78,6 +78,7 @@ final class Samples {
         good.put("http.slow_request", "14s");
         good.put("http.max_connections", "140");
         good.put("http.allowed_origins", "[https://app.example.org, http://localhost:3000]");
+        good.put("http.allowed_hosts", "[kv.example.org, .example.net]");
         good.put("http.tls.certificate", "tls/http.crt");
         good.put("http.tls.key", "tls/http.key");
         good.put("http.tls.client_ca", "tls/clients.crt");
@@ -102,6 +103,7 @@ final class Samples {
         good.put("auth.root_token_file", "/etc/trivet/root-token");
         good.put("auth.client_certificates", "true");
         good.put("auth.open_metrics", "false");
+        good.put("auth.max_stale", "22s");
         good.put("limits.max_key", "1KiB");
         good.put("limits.max_value", "2MiB");
         good.put("limits.max_content_type", "23");

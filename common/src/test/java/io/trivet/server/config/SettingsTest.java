@@ -104,6 +104,7 @@ class SettingsTest {
                         Duration.ofSeconds(14),
                         140,
                         List.of("https://app.example.org", "http://localhost:3000"),
+                        List.of("kv.example.org", ".example.net"),
                         new Tls(
                                 Path.of("tls/http.crt"),
                                 Path.of("tls/http.key"),
@@ -128,7 +129,7 @@ class SettingsTest {
                                 Path.of("tls/ca.crt"),
                                 true,
                                 List.of("one", "two.example.org"))),
-                new Auth(new Secret("a.long~token"), Path.of("/etc/trivet/root-token"), true, false, true),
+                new Auth(new Secret("a.long~token"), Path.of("/etc/trivet/root-token"), true, false, Duration.ofSeconds(22), true),
                 new Limits(
                         1024,
                         2 << 20,

@@ -324,7 +324,7 @@ class AuthenticatorTest {
         Path file = Files.writeString(directory.resolve("token"), ROOT_TOKEN);
         authenticator = new Authenticator(
                 clock,
-                new NodeConfig.Auth(ConfigLoader.load(null, List.of()).auth().rootToken(), file, true, true, true));
+                new NodeConfig.Auth(ConfigLoader.load(null, List.of()).auth().rootToken(), file, true, true, Duration.ZERO, true));
         assertTrue(authenticator.usesCertificates());
         Authorization root = withToken(ROOT_TOKEN, false).join();
 
