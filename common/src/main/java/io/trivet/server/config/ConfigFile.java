@@ -42,7 +42,7 @@ final class ConfigFile {
     private static final String MEMBERS = "members";
     private static final String AUTH = "auth";
 
-    /** The sections that protect a node. Whoever reads the file would take an empty one for protection. */
+    /** The sections that protect a node. An operator would take an empty one for protection. */
     private static final Set<String> PROTECTIVE = Set.of(AUTH, "http.tls", "raft.tls");
 
     /** The tags that leave a value as it is written. */

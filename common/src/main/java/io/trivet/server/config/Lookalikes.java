@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** Recognizes what a template, a script or a slip leaves where a secret belongs. Anyone could guess such a token. */
+/** Recognizes what a template, a script or a slip leaves where a secret belongs. Such a token is easy to guess. */
 final class Lookalikes {
     /** What YAML, Python, Go, Ruby and JavaScript write for a missing value, and the values of a switch. */
     private static final Pattern NO_VALUE =

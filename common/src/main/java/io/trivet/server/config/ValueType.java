@@ -41,7 +41,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     private static final Pattern LIST = Pattern.compile("\\[(.*)]");
     private static final Pattern ORIGIN =
             Pattern.compile("([a-z][a-z0-9+.-]*://[!-~&&[^/?#@*,]]+)/?", Pattern.CASE_INSENSITIVE);
-    private static final Pattern HOST = Pattern.compile("(\\*|\\.?[\\w-]+(?:\\.[\\w-]+)*)\\.?");
+    private static final Pattern HOST = Pattern.compile("(?![0-9]+$)(\\*|\\.?[\\w-]+(?:\\.[\\w-]+)*)\\.?");
     private static final Pattern CERTIFICATE_NAME = Pattern.compile("([^\\[\\]\"'*?=\\p{Cntrl}]+)");
     private static final Pattern FOR_SHELL = Pattern.compile("^~|\\$[A-Za-z_{(]");
     private static final String PORTS = "with a port from " + Addresses.MIN_PORT + " to " + Addresses.MAX_PORT;

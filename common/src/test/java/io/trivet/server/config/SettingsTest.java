@@ -129,7 +129,13 @@ class SettingsTest {
                                 Path.of("tls/ca.crt"),
                                 true,
                                 List.of("one", "two.example.org"))),
-                new Auth(new Secret("a.long~token"), Path.of("/etc/trivet/root-token"), true, false, Duration.ofSeconds(22), true),
+                new Auth(
+                        new Secret("a.long~token"),
+                        Path.of("/etc/trivet/root-token"),
+                        true,
+                        false,
+                        Duration.ofSeconds(22),
+                        true),
                 new Limits(
                         1024,
                         2 << 20,
