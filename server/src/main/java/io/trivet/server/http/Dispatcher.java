@@ -89,6 +89,7 @@ final class Dispatcher implements HttpHandler {
     private final Limits limits;
     private final Authenticator authenticator;
     private final OriginPolicy origins;
+    private final HostPolicy hosts;
     private final RateLimit rate;
     private final ClientConnections connections;
     private final BodyReader bodies;
@@ -119,6 +120,7 @@ final class Dispatcher implements HttpHandler {
         this.limits = config.limits();
         this.authenticator = authenticator;
         this.origins = new OriginPolicy(config.http().allowedOrigins());
+        this.hosts = new HostPolicy(config, this::members);
         this.rate = new RateLimit(scheduler, limits.rate());
         this.connections = connections;
         this.unread = new UnreadBodies(config.http().requestBodyTimeout());
@@ -128,6 +130,11 @@ final class Dispatcher implements HttpHandler {
         this.metrics = new HttpMetrics(metrics, inFlight);
         this.etcdCalls = new CallMetrics(metrics);
         this.load = load;
+    }
+
+    private List<NodeConfig.Member> members() {
+        ClusterService node = cluster;
+        return node == null ? List.of() : node.members();
     }
 
     /** Sets what the node is doing before it can serve. */
@@ -219,6 +226,7 @@ final class Dispatcher implements HttpHandler {
         }
         CompletableFuture<Authorization> authorized = admit(exchange, route, path)
                 .thenApply(caller -> {
+                    checkHost(exchange, route, path, caller);
                     countForRate(exchange, path, true);
                     return allowed(route, path, caller);
                 })
@@ -252,6 +260,19 @@ final class Dispatcher implements HttpHandler {
             return WebSocketHandshake.otherVersion();
         }
         return PageHandler.redirect(exchange, path);
+    }
+
+    /**
+     * Checks {@code Host} if tokens are off. That is known only once the client is admitted: a node that starts cannot
+     * tell. Probes and metrics have no data, and load balancers call them by any name.
+     */
+    private void checkHost(HttpServerExchange exchange, Route route, String path, Authorization caller) {
+        boolean isOpen = route.rule() == Rule.OPEN
+                ? !authenticator.isOn()
+                : caller.caller().token().isEmpty();
+        if (isOpen && !Routes.isForMonitoring(path)) {
+            hosts.check(exchange);
+        }
     }
 
     /**

@@ -36,6 +36,15 @@ public final class ErrorResponses {
                         + " nor in http.allowed_origins");
     }
 
+    public static ProblemException foreignHost(String host) {
+        return exception(
+                403,
+                "foreign_host",
+                "This node does not serve that name",
+                "a web page could make " + host + " resolve to this node, which has no tokens; if the name is"
+                        + " yours, add it to http.allowed_hosts, without the port");
+    }
+
     public static ProblemException noSuchRoute(String path) {
         return exception(
                 404,
