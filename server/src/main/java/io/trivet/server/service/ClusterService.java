@@ -130,6 +130,11 @@ public final class ClusterService {
         return onWorker(cluster.status());
     }
 
+    /** See {@link ClusterAdmin#mayLack}. */
+    public List<String> mayLack(long index) {
+        return cluster.mayLack(index);
+    }
+
     /**
      * Whether all reachable members have disk space. The result is cached for a second, as probes need no token. Never
      * fails.

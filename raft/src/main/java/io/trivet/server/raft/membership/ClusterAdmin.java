@@ -119,6 +119,11 @@ public final class ClusterAdmin {
         return context.ask();
     }
 
+    /** The other members that have not shown in any {@link #status} that they have applied a log index. */
+    public List<String> mayLack(long index) {
+        return context.probe().mayLack(index);
+    }
+
     /** Whether there is a member with that id, as far as this node knows. */
     public boolean hasMember(String id) {
         return members.find(id) != null;

@@ -15,7 +15,9 @@ import io.trivet.statemachine.command.Membership;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,9 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     private final OwnStatus ownStatus;
     private final TimeBehind behind;
     private final LeaderPlacement placement;
+
+    /** The applied index in each other member's latest status, by id. */
+    private final Map<String, Long> applied = new ConcurrentHashMap<>();
 
     /** @param self the id of this node */
     ClusterProbe(
@@ -57,7 +62,9 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     public CompletableFuture<ClusterStatus> ask() {
         MemberStatus own = ownStatus.get();
         List<Member> asked = members.list();
-        behind.retain(asked.stream().map(Member::id).toList());
+        List<String> ids = asked.stream().map(Member::id).toList();
+        behind.retain(ids);
+        applied.keySet().retainAll(ids);
         return Responses.ofAll(
                         asked,
                         Deadline.after(TIMEOUT, scheduler),
@@ -76,6 +83,14 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
                 });
     }
 
+    /** The other members that have not reported to this node that they have applied a log index. */
+    List<String> mayLack(long index) {
+        return members.list().stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(self) && applied.getOrDefault(id, 0L) < index)
+                .toList();
+    }
+
     @Override
     public Membership current() {
         return members.current();
@@ -90,6 +105,9 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     private CompletableFuture<MemberStatus> measure(Member member, Deadline deadline) {
         return status(member.raft(), deadline).thenApply(status -> {
             behind.statusReceived(member.id(), status);
+            if (status.role() != Role.UNREACHABLE) {
+                applied.put(member.id(), status.appliedIndex());
+            }
             return status;
         });
     }

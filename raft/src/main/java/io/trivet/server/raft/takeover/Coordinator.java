@@ -36,17 +36,18 @@ record Coordinator(
 
     /**
      * @param lost as in {@link TakeoverPlan#make}
-     * @param token as in {@link OwnLog#report}
+     * @param token as in {@link Takeovers#plan}
      */
     Incarnation plan(@Nullable Set<String> lost, @Nullable TokenVersion token) {
+        TokenVersion stored = TokenVersion.ROOT.equals(token) ? null : token;
         Survey.Result survey =
-                Survey.run(scheduler, calls, members.incarnation(), members.instance(), known.get(), token);
+                Survey.run(scheduler, calls, members.incarnation(), members.instance(), known.get(), stored);
         follow(survey.successor());
         if (directory.identity().state() != State.MEMBER) {
             throw overtaken();
         }
         return TakeoverPlan.make(
-                survey, members.incarnation(), directory.identity().nodeId(), lost, token != null, Instant.now());
+                survey, members.incarnation(), directory.identity().nodeId(), lost, token, Instant.now());
     }
 
     /** Returns the incarnation that has left out these members, even if another command has created it. */

@@ -23,7 +23,7 @@ import java.util.List;
  * @param revision the revision of its store
  * @param age how long ago its data is known to have been up to date
  * @param hasLeader whether it leads, or is in contact with a leader
- * @param needsTokens whether it asks clients for tokens
+ * @param needsTokens whether it asks clients for tokens, or has the user root and so may have missed {@code auth enable}
  * @param shortage why it has no space for more data; empty when it has
  * @param clusterMillis the cluster's time, as it has counted it; 0 from a node of 0.5.0
  * @param token what it knows of the operator's token

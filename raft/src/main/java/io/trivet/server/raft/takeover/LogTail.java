@@ -99,17 +99,21 @@ record LogTail(
                 || command instanceof Command.ChangeAccounts;
     }
 
-    /** Whether an entry turns tokens on. */
-    boolean enablesTokens() {
-        return accountChanges.stream().map(Map.Entry::getValue).anyMatch(LogTail::enablesTokens);
+    /** Whether an entry turns tokens on, or creates the user root, after which they can be turned on. */
+    boolean mayEnableTokens() {
+        return accountChanges.stream().map(Map.Entry::getValue).anyMatch(LogTail::mayEnableTokens);
     }
 
-    private static boolean enablesTokens(Command command) {
+    private static boolean mayEnableTokens(Command command) {
         return command instanceof Command.RequireTokens require
                 ? require.requirement() == TokenRequirement.STORED
-                : command instanceof Command.ChangeAccounts accounts
-                        && accounts.change() instanceof AccountChange.Enable enable
-                        && enable.isOn();
+                : command instanceof Command.ChangeAccounts accounts && mayEnableTokens(accounts.change());
+    }
+
+    private static boolean mayEnableTokens(AccountChange change) {
+        return change instanceof AccountChange.PutUser user
+                ? user.name().equals(AccountChange.Role.ROOT) && user.login().isRoot()
+                : change instanceof AccountChange.Enable enable && enable.isOn();
     }
 
     /**

@@ -175,7 +175,10 @@ public final class OwnLog {
                 store.revision(),
                 age(tail.wallMillis()),
                 hasLeader(),
-                config.auth().isOn() || store.accounts().isOn() || tail.enablesTokens(),
+                config.auth().isOn()
+                        || store.accounts().isOn()
+                        || store.accounts().hasRoot()
+                        || tail.mayEnableTokens(),
                 context.status().shortage(),
                 now,
                 isInvalid ? TokenState.INVALID : TokenState.VALID,

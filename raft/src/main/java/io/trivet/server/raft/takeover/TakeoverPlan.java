@@ -10,6 +10,7 @@ import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.server.raft.takeover.LogReport.TokenState;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.command.TokenVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -67,7 +68,7 @@ final class TakeoverPlan {
      * @param own the incarnation of the node that has made the survey
      * @param self the id of that node
      * @param named the members that the operator has named as lost; null when the operator only asks what would happen
-     * @param hasToken whether the operator asks with a token that the store has
+     * @param token as in {@link Takeovers#plan}
      * @throws FailureException with a {@link TakeoverRefusal}, for an unknown name, or for a token that is no longer
      *     valid
      */
@@ -76,14 +77,16 @@ final class TakeoverPlan {
             Incarnation own,
             String self,
             @Nullable Set<String> named,
-            boolean hasToken,
+            @Nullable TokenVersion token,
             Instant now) {
         if (survey.reports().isEmpty()) {
             throw TakeoverRefusal.NOT_SETTLED.because(self + " is starting");
         }
         TakeoverPlan plan = new TakeoverPlan(survey);
         plan.requireNoQuorum();
-        if (hasToken) {
+        if (token == null) {
+            plan.requireOpen(self);
+        } else if (!token.equals(TokenVersion.ROOT)) {
             plan.requireToken(self);
         }
         plan.requireNewBuilds();
@@ -146,6 +149,22 @@ final class TakeoverPlan {
                         .distinct()
                         .count()
                 > voters.size() / 2;
+    }
+
+    /** Refuses an operator without a token if a member knows that tokens are on, or cannot rule it out. */
+    private void requireOpen(String self) {
+        LogReport own = report(self);
+        if (own != null && own.needsTokens()) {
+            throw new FailureException(
+                    new Failure.Unauthenticated(
+                            self + " has the user root, and cannot ask the"
+                                    + " cluster whether authentication is on; restart it with auth.root_token_file, and use that token"));
+        }
+        for (LogReport other : left) {
+            if (own != null && other.needsTokens()) {
+                throw TakeoverRefusal.NO_DATA.because(self + " has not received the tokens; ask " + other.id());
+            }
+        }
     }
 
     /**
@@ -211,15 +230,9 @@ final class TakeoverPlan {
     }
 
     private void requireMember(String self) {
-        LogReport own = report(self);
-        if (own == null) {
+        if (report(self) == null) {
             throw TakeoverRefusal.LEFT_OUT.because(
                     self + " is no member any more; ask one of " + names(ids(membership.members())));
-        }
-        for (LogReport other : left) {
-            if (other.needsTokens() && !own.needsTokens()) { // so it has admitted the operator without one
-                throw TakeoverRefusal.NO_DATA.because(self + " has not received the tokens; ask " + other.id());
-            }
         }
     }
 

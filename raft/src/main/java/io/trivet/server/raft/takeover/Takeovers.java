@@ -107,14 +107,10 @@ public final class Takeovers implements AutoCloseable {
     /**
      * The incarnation that a takeover would create now. Fails with a {@link TakeoverRefusal}.
      *
-     * @param token the operator's token; it must be valid at all members that respond. Null where none is needed
+     * @param token the operator's token, which must be valid at all members that respond; null without one
      */
     public CompletableFuture<Incarnation> plan(@Nullable TokenVersion token) {
-        return Tasks.on(surveys, () -> coordinator.plan(null, ofStore(token)));
-    }
-
-    private static @Nullable TokenVersion ofStore(@Nullable TokenVersion token) {
-        return TokenVersion.ROOT.equals(token) ? null : token;
+        return Tasks.on(surveys, () -> coordinator.plan(null, token));
     }
 
     /**
@@ -124,7 +120,7 @@ public final class Takeovers implements AutoCloseable {
      * @return completes with the new incarnation when it is decided, even if that was earlier; fails like {@link #plan}
      */
     public CompletableFuture<Incarnation> takeOver(Set<String> lost, @Nullable TokenVersion token) {
-        return Tasks.on(surveys, () -> coordinator.takeOver(lost, ofStore(token)));
+        return Tasks.on(surveys, () -> coordinator.takeOver(lost, token));
     }
 
     /** The presence of a node before it takes part in Raft. */

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.takeover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.takeover.LogReport.TokenState;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
+import io.trivet.statemachine.command.TokenVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -100,6 +102,8 @@ class TakeoverPlanTest {
         Stream.of("b1", "b2", "b3").forEach(id -> upTo(id, 100));
     }
 
+    private TokenVersion token = new TokenVersion("operator", 1);
+
     private Incarnation plan(Set<String> lost) {
         List<LogReport> sent = reports.stream().map(Report::sent).toList();
         return TakeoverPlan.make(
@@ -107,7 +111,7 @@ class TakeoverPlanTest {
                 own,
                 "b1",
                 lost,
-                true,
+                token,
                 NOW);
     }
 
@@ -362,7 +366,21 @@ class TakeoverPlanTest {
     void when_theAskedNodeDoesNotKnowThatTokensAreOn_then_itIsRefused() {
         new Report("b1", EntryId.NONE);
         upTo("b2", 100).needsTokens = true;
+        token = null;
         assertRefused("no_data: b1 has not received the tokens; ask b2", null);
+    }
+
+    /** As when its log has {@code auth enable}, which its store has not applied. */
+    @Test
+    void when_theAskedNodeMayNeedTokens_then_onlyAnOperatorWithOneTakesOver() {
+        upTo("b1", 100).needsTokens = true;
+        token = null;
+        assertInstanceOf(
+                Failure.Unauthenticated.class,
+                assertThrows(FailureException.class, () -> plan(null)).failure());
+
+        token = TokenVersion.ROOT;
+        assertEquals(1, plan(null).members().size());
     }
 
     @Test

@@ -22,10 +22,7 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
-import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.AccountChange;
-import io.trivet.statemachine.command.AccountChange.Login;
-import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.TokenRequirement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,12 +39,14 @@ final class AuthCalls {
     private final Authenticator authenticator;
     private final TokenService tokens;
     private final AccountWrites accounts;
+    private final AuthEnable enable;
     private final ResponseHeaders headers;
 
     AuthCalls(Services services, Authenticator authenticator, ResponseHeaders headers) {
         this.authenticator = authenticator;
         this.tokens = services.tokens();
         this.accounts = new AccountWrites(services);
+        this.enable = new AuthEnable(services, authenticator, accounts);
         this.headers = headers;
     }
 
@@ -61,7 +60,7 @@ final class AuthCalls {
         methods.add(
                 AUTH.write("AuthEnable", "enable"),
                 AuthEnableRequest.getDefaultInstance(),
-                (request, message) -> accounts.change(request, AuthCalls::enable)
+                (request, message) -> enable.run(request)
                         .thenApply(done -> AuthEnableResponse.newBuilder()
                                 .setHeader(headers.now())
                                 .build()));
@@ -74,20 +73,6 @@ final class AuthCalls {
                                 .build()));
         new UserCalls(authenticator.passwords(), tokens, accounts, headers).addTo(methods);
         new RoleCalls(tokens, accounts, headers).addTo(methods, limits);
-    }
-
-    private static @Nullable AccountChange enable(Accounts all) {
-        if (all.usersEnabled()) {
-            return null;
-        }
-        Token root = all.user(Role.ROOT);
-        Login login = root == null ? null : root.login();
-        if (login == null) {
-            throw EtcdErrors.ROOT_USER_MISSING.exception();
-        } else if (!login.isRoot()) {
-            throw EtcdErrors.ROOT_ROLE_MISSING.exception();
-        }
-        return new AccountChange.Enable(true);
     }
 
     /**

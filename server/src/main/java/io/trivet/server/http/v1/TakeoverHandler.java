@@ -1,6 +1,7 @@
 package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.auth.Authorization;
 import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.http.message.Json;
@@ -10,10 +11,12 @@ import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.ClusterService;
 import io.trivet.statemachine.command.Member;
+import io.trivet.statemachine.command.TokenVersion;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the reachable members a cluster of their own, or reports what that would do. */
 public final class TakeoverHandler {
@@ -27,8 +30,7 @@ public final class TakeoverHandler {
 
     public CompletableFuture<Response> plan(Request request) {
         request.expectLongRunning();
-        return cluster.planTakeover(request.authorization().token())
-                .thenApply(planned -> Response.json(planned(planned)));
+        return cluster.planTakeover(token(request)).thenApply(planned -> Response.json(planned(planned)));
     }
 
     public CompletableFuture<Response> takeOver(Request request) {
@@ -37,8 +39,13 @@ public final class TakeoverHandler {
         Set<String> lost = new LinkedHashSet<>(body.requiredTexts(LOST));
         request.setSubjects(() -> lost.stream().map(Subject::ofMember).toList());
         request.expectLongRunning();
-        return cluster.takeOver(lost, request.authorization().token())
-                .thenApply(decided -> Response.json(decided(decided)));
+        return cluster.takeOver(lost, token(request)).thenApply(decided -> Response.json(decided(decided)));
+    }
+
+    /** Null only for a client without a token: a root token has no version at the oldest levels. */
+    private static @Nullable TokenVersion token(Request request) {
+        Authorization client = request.authorization();
+        return client.caller().token().equals(TokenVersion.ROOT.id()) ? TokenVersion.ROOT : client.token();
     }
 
     /** @param incarnation a cluster incarnation that began with a takeover */
