@@ -123,7 +123,11 @@ final class Serving {
         UsageService usage = local.opened(new UsageService(scheduler, keys, store, config));
         local.opened(http::sendAway);
         LeaseService leases = new LeaseService(keys, store, workers);
-        TokenService tokens = new TokenService(keys, store);
+        TokenService tokens = new TokenService(
+                keys,
+                store,
+                config.auth().maxStale().plus(config.raft().freshnessProbeInterval()),
+                InstantSource.system());
         http.serve(
                 new Services(
                         scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, log, archive, tokens,

@@ -399,6 +399,25 @@ class AccessTest {
     }
 
     @Test
+    void when_rootHasGrantedALease_then_othersMayUseItButNotRevokeIt() throws Exception {
+        String other = TOKENS.get("write");
+        String lease = grant(ROOT);
+        String path = "/v1/leases/" + lease;
+        requireForbidden(send(other, "DELETE", path, ""));
+        assertEquals(
+                403,
+                send(other, "POST", "/v3/lease/revoke", "{'ID':" + Long.parseLong(lease, 16) + "}")
+                        .statusCode());
+        assertEquals(200, send(other, "POST", path + "/keepalive", "").statusCode());
+        assertEquals(
+                201,
+                send(other, "PUT", "/v1/kv/in/of-root", "v", "Kv-Lease", lease).statusCode());
+        requireForbidden(send(other, "DELETE", path, ""));
+        assertEquals(200, send(other, "POST", path + "/keepalive", "").statusCode());
+        assertEquals(2, send(ROOT, "DELETE", path, "").statusCode() / 100);
+    }
+
+    @Test
     void when_locksAreListed_then_theTokenSeesOnlyItsOwnKeys() {
         for (String side : List.of("in/", "out/")) {
             send(ROOT, "POST", "/v1/locks/" + side + "listed", "{'ttl':'100s'}");

@@ -8,17 +8,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
+import io.trivet.etcd.LeaderRequest;
+import io.trivet.etcd.LeaderResponse;
 import io.trivet.etcd.LeaseKeepAliveRequest;
 import io.trivet.etcd.LeaseKeepAliveResponse;
+import io.trivet.etcd.WatchCancelRequest;
 import io.trivet.etcd.WatchCreateRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.etcd.WatchResponse;
+import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -274,7 +279,7 @@ class EtcdAuthTest {
     }
 
     @Test
-    void when_authIsEnabled_then_watchesAndRenewalsThatHaveBegunGoOn_andNoOthersBegin() throws Exception {
+    void when_authIsEnabled_then_watchesEnd_andOnlyRenewalsThatHaveBegunGoOn() throws Exception {
         try (TestNode node = TestNode.ready(folder);
                 RawGrpc client = new RawGrpc(node.port())) {
             makeUsers(node, "");
@@ -283,23 +288,71 @@ class EtcdAuthTest {
             assertTrue(renew(client, renewals, lease) > 0);
             int watches = client.begin(RawGrpc.WATCH);
             assertFalse(watch(client, watches, "b").getCanceled());
-            WatchClient ours = new WatchClient(node.port(), "prefix=d/");
+            assertFalse(watch(client, watches, "c").getCanceled());
+            int idle = client.begin(RawGrpc.WATCH);
+            client.send(idle, RawGrpc.watchOf("b"));
+            long cancelled = client.next(idle).as(WatchResponse.parser()).getWatchId();
+            client.send(
+                    idle,
+                    WatchRequest.newBuilder()
+                            .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(cancelled))
+                            .build());
+            assertTrue(client.next(idle).as(WatchResponse.parser()).getCanceled());
+            WatchClient ours = new WatchClient(node.port(), "prefix=b");
             ours.next();
 
             call(node, "", "auth/enable", "{}");
-            assertEquals("problem", ours.nextData().type()); // so the node has looked at all watches
-            assertTrue(renew(client, renewals, lease) > 0);
             call(node, login(node, "ann", "a"), "kv/put", "{'key':'<b>'}");
-            assertEquals(1, client.next(watches).as(WatchResponse.parser()).getEventsCount());
-
+            assertEquals("problem", ours.nextData().type());
             assertEquals(
-                    "etcdserver: user name is empty",
-                    watch(client, watches, "b").getCancelReason());
+                    "14 etcdserver: user name is empty", client.next(watches).end());
+            client.send(idle, RawGrpc.watchOf("b"));
+            assertEquals("14 etcdserver: user name is empty", client.next(idle).end());
+            assertTrue(renew(client, renewals, lease) > 0);
+            assertEquals(0, renew(client, renewals, lease(node, login(node, "ann", "a"), "b")));
+            assertTrue(renew(client, renewals, lease) > 0);
+
             for (String method : new String[] {RawGrpc.KEEP_ALIVE, RawGrpc.WATCH}) {
                 assertEquals(
                         "3 etcdserver: user name is empty",
                         client.next(client.begin(method)).end());
             }
+        }
+    }
+
+    /** The write follows at once, before the node's periodic check of its watches. */
+    @Test
+    void when_aWriteFollowsAuthEnable_then_noEarlierCallLearnsOfIt() throws Exception {
+        try (TestNode node = TestNode.ready(folder);
+                RawGrpc client = new RawGrpc(node.port())) {
+            makeUsers(node, "");
+            call(node, "", "auth/enable", "{}");
+            String root = login(node, "root", "r");
+            call(node, root, "auth/disable", "{}");
+            call(node, "", "kv/put", "{'key':'<e/leader>','value':'<public>'}");
+            int watch = client.begin(RawGrpc.WATCH);
+            assertFalse(watch(client, watch, "e/leader").getCanceled());
+            WatchClient ours = new WatchClient(node.port(), "prefix=e/leader");
+            ours.next();
+            int observe = client.request(
+                    "/v3electionpb.Election/Observe",
+                    LeaderRequest.newBuilder()
+                            .setName(ByteString.copyFromUtf8("e"))
+                            .build());
+            assertTrue(client.next(observe).as(LeaderResponse.parser()).hasKv());
+            CompletableFuture<HttpResponse<String>> campaign =
+                    OwnThread.call(() -> send(node, "", "election/campaign", "{'name':'<e>'}"));
+            Poll.until(() -> node.metric("trivet_reads_waiting") == 1);
+
+            call(node, "", "auth/enable", "{}");
+            call(node, root, "kv/put", "{'key':'<e/leader>','value':'<secret>'}");
+            call(node, root, "kv/deleterange", "{'key':'<e/leader>'}");
+
+            assertEquals("14 etcdserver: user name is empty", client.next(watch).end());
+            assertEquals("problem", ours.nextData().type());
+            assertEquals(
+                    "16 etcdserver: invalid auth token", client.next(observe).end());
+            assertTrue(campaign.get().body().contains("user name is empty"), campaign.get()::body);
         }
     }
 

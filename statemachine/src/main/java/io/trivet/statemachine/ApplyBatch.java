@@ -103,6 +103,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     private @Nullable TokenVersion token;
 
+    /** Whether the current write carries {@link TokenVersion#ROOT}. */
+    private boolean isByRoot;
+
     /** @param progress as in {@link Store#apply(List, java.util.function.IntPredicate, Runnable)} */
     ApplyBatch(
             Database database,
@@ -156,7 +159,8 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     Lease grantLease(Command.GrantLease grant) {
-        return leases.grant(batch, grant, token == null ? "" : token.id(), now);
+        String withoutStoredToken = isByRoot && level >= Level.ROOT_LEASES ? Lease.SHARED : "";
+        return leases.grant(batch, grant, token == null ? withoutStoredToken : token.id(), now);
     }
 
     /**
@@ -165,7 +169,8 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
      */
     boolean useToken(Write write) {
         TokenVersion allowing = write.token();
-        token = TokenVersion.ROOT.equals(allowing) ? null : allowing;
+        isByRoot = TokenVersion.ROOT.equals(allowing);
+        token = isByRoot ? null : allowing;
         return tokens.allow(write, leases.time());
     }
 
@@ -186,7 +191,8 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     /** The token that authorizes the current command; null if it needs no token of the store. */
-    @Nullable TokenVersion token() {
+    @Nullable
+    TokenVersion token() {
         return token;
     }
 
@@ -404,6 +410,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         }
         changes.add(new KeyChange(revision, ordinal, change, row));
         setRow(draft.key, draft.before, row);
+        if (isByRoot && row != null) {
+            leases.writtenByRoot(row);
+        }
     }
 
     private void setRow(byte[] key, byte @Nullable [] previous, byte @Nullable [] row) {

@@ -111,11 +111,6 @@ public final class StoreView {
         return ExpiryRows.areKeysWithin(view, id, ranges);
     }
 
-    /** See {@link ExpiryRows#mayUse}. */
-    public boolean mayUseLease(long id, String token, List<KeyRange> writable) {
-        return ExpiryRows.mayUse(view, id, token, writable);
-    }
-
     /**
      * Finds what is due to expire.
      *

@@ -31,6 +31,16 @@ public final class Authorization {
             return isCurrent() ? before : null;
         }
 
+        /** See {@link Authorization#requireConfirmed}. */
+        default boolean isConfirmed() {
+            return true;
+        }
+
+        /** Whether the client only renews the leases from before authentication was on: see {@link OpenAccess}. */
+        default boolean isForOldLeases() {
+            return false;
+        }
+
         /** See {@link Authorization#lasting}. */
         default Grant lasting() {
             return this;
@@ -110,9 +120,7 @@ public final class Authorization {
         return now != null && now.permissions.allow(Access.READ, range);
     }
 
-    /**
-     * Returns these permissions for a watch or renewal stream of etcd's API that begins now: see {@link OpenAccess}.
-     */
+    /** Returns these permissions for a renewal stream of etcd's API that begins now: see {@link OpenAccess}. */
     public Authorization lasting() {
         return new Authorization(caller, permissions, grant.lasting());
     }
@@ -124,6 +132,21 @@ public final class Authorization {
     public void requireCurrent() {
         if (!isCurrent()) {
             throw FailureException.tokenInvalidated();
+        }
+    }
+
+    /**
+     * Requires that the cluster has confirmed the client's access within {@code auth.max_stale}: a partitioned node does
+     * not learn of a revocation. A linearizable read is such a confirmation, so this is checked after a read.
+     *
+     * @throws FailureException when the client must not be given this node's data
+     */
+    public void requireConfirmed() {
+        if (!grant.isConfirmed()) {
+            throw FailureException.unavailable(
+                    Failure.Cause.TOO_STALE,
+                    "no leader has confirmed this node's tokens and users within auth.max_stale, so it cannot tell who may"
+                            + " read; ask another node, or use a root token of this node's configuration");
         }
     }
 
@@ -192,7 +215,9 @@ public final class Authorization {
 
     /** The failure of a client that may not use a lease: write to it, renew it or revoke it. */
     public FailureException mayNotUseLease() {
-        return missing(Access.WRITE, " on all keys of the lease; one without keys is for the token that made it");
+        return missing(
+                Access.WRITE,
+                " on all keys of the lease; one without keys is for the token that made it, and only admin revokes one that root has shared");
     }
 
     /** Requires all permissions that a write needs, except those for the keys of {@link CommandAccess#leases}. */
@@ -203,6 +228,11 @@ public final class Authorization {
     /** Whether the client may do everything. */
     public boolean allowsAll() {
         return permissions.allow(Access.ADMIN, null);
+    }
+
+    /** Whether the client may use every lease; otherwise {@link LeaseAccess} decides. */
+    public boolean usesAnyLease() {
+        return allowsAll() && !grant.isForOldLeases();
     }
 
     /** The ranges of keys to which the client has this access. */

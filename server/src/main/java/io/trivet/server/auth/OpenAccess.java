@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets every client do everything while tokens are off. Thread-safe; no method blocks.
  *
- * <p>When {@code etcdctl auth enable} turns them on, this access is revoked, except for the watch and renewal streams
- * of etcd's API that began before. Their clients could not log in until then, and would lose their leases and locks. A
- * node may learn late that tokens are on, so the cluster confirms what "before" means: a linearizable read that starts
- * after the stream finds tokens off. One such read serves all streams that have begun by then.
+ * <p>When {@code etcdctl auth enable} turns them on, this access is revoked, except that the renewal streams of etcd's
+ * API that began before may renew the leases from before. Their clients could not log in until then, and would lose
+ * their leases and locks. A node may learn late that tokens are on, so the cluster confirms what "before" means: a
+ * linearizable read that starts after the stream finds tokens off. One such read serves all streams that have begun by
+ * then.
  */
 final class OpenAccess implements Grant {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -51,6 +52,12 @@ final class OpenAccess implements Grant {
     @Override
     public boolean isCurrent() {
         return isOpenBy(tokens.known());
+    }
+
+    /** Tokens can be turned on only when all members have the user root, so a node without that user has not missed it. */
+    @Override
+    public boolean isConfirmed() {
+        return tokens.isConfirmed() || !tokens.known().hasRoot();
     }
 
     /** Whether tokens are off according to these accounts. */
@@ -91,10 +98,10 @@ final class OpenAccess implements Grant {
             this.number = number;
         }
 
-        /** Replicas apply no write without a token once tokens are on. */
+        /** Replicas apply no write without a token once tokens are on, even if this node does not know that yet. */
         @Override
         public @Nullable TokenVersion version() {
-            return number <= confirmed ? tokens.root() : null;
+            return null;
         }
 
         @Override
@@ -102,7 +109,33 @@ final class OpenAccess implements Grant {
             if (number > confirmed) {
                 confirm();
             }
-            return OpenAccess.this.isCurrent() || number <= confirmed;
+            return OpenAccess.this.isCurrent();
+        }
+
+        @Override
+        public @Nullable Authorization now(Authorization before) {
+            if (isCurrent()) {
+                return before;
+            }
+            return number <= confirmed ? new Authorization(before.caller(), Permissions.ALL, new OldLeases()) : null;
+        }
+    }
+
+    /** What remains of a stream's access while tokens are on. */
+    private final class OldLeases implements Grant {
+        @Override
+        public @Nullable TokenVersion version() {
+            return tokens.root();
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return true;
+        }
+
+        @Override
+        public boolean isForOldLeases() {
+            return true;
         }
     }
 }

@@ -53,6 +53,11 @@ final class TokenGrant implements Grant {
     }
 
     @Override
+    public boolean isConfirmed() {
+        return tokens.isConfirmed();
+    }
+
+    @Override
     public @Nullable Authorization now(Authorization before) {
         InetAddress address = before.caller().address();
         Accounts all = tokens.known();

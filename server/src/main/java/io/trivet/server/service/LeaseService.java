@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,10 +68,9 @@ public final class LeaseService {
         return readLinearizably(timeout, thread, view -> view.areKeysOfLeaseWithin(id, ranges));
     }
 
-    /** See {@link StoreView#mayUseLease}. */
-    public CompletableFuture<Boolean> mayUse(
-            long id, String token, List<KeyRange> writable, ReadOptions options, Executor thread) {
-        return keys.whenFresh(options, thread, workers, () -> keys.view(view -> view.mayUseLease(id, token, writable)));
+    /** Checks a rule about leases. The rule may block. */
+    public CompletableFuture<Boolean> check(Predicate<StoreView> rule, ReadOptions options, Executor thread) {
+        return keys.whenFresh(options, thread, workers, () -> keys.view(rule::test));
     }
 
     private <T> CompletableFuture<T> readLinearizably(Duration timeout, Executor thread, Function<StoreView, T> read) {

@@ -21,14 +21,15 @@ import org.jspecify.annotations.Nullable;
 public final class TokenService {
     private final KeyValueService keys;
     private final Store store;
+    private final Duration maxStale;
     private final InstantSource wallClock;
 
-    public TokenService(KeyValueService keys, Store store) {
-        this(keys, store, InstantSource.system());
-    }
-
-    /** @param wallClock can end a token before the cluster's time does, but never later */
-    public TokenService(KeyValueService keys, Store store, InstantSource wallClock) {
+    /**
+     * @param maxStale how long the accounts count as confirmed after a read-index round
+     * @param wallClock can end a token before the cluster's time does, but never later
+     */
+    public TokenService(KeyValueService keys, Store store, Duration maxStale, InstantSource wallClock) {
+        this.maxStale = maxStale;
         this.wallClock = wallClock;
         this.keys = keys;
         this.store = store;
@@ -37,6 +38,12 @@ public final class TokenService {
     /** The accounts in this node's store, which may be stale. */
     public Accounts known() {
         return store.accounts();
+    }
+
+    /** Whether {@link #known} is recent enough. After a start it may have any age, until the cluster confirms it. */
+    public boolean isConfirmed() {
+        Duration staleness = keys.staleness();
+        return staleness != null && staleness.compareTo(maxStale) <= 0;
     }
 
     /** Reads all accounts linearizably. */

@@ -108,7 +108,8 @@ class AuthenticatorTest {
 
     private void start(String... settings) throws ConfigException {
         configure(settings);
-        authenticator.use(new TokenService(log.service(clock, 10), store, () -> Instant.ofEpochMilli(wallMillis)));
+        authenticator.use(
+                new TokenService(log.service(clock, 10), store, Duration.ZERO, () -> Instant.ofEpochMilli(wallMillis)));
     }
 
     /** The cluster commits a command that this node does not have yet. */
@@ -287,7 +288,7 @@ class AuthenticatorTest {
         assertEquals(SECRET, login("app", SECRET).join());
 
         wallMillis = 1_000;
-        assertTrue(app.hasLostAccess() && !app.isCurrent() && !app.lasting().mayStillRead(KeyRange.ALL));
+        assertTrue(app.hasLostAccess() && !app.isCurrent() && !app.mayStillRead(KeyRange.ALL));
         assertFails(Failure.Unauthenticated.class, withToken(SECRET, false));
         assertFails(Failure.Unauthenticated.class, login("app", SECRET));
         assertFails(Failure.Forbidden.class, withCertificate("app", false));
@@ -324,7 +325,8 @@ class AuthenticatorTest {
         Path file = Files.writeString(directory.resolve("token"), ROOT_TOKEN);
         authenticator = new Authenticator(
                 clock,
-                new NodeConfig.Auth(ConfigLoader.load(null, List.of()).auth().rootToken(), file, true, true, Duration.ZERO, true));
+                new NodeConfig.Auth(
+                        ConfigLoader.load(null, List.of()).auth().rootToken(), file, true, true, Duration.ZERO, true));
         assertTrue(authenticator.usesCertificates());
         Authorization root = withToken(ROOT_TOKEN, false).join();
 

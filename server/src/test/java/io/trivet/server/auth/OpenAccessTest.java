@@ -19,6 +19,8 @@ import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -51,7 +53,7 @@ class OpenAccessTest {
         };
         log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
         KeyValueService keys = log.service(new ManualScheduler(), 10);
-        open = new OpenAccess(new TokenService(keys, store), false);
+        open = new OpenAccess(new TokenService(keys, store, Duration.ZERO, InstantSource.system()), false);
     }
 
     private Authorization stream() {
@@ -68,12 +70,14 @@ class OpenAccessTest {
         Authorization late = stream();
         barriers.remove().complete(null); // it began before the late stream, and says nothing about that
         assertTrue(late.isCurrent());
+        assertNull(early.now().token(), "so replicas refuse a renewal if tokens are on, until this node knows it");
 
         hearThatTokensAreOn();
         barriers.remove().complete(null);
-        assertTrue(early.isCurrent());
-        assertEquals(TokenVersion.ROOT, early.token());
-        assertFalse(late.isCurrent());
+        assertTrue(early.now().isCurrent());
+        assertEquals(TokenVersion.ROOT, early.now().token());
+        assertFalse(early.now().usesAnyLease());
+        assertTrue(late.hasLostAccess());
         assertNull(late.token());
     }
 
@@ -95,6 +99,6 @@ class OpenAccessTest {
         assertEquals(0, barriers.size());
 
         hearThatTokensAreOn();
-        assertTrue(streams.stream().allMatch(Authorization::isCurrent));
+        assertTrue(streams.stream().noneMatch(Authorization::hasLostAccess));
     }
 }

@@ -131,6 +131,9 @@ public final class Level {
     /** The cluster stores its {@link TokenRequirement}. */
     public static final int TOKEN_REQUIREMENT = 11;
 
+    /** A lease records that a configured root token has granted it, or has attached a record. */
+    public static final int ROOT_LEASES = 11;
+
     /** The highest level that this build supports. */
     public static final int NEWEST = LASTING_KEYS;
 

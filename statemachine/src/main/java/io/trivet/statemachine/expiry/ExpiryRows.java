@@ -200,22 +200,6 @@ public final class ExpiryRows {
     }
 
     /**
-     * Whether a token may use a lease. It must be allowed to write all keys of the lease or, while there are none, must
-     * have granted it. Otherwise any token could attach a record, and lock the owner out. An empty lease that was
-     * granted without a token is open to all.
-     *
-     * @param token the id of the caller's token
-     * @param writable the ranges that the token may write
-     */
-    public static boolean mayUse(View view, long id, String token, List<KeyRange> writable) {
-        Lease lease = find(view, id);
-        if (lease == null || lease.keys() > 0) {
-            return areKeysWithin(view, id, writable);
-        }
-        return lease.token().isEmpty() || lease.token().equals(token);
-    }
-
-    /**
      * Whether each key of a lease lies in one of the ranges. Takes at most one seek per range, however many keys there
      * are.
      */

@@ -14,9 +14,13 @@ import io.trivet.statemachine.storage.ClusterTime;
  * @param expiry when it expires
  * @param keys how many records it has
  * @param bytes the total size of their keys and rows
- * @param token the id of the token that granted it; empty without one
+ * @param token the id of the token that granted it; empty without one. A configured root token leaves it empty before
+ *     {@link Level#ROOT_LEASES}; from then on it is {@link #SHARED} until that token attaches a record, and then its id
  */
 public record Lease(long id, String ttl, ExpiryTime expiry, int keys, long bytes, String token) {
+    /** The {@link #token} of a lease that root has granted but not used, as it does for a program. */
+    public static final String SHARED = "*";
+
     /** The maximum number of records of a lease. All are deleted at one revision, which blocks other writes. */
     public static final int MAX_KEYS = 100_000;
 
@@ -36,6 +40,10 @@ public record Lease(long id, String ttl, ExpiryTime expiry, int keys, long bytes
 
     Lease with(ExpiryTime other) {
         return new Lease(id, ttl, other, keys, bytes, token);
+    }
+
+    Lease withToken(String other) {
+        return new Lease(id, ttl, expiry, keys, bytes, other);
     }
 
     /** The lease with its effective expiry; see {@link ClusterTime#renewed}. */

@@ -4,6 +4,7 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
+import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
@@ -207,6 +208,18 @@ public final class Leases {
                 batch.put(Family.META, ExpiryRows.keyOfLease(record.lease(), key), new byte[0]);
                 resize(record.lease(), 1, bytes(key, after));
             }
+        }
+    }
+
+    /**
+     * Makes a {@link Lease#SHARED} lease root's own when root has attached a record. A lock does not count: root's write
+     * may have passed it to a waiting client.
+     */
+    public void writtenByRoot(byte[] row) {
+        KeyRecord record = RecordCodec.expires(row) ? RecordCodec.decodeWithoutValue(row) : null;
+        Lease lease = record == null || record.lease() == 0 || record.holder() != null ? null : lease(record.lease());
+        if (lease != null && lease.token().equals(Lease.SHARED)) {
+            unwritten.put(lease.id(), Optional.of(lease.withToken(TokenVersion.ROOT.id())));
         }
     }
 

@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 /** Aborts a long response when the request's token is no longer valid. The client notices the abort. */
 record AuthorizedParts(Body.Parts parts, Authorization authorization) implements Body.Parts {
 
-    /** @throws FailureException when the token is invalid already; then nothing of the response is sent */
+    /** @throws FailureException when the token is invalid already, or not confirmed; then nothing of the response is sent */
     static Body.InParts of(Body.InParts body, Authorization authorization) {
         try {
             authorization.requireCurrent();
+            authorization.requireConfirmed();
         } catch (FailureException e) {
             body.executor().execute(body.parts()::close);
             throw e;

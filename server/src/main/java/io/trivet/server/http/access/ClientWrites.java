@@ -2,6 +2,7 @@ package io.trivet.server.http.access;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.auth.CommandAccess;
+import io.trivet.server.auth.LeaseAccess;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.LockGuard;
@@ -81,6 +82,7 @@ public final class ClientWrites {
                         () -> keys.read(transaction, request.readOptions(consistency, 0), request.executor()))
                 .thenApply(outcome -> {
                     authorization.requireCurrent();
+                    authorization.requireConfirmed();
                     return outcome;
                 });
     }
@@ -92,22 +94,22 @@ public final class ClientWrites {
             return CompletableFuture.failedFuture(FailureException.tokenInvalidated());
         }
         Set<Long> touched = CommandAccess.leases(write.command());
-        if (touched.isEmpty() || request.authorization().allowsAll()) {
+        if (touched.isEmpty() || request.authorization().usesAnyLease()) {
             return call.get();
         }
         CompletableFuture<Void> allowed = ALLOWED;
         for (long lease : touched) {
-            allowed = allowed.thenCompose(before -> requireUseOfLease(request, lease));
+            allowed = allowed.thenCompose(before -> requireUseOfLease(request, write.command(), lease));
         }
         return allowed.thenCompose(done -> call.get());
     }
 
-    private CompletableFuture<Void> requireUseOfLease(Request request, long lease) {
+    private CompletableFuture<Void> requireUseOfLease(Request request, Command command, long lease) {
         Authorization authorization = request.authorization();
-        String token = authorization.caller().token();
-        List<KeyRange> writable = authorization.keys(Access.WRITE_ONLY);
-        return leases.mayUse(
-                        lease, token, writable, request.readOptions(Consistency.LINEARIZABLE, 0), request.executor())
+        return leases.check(
+                        view -> LeaseAccess.allows(authorization, command, lease, view),
+                        request.readOptions(Consistency.LINEARIZABLE, 0),
+                        request.executor())
                 .thenAccept(allowed -> {
                     if (!allowed) {
                         throw authorization.mayNotUseLease();

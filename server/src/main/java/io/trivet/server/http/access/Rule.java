@@ -2,6 +2,7 @@ package io.trivet.server.http.access;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Response;
@@ -63,13 +64,16 @@ public enum Rule {
      *
      * @param response null when there was a failure
      * @param failure reveals data too, such as that a key does not exist
-     * @throws FailureException when the token has expired, or was revoked or changed
+     * @throws FailureException when the token has expired, or was revoked or changed, or is not confirmed
      */
     public Response checked(
             @Nullable Response response, @Nullable Throwable failure, Authorization authorization, boolean write) {
         if (response == null) {
             if (!write && this != OPERATE) {
                 authorization.requireCurrent();
+                if (readsData() && revealsData(Objects.requireNonNull(failure))) {
+                    authorization.requireConfirmed();
+                }
             }
             throw new CompletionException(Threads.unwrap(Objects.requireNonNull(failure)));
         } else if (this == IN_HANDLER && !authorization.wasChecked()) {
@@ -80,7 +84,20 @@ public enum Rule {
             return response.with(AuthorizedParts.of(parts, authorization));
         } else if (this != OPERATE) { // an operation has had its effect, and checked the token with the cluster before
             authorization.requireCurrent();
+            if (readsData()) {
+                authorization.requireConfirmed();
+            }
         }
         return response;
+    }
+
+    /** The other calls are about the node and its cluster. An operator needs them most when there is no quorum. */
+    private boolean readsData() {
+        return this != ANY_TOKEN && this != OPERATE_ALONE;
+    }
+
+    private static boolean revealsData(Throwable failure) {
+        Failure known = Failure.of(failure);
+        return !(known instanceof Failure.Unavailable || known instanceof Failure.Late);
     }
 }

@@ -42,13 +42,16 @@ public final class BackupResponse extends OutputStream implements ResponseWriter
     }
 
     /**
-     * Returns the backup, or closes it and throws if the token is no longer valid. The check is local, as the cluster
-     * may have no quorum.
+     * Returns the backup, or closes it and throws if the token is no longer valid, or not confirmed. The check is local,
+     * as the cluster may have no quorum.
      */
     public static Backup allowed(Backup backup, Authorization authorization) {
-        if (!authorization.isCurrent()) {
+        try {
+            authorization.requireCurrent();
+            authorization.requireConfirmed();
+        } catch (FailureException e) {
             backup.close();
-            throw FailureException.tokenInvalidated();
+            throw e;
         }
         return backup;
     }

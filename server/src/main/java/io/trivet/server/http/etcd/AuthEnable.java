@@ -63,7 +63,7 @@ final class AuthEnable {
     }
 
     private @Nullable AccountChange change(Accounts all) {
-        if (all.isOn()) {
+        if (all.usersEnabled()) {
             return null;
         }
         Token root = all.user(Role.ROOT);

@@ -102,11 +102,17 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
                         stream.after(RETRY, this::read);
                     } else if (failure != null) {
                         stream.end(EtcdErrors.status(failure, true));
+                    } else if (!mayStillRead(of)) {
+                        stream.end(EtcdErrors.status(FailureException.tokenInvalidated(), true));
                     } else if (leader != null && leader.getKv().getModRevision() != lastSentRevision) {
                         next = leader;
                     }
                     stream.wake();
                 }));
+    }
+
+    private boolean mayStillRead(LeaderRequest of) {
+        return request.authorization().mayStillRead(KeyQueue.keys(of.getName().toByteArray()));
     }
 
     @Override

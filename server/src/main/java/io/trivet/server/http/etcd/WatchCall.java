@@ -191,6 +191,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
             throw EtcdErrors.COMPACTED.exception();
         }
         now.authorization().require(Access.READ, range);
+        now.authorization().requireConfirmed();
         if (range.isEmpty()) {
             throw EtcdErrors.EMPTY_WATCH.exception();
         } else if (createRequest.getWatchId() != 0 && watches.containsKey(createRequest.getWatchId())) {
@@ -206,8 +207,8 @@ final class WatchCall implements StreamedCall<WatchRequest> {
      * @param isFirst whether its stream has no other watch, with which it would share the connection
      */
     static Watcher watcher(Request request, KeyRange keys, boolean isFirst) {
-        Authorization lasting = request.authorization().lasting();
-        return new Watcher(() -> lasting.mayStillRead(keys), isFirst && request.ownsConnection());
+        Authorization authorization = request.authorization();
+        return new Watcher(() -> authorization.mayStillRead(keys), isFirst && request.ownsConnection());
     }
 
     private long newId(WatchCreateRequest createRequest) {
@@ -265,6 +266,8 @@ final class WatchCall implements StreamedCall<WatchRequest> {
             refuseForLackOfRoom();
         } else if (status.code() == Code.UNAVAILABLE) {
             stream.end(status);
+        } else if (!hasToken() && !mayContinue()) { // its client can log in, and open the watch on a new call
+            stream.end(EtcdErrors.forNextNode(status));
         } else {
             responses.add(refused(status.text()));
         }
@@ -294,12 +297,9 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         return EtcdErrors.status(failure, hasToken());
     }
 
-    /**
-     * Whether the call continues after its client has lost the permission for a watch. A client without a token may
-     * have other watches from before it needed one.
-     */
+    /** Whether the call continues after its client has lost the permission for a watch. */
     private boolean mayContinue() {
-        return hasToken() ? !request.authorization().hasLostAccess() : !watches.isEmpty();
+        return !request.authorization().hasLostAccess();
     }
 
     private void cancel(WatchCancelRequest createRequest) {

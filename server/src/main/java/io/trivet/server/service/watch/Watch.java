@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ public final class Watch implements AutoCloseable {
     private final long number;
     private final WatchRequest request;
     private final WatchStart start;
+    private final BooleanSupplier allowed;
     private final LiveChanges live;
     private final StoreReads reads;
     private final Consumer<Watch> whenClosed;
@@ -97,11 +99,15 @@ public final class Watch implements AutoCloseable {
     private @Nullable FailureException failure;
     private boolean closed;
 
-    /** @param number unique among the watches */
+    /**
+     * @param number unique among the watches
+     * @param allowed as in {@link Watcher}
+     */
     Watch(
             long number,
             WatchRequest request,
             WatchStart start,
+            BooleanSupplier allowed,
             LiveChanges live,
             StoreReads reads,
             Consumer<Watch> whenClosed) {
@@ -120,6 +126,7 @@ public final class Watch implements AutoCloseable {
         if (start.withState()) {
             unlisted = start.newest() == 0 ? List.of() : request.keys().ranges();
         }
+        this.allowed = allowed;
         this.live = live;
         this.reads = reads;
         this.whenClosed = whenClosed;
@@ -184,10 +191,12 @@ public final class Watch implements AutoCloseable {
             throw failure;
         } else if (next != null) {
             return next;
-        } else if (unlisted != null) {
-            return pollState(unlisted, gate);
         }
-        return pollChanges(gate);
+        // The store publishes its accounts before its changes, so no change after a revocation gets past this.
+        if ((page != null || !pending.isEmpty()) && !allowed.getAsBoolean()) {
+            throw FailureException.tokenInvalidated();
+        }
+        return unlisted != null ? pollState(unlisted, gate) : pollChanges(gate);
     }
 
     private @Nullable Message pollChanges(Gate gate) {

@@ -175,7 +175,8 @@ public final class WatchService implements AutoCloseable {
             }
             throw counted(full);
         }
-        Watch watch = new Watch(begun.incrementAndGet(), request, start, live, reads, this::closed);
+        Watch watch = new Watch(
+                begun.incrementAndGet(), request, start, terms.watcher().allowed(), live, reads, this::closed);
         open.put(watch, terms);
         if (stopping) {
             watch.fail(stopped());

@@ -345,6 +345,7 @@ class WatchServiceTest {
                     i,
                     request,
                     WatchStart.of(request, 1, 0, 1),
+                    () -> true,
                     new LiveChanges(SystemScheduler.INSTANCE, () -> 1, reads, 8 << 20, rewritten -> {}),
                     reads,
                     gone -> {});

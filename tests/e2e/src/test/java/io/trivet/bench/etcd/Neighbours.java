@@ -62,11 +62,9 @@ final class Neighbours implements AutoCloseable {
         addUser("new", "readers");
         changeManyUsersAtOnce();
 
-        try (OpenStream renewals = new OpenStream(anybody, "LeaseKeepAlive");
-                OpenStream watch = new OpenStream(anybody, "Watch")) {
+        try (OpenStream renewals = new OpenStream(anybody, "LeaseKeepAlive")) {
             long session = lease(anybody, "la/lock");
             assertEquals(TTL, (double) renew(renewals, session), 10);
-            watch.ask("create_request { key: 'la/config' }");
             Clients.call(anybody, "Range", "key: 'la/config'");
             Clients.call(clients.member(0), "AuthEnable", "");
             try {
@@ -76,8 +74,6 @@ final class Neighbours implements AutoCloseable {
                 logInBesideOldPasswords();
 
                 assertEquals(TTL, (double) renew(renewals, session), 10, "a session from before auth enable");
-                Clients.call(lea, "Put", "key: 'la/config'");
-                assertEquals(1, ((WatchResponse) watch.next()).getEventsCount(), "a watch from before auth enable");
             } finally {
                 Clients.call(login("root"), "AuthDisable", "");
             }
