@@ -191,8 +191,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     /** The token that authorizes the current command; null if it needs no token of the store. */
-    @Nullable
-    TokenVersion token() {
+    @Nullable TokenVersion token() {
         return token;
     }
 

@@ -20,8 +20,7 @@ public final class Authorization {
     /** The source of a client's permissions, which may change during its request. Thread-safe; no method blocks. */
     interface Grant {
         /** See {@link Authorization#token}. */
-        @Nullable
-        TokenVersion version();
+        @Nullable TokenVersion version();
 
         /** See {@link Authorization#isCurrent}. */
         boolean isCurrent();

@@ -40,8 +40,8 @@ class LogTailTest {
         LogTail stored = tail(5, Map.of(6L, new Command.RequireTokens(TokenRequirement.STORED, true)));
         LogTail cleared = tail(5, Map.of(6L, new Command.RequireTokens(TokenRequirement.CLEARED, false)));
 
-        assertTrue(stored.enablesTokens());
-        assertFalse(cleared.enablesTokens());
+        assertTrue(stored.mayEnableTokens());
+        assertFalse(cleared.mayEnableTokens());
         assertFalse(stored.isInvalid(VERSION, WITH, 0));
     }
 
