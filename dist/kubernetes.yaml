@@ -1,10 +1,11 @@
-# Generated from the Helm chart by dist/manifests. Three nodes, at http://trivet:8080 in the same namespace. Set the image's name, then:
+# Generated from the Helm chart by dist/manifests. Three nodes, at https://trivet:8080 in the same namespace. Set the image's name, and
+# create the Secret trivet-secret, with tls.crt, tls.key, ca.crt and token: "Your own Secret" in docs/statefulset.md has the commands. Then:
 #
 #   kubectl apply -f kubernetes-backups.yaml -f kubernetes.yaml
-#   kubectl rollout status statefulset trivet
-#   kubectl create configmap trivet-formed --from-literal form=false
+#   kubectl wait pod/trivet-0 --for create --for jsonpath='{.status.phase}'=Running --timeout 10m
+#   kubectl exec trivet-0 -- trivet init
 #
-# The last command keeps empty volumes from forming a new cluster. To change the size, use the chart.
+# Do not apply this to a cluster that runs without TLS: see "Without Helm" on that page. To change the size, use the chart.
 # The archiver's pod waits until you create the Secret trivet-archive, with URL, RECIPIENT and the bucket's AWS_ variables.
 ---
 apiVersion: networking.k8s.io/v1
@@ -47,18 +48,31 @@ metadata:
     app.kubernetes.io/instance: "trivet"
 data:
   trivet.yaml: |
+    auth:
+      root_token_file: /run/trivet/auth/token
     cluster_id: kubernetes
     data_dir: /var/lib/trivet/data
     http:
       listen: 0.0.0.0:8080
       probe_listen: 0.0.0.0:8081
+      tls:
+        certificate: /run/trivet/tls/tls.crt
+        key: /run/trivet/tls/tls.key
+        optional: false
     raft:
       listen: 0.0.0.0:7001
+      tls:
+        allowed_names:
+        - trivet-nodes
+        ca: /run/trivet/tls/ca.crt
+        certificate: /run/trivet/tls/tls.crt
+        key: /run/trivet/tls/tls.key
+        optional: false
     members:
       - {id: trivet-0, raft: "trivet-0.trivet-nodes:7001", http: "trivet-0.trivet-nodes:8080"}
       - {id: trivet-1, raft: "trivet-1.trivet-nodes:7001", http: "trivet-1.trivet-nodes:8080"}
       - {id: trivet-2, raft: "trivet-2.trivet-nodes:7001", http: "trivet-2.trivet-nodes:8080"}
-  pods: "cab51f6255c4b36580424fb87447854396f5e4d18cc402d6c64d1a8d808d797e"
+  pods: "d435707bf305e94405d57ec22dfa134c11088d896325901056e09ad5b05cf7bd"
   started.sh: |
     #!/bin/bash
     # The startup probe. It waits until the node is ready, so that a normal start causes no warning. What it prints otherwise appears in
@@ -87,12 +101,12 @@ data:
       [ -e /tmp/advised ] || log=/proc/1/fd/1 # once also for "kubectl logs"
       tee /tmp/advised ${log:+"$log"} << END
     In Kubernetes (docs/statefulset.md), first get all pods running. If this one still waits:
-    - A first install by "helm template", which needs --no-hooks: $kubectl delete configmap $name-formed && $kubectl delete pod -l app=$name
+    - A new cluster from "helm template", Argo CD or kubernetes.yaml, or after a failed install: $kubectl exec $name-0 -- trivet init
     - A quorum runs, but this pod is no member: $kubectl exec $name-0 -- trivet member sync --config /etc/trivet/trivet.yaml
     - Most volumes are lost, but POD has its data: $kubectl exec -it POD -- trivet takeover && $kubectl exec POD -- trivet member sync --config /etc/trivet/trivet.yaml
       Empty pods may run meanwhile. Clients and configuration need no change afterwards.
-    - All are lost: restore a backup, or install again with the restore values. Only to start EMPTY, or if those values are set: $kubectl delete configmap $name-formed && $kubectl delete pod -l app=$name
-    After deleting $name-formed, protect the new cluster when it is ready: $kubectl create configmap $name-formed --from-literal form=false
+    - All are lost: restore a backup, or install again with the restore values. If those are set already: $kubectl delete configmap $name-formed && $kubectl delete pod -l app=$name
+      "trivet init" would start an EMPTY cluster.
     END
     fi
     exit 1
@@ -147,7 +161,7 @@ spec:
         app.kubernetes.io/instance: trivet
         app.kubernetes.io/name: trivet
       annotations:
-        checksum/config: 8a83c4d35d90ee0cc5f66f44bbc35a0fb4b160cc209825b8ec72309bbc98b204
+        checksum/config: b9f7a9c32c7bb89ea0b059c7875cc4f2cb5a4179c97287533ff786756b4d88c7
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -164,6 +178,16 @@ spec:
           configMap: {name: trivet, optional: false}
         - name: tmp
           emptyDir: {}
+        - name: tls
+          secret:
+            secretName: "trivet-secret"
+            optional: false
+            items: [{key: ca.crt, path: ca.crt}] # the key would open the Raft port
+        - name: auth
+          secret:
+            secretName: "trivet-secret"
+            optional: false
+            items: [{key: "token", path: token}]
       containers:
         - name: archive
           args:
@@ -192,9 +216,13 @@ spec:
             readOnlyRootFilesystem: true
           env:
             - {name: TMPDIR, value: /tmp}
+            - {name: TRIVET_CA, value: /run/trivet/tls/ca.crt}
+            - {name: TRIVET_TOKEN_FILE, value: /run/trivet/auth/token}
           volumeMounts:
             - {name: config, mountPath: /etc/trivet}
             - {name: tmp, mountPath: /tmp}
+            - {name: auth, mountPath: /run/trivet/auth}
+            - {name: tls, mountPath: /run/trivet/tls}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -219,7 +247,7 @@ spec:
         app.kubernetes.io/instance: trivet
         app.kubernetes.io/name: trivet
       annotations:
-        checksum/settings: 532a619a22623f0549e7baa64c9e40d219ad3532129529f930ae3c19d4fb4c1a
+        checksum/settings: ff35fab4fda3cfd2186e45b231d1c8dc7db2acf374445223cb88d4290e31367a
         kubectl.kubernetes.io/default-container: trivet
     spec:
       automountServiceAccountToken: false
@@ -237,6 +265,15 @@ spec:
           configMap: {name: trivet, optional: false}
         - name: tmp
           emptyDir: {}
+        - name: tls
+          secret:
+            secretName: "trivet-secret"
+            optional: false
+        - name: auth
+          secret:
+            secretName: "trivet-secret"
+            optional: false
+            items: [{key: "token", path: token}]
       containers:
         - name: trivet
           command: [sh, -c]
@@ -246,7 +283,7 @@ spec:
               until grep -qw "$NODE" /etc/trivet/trivet.yaml; do sleep 1; done # the startup probe says why
               cp /etc/trivet/trivet.yaml /tmp/started-with.yaml # for the startup probe
               exec trivet server --config /etc/trivet/trivet.yaml --set node_id=$NODE \
-                --set cluster.rejoin=true --set cluster.form=${FORM:-true}
+                --set cluster.rejoin=true --set cluster.form=auto
           image: "trivet:0.10.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
@@ -264,18 +301,19 @@ spec:
             readOnlyRootFilesystem: true
           env:
             - {name: TMPDIR, value: /tmp}
+            - {name: TRIVET_CA, value: /run/trivet/tls/ca.crt}
+            - {name: TRIVET_TOKEN_FILE, value: /run/trivet/auth/token}
             - name: NODE
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
             - name: NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
-            - name: FORM
-              valueFrom:
-                configMapKeyRef: {name: trivet-formed, key: form, optional: true}
           volumeMounts:
             - {name: config, mountPath: /etc/trivet}
             - {name: tmp, mountPath: /tmp}
+            - {name: auth, mountPath: /run/trivet/auth}
+            - {name: tls, mountPath: /run/trivet/tls}
             - {name: data, mountPath: /var/lib/trivet}
           ports:
             - {name: http, containerPort: 8080}
@@ -365,6 +403,16 @@ spec:
               configMap: {name: trivet, optional: false}
             - name: tmp
               emptyDir: {}
+            - name: tls
+              secret:
+                secretName: "trivet-secret"
+                optional: false
+                items: [{key: ca.crt, path: ca.crt}] # the key would open the Raft port
+            - name: auth
+              secret:
+                secretName: "trivet-secret"
+                optional: false
+                items: [{key: "token", path: token}]
             - name: backups
               persistentVolumeClaim: {claimName: trivet-backups}
           restartPolicy: Never
@@ -387,8 +435,12 @@ spec:
                 readOnlyRootFilesystem: true
               env:
                 - {name: TMPDIR, value: /tmp}
+                - {name: TRIVET_CA, value: /run/trivet/tls/ca.crt}
+                - {name: TRIVET_TOKEN_FILE, value: /run/trivet/auth/token}
               volumeMounts:
                 - {name: config, mountPath: /etc/trivet}
                 - {name: tmp, mountPath: /tmp}
+                - {name: auth, mountPath: /run/trivet/auth}
+                - {name: tls, mountPath: /run/trivet/tls}
                 - {name: backups, mountPath: /backups}
               args: [snapshot, save, /backups, --keep, "24", --config, /etc/trivet/trivet.yaml]

@@ -23,7 +23,7 @@ updateStrategy: RollingUpdate
 hookTimeoutSeconds: 240
 
 # Further settings of conf/reference.yaml, such as {limits: {max_value: 4MiB}}. A change restarts the nodes one at a time.
-# The chart itself sets the IDs, members, addresses, data_dir, cluster.form and cluster.rejoin.
+# The chart itself sets the IDs, members, addresses, data_dir, trust_network, cluster.form and cluster.rejoin.
 config: {}
 # Further variables of the nodes, such as [{name: TRIVET_JAVA_OPTS, value: -Xmx1g}].
 extraEnv: []
@@ -42,7 +42,12 @@ service:
   port: 8080
   annotations: {}
 
-# TLS for clients and between members. Set either existingSecret or certManager.issuerRef. Nodes reload renewed certificates.
+# A first install generates the Secret NAME-generated, and uses its certificate and root token unless tls and auth name others.
+# With true, it generates nothing, and the nodes may run without TLS and tokens: for a service mesh or a private network.
+# A release that uses the generated Secret keeps it either way.
+trustNetwork: false
+
+# TLS for clients and between members. Set at most one of existingSecret and certManager.issuerRef. Nodes reload renewed certificates.
 tls:
   # A Secret with tls.crt, tls.key and ca.crt. The certificate needs serverAuth, clientAuth, and the names
   # NAME.NAMESPACE.svc, NAME-nodes.NAMESPACE.svc and *.NAME-nodes.NAMESPACE.svc.
@@ -50,19 +55,25 @@ tls:
   certManager:
     # An issuer that fills in ca.crt, such as {kind: ClusterIssuer, name: internal-ca}. The Secret is NAME-tls.
     issuerRef: {}
+    # These two also apply when the chart generates a certificate.
     clusterDomain: cluster.local
     extraDnsNames: []
-  # Requires client certificates. This Secret has the clients' CA in ca.crt, and tls.crt and tls.key for the chart's own commands.
+  # Uses the generated certificate also where that is not the default, as in "Secure a running cluster" in the manual.
+  generate: false
+  # Requires client certificates, in place of a generated root token.
+  # This Secret has the clients' CA in ca.crt, and tls.crt and tls.key for the chart's own commands.
   clientSecret: ""
-  # Also accepts plaintext. To enable TLS on a running cluster, upgrade with true, and then with false.
+  # Also accepts plaintext, while a running cluster changes to TLS. It needs trustNetwork.
   optional: false
 
 auth:
-  # A Secret with the root token. Without it, every client has full access. The hooks also need it after "etcdctl auth enable".
+  # A Secret with a root token of at least 16 characters. The hooks need a root token also after "etcdctl auth enable".
   existingSecret: ""
+  # Uses the generated root token also where that is not the default.
+  generate: false
   # A Secret with a token that has the permission "backup", for the archiver and the backups. By default they use the root token.
   backupSecret: ""
-  # The token's key in both.
+  # The token's key in both Secrets.
   key: token
 
 # Unencrypted backups on the claim NAME-backups, which outlives the release.
@@ -102,12 +113,14 @@ restore:
   at: ""
   # As "trivet archive list" shows it. Needed if the archive has several.
   timeline: ""
+  # Needed if the archive has tokens or users: "keep" also revives those that were revoked since, and "drop" omits all.
+  tokens: ""
   # A Secret with the private key in key.txt. You can delete it afterwards.
   identitySecret: ""
   # By default those of archive.
   url: ""
   existingSecret: ""
-  # For "trivet archive restore", such as [--drop-tokens].
+  # For "trivet archive restore", such as [--ignore-fork].
   extraArgs: []
 
 podDisruptionBudget:
@@ -132,7 +145,7 @@ prometheusRule:
 affinity: {}
 topologySpreadConstraints: []
 
-# The hooks and "helm test".
+# The hooks, the Job NAME-init and "helm test".
 hookResources:
   requests: {cpu: 50m, memory: 128Mi}
   limits: {memory: 384Mi}

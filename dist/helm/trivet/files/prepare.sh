@@ -1,9 +1,43 @@
 #!/bin/bash
-# prepare.sh ARGUMENT…: the hook before an upgrade. It fails if the upgrade would cost the quorum, and runs trivet with these arguments
-# if the cluster can be prepared. It asks the probes' port, as TLS and tokens may be what the upgrade changes.
+# prepare.sh ARGUMENT…: the hook before an upgrade. It fails if the upgrade would leave a node down or cost the quorum, and runs trivet with
+# these arguments if the cluster can be prepared. It asks the probes' port, as TLS and tokens may be what the upgrade changes.
 #
-# NAME and REPLICAS are those of the upgrade, and PODS is its "trivet.rollout". FORM is as in the nodes.
+# NAME and REPLICAS are those of the upgrade, PODS is its "trivet.rollout", and OVERRIDES its "trivet.overrides". FORM is "false" once the
+# cluster has formed. CERT_MANAGER is set if that issues the certificate.
 set -u
+goal=/run/trivet/goal/trivet.yaml
+
+# cert-manager is asked for the first certificate only after this hook.
+awaits_certificate() { [ -n "${CERT_MANAGER:-}" ] && [ ! -e /run/trivet/tls/tls.crt ]; }
+
+# The new image's verdict on the new configuration and Secrets.
+check() {
+  local options stand_in=/tmp/certs/$NAME-0
+  read -ra options <<< "$OVERRIDES"
+  if awaits_certificate; then
+    trivet certs /tmp/certs --config $goal > /dev/null
+    options+=(--set={http,raft}.tls.{"certificate=$stand_in.crt","key=$stand_in.key"} --set=raft.tls.{ca=/tmp/certs/ca.crt,"allowed_names=$NAME-0"})
+  fi
+  trivet server --check --config $goal --set "node_id=$NAME-0" "${options[@]}"
+}
+
+# raft_tls FILE: prints none, optional or required.
+raft_tls() {
+  case $(sed -n '/^raft:/,/^[a-z]/p' "$1") in
+    *' optional: true'*) echo optional ;;
+    *' tls:'*) echo required ;;
+    *) echo none ;;
+  esac
+}
+
+# Whether TLS keeps a node with the new configuration from connecting to those that run.
+is_cut_off() {
+  case $(raft_tls /etc/trivet/trivet.yaml)-$(raft_tls $goal) in
+    none-required | required-none) true ;;
+    none-* | *-none | optional-optional) false ;;
+    *) awaits_certificate || [[ $(trivet status --config $goal 2>&1) = *'CA that is not known'* ]] ;;
+  esac
+}
 
 # state ORDINAL: prints ready, down or unknown.
 state() {
@@ -29,9 +63,22 @@ obstacle() {
 }
 
 [ -e /etc/trivet/trivet.yaml ] || exec trivet "$@"
+if ! check; then
+  echo "The nodes would not start, so the upgrade has changed none. Check its values, image and Secrets (docs/statefulset.md)."
+  exit 3
+fi
 pods=$(grep -c -- '- {id: ' /etc/trivet/trivet.yaml)
 [ "$(cat /etc/trivet/pods 2> /dev/null)" != "$PODS" ] || PODS= # no pod restarts
 [ -n "$PODS" ] || [ "$REPLICAS" -ne "$pods" ] || exec trivet "$@"
+
+# The last pod restarts first. If it is down, the ConfigMap may be that of a failed upgrade, which this one undoes.
+if ((pods > 1 || REPLICAS > 1)) && [ "$(state $((pods - 1)))" != down ] && is_cut_off; then
+  cat << END
+A restarted node could not reach the others, as TLS or its CA changes while members require it. So the upgrade has changed none.
+Go through an upgrade with a certificate and tls.optional=true,trustNetwork=true: see "Secure a running cluster" in docs/statefulset.md.
+END
+  exit 3
+fi
 
 served_at=0
 while :; do
@@ -65,4 +112,3 @@ elif [ "$REPLICAS" -lt "$pods" ] && [ "${FORM:-}" = false ]; then
   exit 3
 fi
 echo "No pod is ready, so there is no cluster to prepare."
-exec trivet "${@/--previous=*/--previous=/run/trivet/goal/trivet.yaml}" # still checks the configuration

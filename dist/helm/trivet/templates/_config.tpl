@@ -30,10 +30,18 @@ raft:
     allowed_names: [{{ include "trivet.domain" . }}]
     optional: {{ .Values.tls.optional }}
   {{- end }}
-{{- if .Values.auth.existingSecret }}
+{{- if include "trivet.authSecret" . }}
 auth:
   root_token_file: /run/trivet/auth/token
 {{- end }}
+{{- end }}
+
+{{/*
+The settings on the nodes' command line, which changes together with the image. A pod of 0.9.0 that restarts during an upgrade reads the new
+ConfigMap, and would refuse them there. They also make the hook "prepare" refuse such an image, whose empty nodes would form a cluster.
+*/}}
+{{- define "trivet.overrides" -}}
+--set cluster.rejoin={{ .Values.rejoin }} --set cluster.form=auto{{ if .Values.trustNetwork }} --set trust_network=true{{ end }}
 {{- end }}
 
 {{/* A Raft address is stored on the volumes, and must never change. Clients in other namespaces discover the HTTP addresses. */}}

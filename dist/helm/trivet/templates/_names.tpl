@@ -21,8 +21,39 @@ http{{ if include "trivet.tlsSecret" . }}s{{ end }}://{{ include "trivet.name" .
 {{- if and .existingSecret .certManager.issuerRef }}{{ fail "set only one of tls.existingSecret and tls.certManager.issuerRef" }}
 {{- else if .existingSecret }}{{ .existingSecret }}
 {{- else if .certManager.issuerRef }}{{ include "trivet.name" $ }}-tls
+{{- else if contains "tls" (include "trivet.generated" $) }}{{ include "trivet.name" $ }}-generated
 {{- else if .clientSecret }}{{ fail "tls.clientSecret needs tls.existingSecret or tls.certManager.issuerRef" }}
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Empty without a root token. */}}
+{{- define "trivet.authSecret" -}}
+{{- if contains "auth" (include "trivet.generated" .) }}{{ include "trivet.name" . }}-generated
+{{- else if .Values.auth.existingSecret }}{{ .Values.auth.existingSecret }}
+{{- end }}
+{{- end }}
+
+{{/* The root token's key in its Secret. */}}
+{{- define "trivet.authKey" -}}
+{{ if .Values.auth.existingSecret }}{{ .Values.auth.key }}{{ else }}token{{ end }}
+{{- end }}
+
+{{/* The names in the nodes' certificate. */}}
+{{- define "trivet.dnsNames" -}}
+{{- $name := include "trivet.name" . }}
+{{- $domain := include "trivet.domain" . }}
+{{- $clusterDomain := .Values.tls.certManager.clusterDomain -}}
+- {{ $name }}
+- {{ $name }}.{{ .Release.Namespace }}
+- {{ $name }}.{{ .Release.Namespace }}.svc
+- {{ $name }}.{{ .Release.Namespace }}.svc.{{ $clusterDomain }}
+- {{ $domain }}
+- "*.{{ $name }}-nodes"
+- "*.{{ $domain }}"
+- "*.{{ $domain }}.{{ $clusterDomain }}"
+{{- range .Values.tls.certManager.extraDnsNames }}
+- {{ quote . }}
 {{- end }}
 {{- end }}
 

@@ -7,7 +7,7 @@
 {{- define "trivet.node" -}}
 {{- $name := include "trivet.name" . }}
 {{- $annotations := dict "checksum/settings" (include "trivet.settings" . | sha256sum) "kubectl.kubernetes.io/default-container" "trivet" }}
-{{- $container := include "trivet.container" (dict "root" . "resources" .Values.resources "env" (include "trivet.nodeEnv" .)) }}
+{{- $env := include "trivet.nodeEnv" . }}
 {{- include "trivet.pod" (dict "root" . "role" "node" "annotations" $annotations) }}
   {{- with .Values.restore }}
   {{- if or .revision .at }}
@@ -25,8 +25,11 @@
         - sh
         - -c
         - |
-          [ "$FORM" = false ] || exec trivet archive restore "$@"
-          echo "nothing is restored, as the ConfigMap {{ $name }}-formed exists"
+          [ "$FORM" != false ] || exec echo "nothing is restored, as the ConfigMap {{ $name }}-formed exists"
+          {{- if not .tokens }}
+          echo "If the restore asks for --tokens, upgrade with restore.tokens=keep or drop, and run: kubectl -n $NAMESPACE delete pod -l app={{ $name }}"
+          {{- end }}
+          exec trivet archive restore "$@"
         - restore
       args:
         - {{ .url | default $.Values.archive.url | default (and $secret "$(URL)") | required "a restore needs restore.url" | quote }}
@@ -39,6 +42,9 @@
         {{- with .timeline }}
         - --timeline={{ include "trivet.text" . }}
         {{- end }}
+        {{- with .tokens }}
+        - --tokens={{ . }}
+        {{- end }}
         {{- range .extraArgs }}
         - {{ quote . }}
         {{- end }}
@@ -46,7 +52,7 @@
       envFrom:
         - secretRef: {name: {{ quote . }}, optional: true}
       {{- end }}
-      {{- $container | nindent 6 }}
+      {{- include "trivet.container" (dict "root" $ "resources" $.Values.resources "env" (print $env "\n" (include "trivet.formEnv" $))) | nindent 6 }}
         - {name: data, mountPath: /var/lib/trivet}
         - {name: identity, mountPath: /run/trivet/identity}
   {{- else if or .identitySecret .url .timeline }}
@@ -62,8 +68,8 @@
           until grep -qw "$NODE" /etc/trivet/trivet.yaml; do sleep 1; done # the startup probe says why
           cp /etc/trivet/trivet.yaml /tmp/started-with.yaml # for the startup probe
           exec trivet server --config /etc/trivet/trivet.yaml --set node_id=$NODE \
-            --set cluster.rejoin={{ .Values.rejoin }} --set cluster.form=${FORM:-true}
-      {{- $container | nindent 6 }}
+            {{ include "trivet.overrides" . }}
+      {{- include "trivet.container" (dict "root" . "resources" .Values.resources "env" $env) | nindent 6 }}
         - {name: data, mountPath: /var/lib/trivet}
       ports:
         - {name: http, containerPort: 8080}

@@ -6,7 +6,7 @@ Selectors cannot be changed, so they use the label "app", as kubernetes.yaml alw
 {{- $values := .root.Values }}
 {{- $name := include "trivet.name" .root }}
 {{- $app := ternary $name (print $name "-" .role) (eq .role "node") }}
-{{- /* Argo CD runs this hook also before the first install, when nothing exists. */}}
+{{- /* This hook reports a missing Secret itself. Argo CD runs it also before the first install, when nothing exists. */}}
 {{- $optional := eq .role "prepare" -}}
 metadata:
   labels:
@@ -35,7 +35,7 @@ spec:
       secret:
         secretName: {{ quote . }}
         optional: {{ $optional }}
-        {{- if ne $.role "node" }}
+        {{- if not (has $.role (list "node" "prepare")) }}
         items: [{key: ca.crt, path: ca.crt}] # the key would open the Raft port
         {{- end }}
     {{- end }}
@@ -43,16 +43,15 @@ spec:
     - name: client
       secret: {secretName: {{ quote . }}, optional: {{ $optional }}}
     {{- end }}
-    {{- with $values.auth }}
-    {{- if .existingSecret }}
+    {{- $backupSecret := and (has .role (list "archive" "backup")) $values.auth.backupSecret }}
+    {{- with include "trivet.authSecret" .root }}
     - name: auth
       secret:
-        secretName: {{ and (has $.role (list "archive" "backup")) .backupSecret | default .existingSecret | quote }}
+        secretName: {{ $backupSecret | default . | quote }}
         optional: {{ $optional }}
-        items: [{key: {{ quote .key }}, path: token}]
-    {{- else if .backupSecret }}
-    {{- fail "auth.backupSecret needs auth.existingSecret" }}
-    {{- end }}
+        items: [{key: {{ and $backupSecret $values.auth.key | default (include "trivet.authKey" $.root) | quote }}, path: token}]
+    {{- else }}
+    {{- if $values.auth.backupSecret }}{{ fail "auth.backupSecret needs auth.existingSecret" }}{{ end }}
     {{- end }}
     {{- with $values.extraVolumes }}
     {{- toYaml . | nindent 4 }}
@@ -65,7 +64,8 @@ With these variables, "trivet" needs no options for TLS and tokens, also in "kub
 */}}
 {{- define "trivet.container" -}}
 {{- $values := .root.Values }}
-{{- $tls := include "trivet.tlsSecret" .root -}}
+{{- $tls := include "trivet.tlsSecret" .root }}
+{{- $auth := include "trivet.authSecret" .root -}}
 image: "{{ $values.image.repository }}:{{ include "trivet.text" ($values.image.tag | default .root.Chart.AppVersion) }}"
 imagePullPolicy: {{ $values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
@@ -82,7 +82,7 @@ env:
   - {name: TRIVET_CERT, value: /run/trivet/client/tls.crt}
   - {name: TRIVET_KEY, value: /run/trivet/client/tls.key}
   {{- end }}
-  {{- if $values.auth.existingSecret }}
+  {{- if $auth }}
   - {name: TRIVET_TOKEN_FILE, value: /run/trivet/auth/token}
   {{- end }}
   {{- with .env }}
@@ -91,7 +91,7 @@ env:
 volumeMounts:
   - {name: config, mountPath: /etc/trivet}
   - {name: tmp, mountPath: /tmp}
-  {{- range $volume, $secret := dict "tls" $tls "client" $values.tls.clientSecret "auth" $values.auth.existingSecret }}
+  {{- range $volume, $secret := dict "tls" $tls "client" $values.tls.clientSecret "auth" $auth }}
   {{- if $secret }}
   - {name: {{ $volume }}, mountPath: /run/trivet/{{ $volume }}}
   {{- end }}
@@ -115,7 +115,6 @@ volumeMounts:
 - name: NAMESPACE
   valueFrom:
     fieldRef: {fieldPath: metadata.namespace}
-{{ include "trivet.formEnv" . }}
 {{- with .Values.extraEnv }}
 {{ toYaml . }}
 {{- end }}

@@ -1,7 +1,5 @@
 {{- with .Values.tls.certManager }}
 {{- if .issuerRef }}
-{{- $name := include "trivet.name" $ }}
-{{- $domain := include "trivet.domain" $ }}
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -10,20 +8,10 @@ spec:
   secretName: {{ include "trivet.tlsSecret" $ }}
   issuerRef:
     {{- toYaml .issuerRef | nindent 4 }}
-  commonName: {{ $name }}
+  commonName: {{ include "trivet.name" $ }}
   privateKey: {algorithm: ECDSA, encoding: PKCS8, rotationPolicy: Always}
   usages: [digital signature, server auth, client auth]
   dnsNames:
-    - {{ $name }}
-    - {{ $name }}.{{ $.Release.Namespace }}
-    - {{ $name }}.{{ $.Release.Namespace }}.svc
-    - {{ $name }}.{{ $.Release.Namespace }}.svc.{{ .clusterDomain }}
-    - {{ $domain }}
-    - "*.{{ $name }}-nodes"
-    - "*.{{ $domain }}"
-    - "*.{{ $domain }}.{{ .clusterDomain }}"
-    {{- range .extraDnsNames }}
-    - {{ quote . }}
-    {{- end }}
+    {{- include "trivet.dnsNames" $ | nindent 4 }}
 {{- end }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- /*
-Before the pods change, "prepare" checks that the quorum will last, demotes surplus voters, and adds new members as observers.
+Before the pods change, "prepare" checks that they will start and the quorum will last, demotes surplus voters, and adds new members as observers.
 Afterwards, "sync" waits for a leader, promotes and removes. Both carry their goal in an annotation, as the ConfigMap is
 still the old one during the first.
 */}}
@@ -7,6 +7,10 @@ still the old one during the first.
 - {name: NAME, value: {{ include "trivet.name" . | quote }}}
 - {name: REPLICAS, value: {{ .Values.replicas | quote }}}
 - {name: PODS, value: {{ include "trivet.rollout" . | quote }}}
+- {name: OVERRIDES, value: {{ include "trivet.overrides" . | quote }}}
+{{- if .Values.tls.certManager.issuerRef }}
+- {name: CERT_MANAGER, value: "true"}
+{{- end }}
 {{ include "trivet.formEnv" . }}
 {{- end }}
 {{- if .Values.replicas }}
@@ -59,13 +63,14 @@ spec:
             - {name: goal, mountPath: /run/trivet/goal}
 ---
 {{- end }}
-# Empty volumes cannot know that there was a cluster. While this exists, they form no new one. Like them, it outlives the release.
+# Empty volumes cannot know that there was a cluster. While this exists, the chart neither forms nor restores one. It outlives the release.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "trivet.metadata" (list . "-formed") | nindent 2 }}
   annotations:
-    helm.sh/hook: {{ $after }}
+    {{- /* After a timeout, the Job "init" may still form the cluster, but no hook follows. */}}
+    helm.sh/hook: {{ $after }}{{ if include "trivet.forms" . }},pre-rollback,pre-delete{{ end }}
     helm.sh/hook-weight: "1"
     helm.sh/hook-delete-policy: before-hook-creation
     argocd.argoproj.io/sync-options: Prune=false,Delete=false

@@ -20,6 +20,10 @@ kind: Service
 metadata:
   {{- include "trivet.metadata" (list . "-nodes") | nindent 2 }}
     app: {{ $name }}
+  {{- with include "trivet.generated" . }}
+  # The next upgrade reads here what the release uses of its generated Secret.
+  annotations: {generated: {{ . }}}
+  {{- end }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

@@ -1,3 +1,4 @@
+{{- include "trivet.requireProtection" . }}
 {{- $name := include "trivet.name" . }}
 apiVersion: apps/v1
 kind: StatefulSet
