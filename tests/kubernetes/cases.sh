@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154  # the variables of run, and those for the page's commands
 # Each case has a namespace of its own, with the restricted pod policy.
 
-cases=(templates install scale mistakes unfit down apply secure tls volumes backup archive adopt migrate argo)
+cases=(templates install empty upgrade scale mistakes unfit down apply manifests secure tls authority volumes backup archive adopt migrate argo)
 
 # documents CONDITION: those of the input for which awk finds it true.
 documents() { awk -v RS='---\n' -v ORS='---\n' "$1"; }
@@ -17,24 +17,56 @@ case_templates() {
   prints replicas not render --set replicas=10
   prints replicas not render --set replicas=null # Kubernetes would take that for 1
   prints form not render --set config.cluster.form=false
-  render --set config=null,podLabels=null,podAnnotations=null > /dev/null
-  prints restore.revision not render --set restore.identitySecret=key
-  prints 'another point' not render --set restore.identitySecret=key,restore.url=s3://b --set 'restore.at=20s Ago'
-  render --set restore.identitySecret=key,restore.url=s3://b --set 'restore.at=2026-12-31 14:00 America/Chicago' > /dev/null
-  prints archive.url not render --set archive.enabled=true
+  render --set trustNetwork=true,config=null,podLabels=null,podAnnotations=null > /dev/null
+  prints restore.revision not render --set trustNetwork=true,restore.identitySecret=key
+  prints 'another point' not render --set trustNetwork=true,restore.identitySecret=key,restore.url=s3://b --set 'restore.at=20s Ago'
+  render --set trustNetwork=true,restore.identitySecret=key,restore.url=s3://b --set 'restore.at=2026-12-31 14:00 America/Chicago' > /dev/null
+  prints archive.url not render --set trustNetwork=true,archive.enabled=true
+  grep -e --tokens=keep all.yaml
+
+  say "without a lookup, nothing is open unasked, generated or formed"
+  prints 'tls.existingSecret and auth.existingSecret.*trustNetwork=true' not render
+  prints trustNetwork=true not install_chart --dry-run=client
+  prints 'need a root token' not render --set tls.existingSecret=own
+  prints 'need TLS\.' not render --set auth.existingSecret=own
+  prints 'cannot look up' not render --set={tls,auth}.generate=true
+  prints tls.optional=false not render --set={tls,auth}.existingSecret=own --set tls.optional=true
+  prints tls.optional=false not render --set={tls,auth}.existingSecret=own --set config.raft.tls.optional=true
+  prints 'set trustNetwork' not render --set config.trust_network=true
+  same "Secrets and inits" "" "$(render --set={tls,auth}.existingSecret=own | grep -E 'kind: Secret|name: trivet-init' || true)"
+
+  say "a first install generates what is not named"
+  same "by default" "tls auth" "$(parts)"
+  same "with a certificate" auth "$(parts --set tls.existingSecret=own)"
+  same "with a token" tls "$(parts --set auth.existingSecret=own)"
+  same "with client certificates" tls "$(parts --set tls.clientSecret=own)"
+  same "with both" "" "$(parts --set={tls,auth}.existingSecret=own)"
+  same "in a trusted network" "" "$(parts --set trustNetwork=true)"
+  prints 'kind: Secret.*name: trivet-init|name: trivet-init.*kind: Secret' render --dry-run=server --namespace "$namespace-missing"
+}
+
+# parts OPTION…: what an install would use of the generated Secret.
+parts() {
+  render --dry-run=server "$@" 2>&1 | sed -n 's/^  annotations: {generated: \(.*\)}/\1/p; /^Error/p'
 }
 
 case_install() {
-  local pods
+  local pods secret
   page Install
+  secret=$(generated)
+  not client get key
+  use_generated
+  prints 'user name is empty' tools sh -c '! "$@"' sh /tmp/etcdctl "$(endpoint)" "${credentials[@]:0:2}" get key
+  kubectl exec trivet-0 -- trivet status
   voters 3
   no_restarts
   same warnings "" "$(kubectl get event --field-selector type=Warning -o jsonpath='{.items[*].message}')"
   eventually prints '(\.svc:8080 is healthy.*){3}' client endpoint health --cluster
   start_writer
+  back_up
 
   pods=$(pod_ids)
-  upgrade
+  helm upgrade trivet "$chart" --set "image.repository=$REPOSITORY,resources.requests.cpu=100m" --wait > /dev/null
   same "pods after an upgrade without a change" "$pods" "$(pod_ids)"
   evict trivet-0
   prints 'disruption budget' not evict trivet-1
@@ -48,7 +80,78 @@ case_install() {
   same "claims that are kept" 4 "$(kubectl get pvc | grep -c Bound)"
   kubectl get configmap trivet-formed
   install_chart
+  not kubectl get job trivet-init
+  same "the Secret" "$secret" "$(generated)"
   no_write_lost
+}
+
+# Nothing but a first install forms a cluster, or generates a Secret.
+case_empty() {
+  local secret
+  install_chart --set replicas=1
+  secret=$(generated)
+  kubectl delete secret trivet-generated
+  refused 'trivet-generated is missing' upgrade
+  mkdir lost && (cd lost && page 'The Secret is lost')
+  upgrade --set trustNetwork=true
+  same "the Secret" "$secret" "$(generated)"
+  use_generated
+  put colour blue
+
+  lose trivet-0
+  not upgrade --timeout 15s
+  unformed
+  not helm rollback trivet 1 --wait --timeout 15s
+  unformed
+  prints 'no cluster is formed' kubectl logs job/trivet-init
+
+  helm uninstall trivet --wait --cascade foreground
+  kubectl delete job --all
+  kubectl delete pvc data-trivet-0
+  not install_chart --set replicas=1 --timeout 15s
+  unformed
+  page 'All volumes are lost'
+  has colour ''
+
+  say "volumes without the Secret"
+  helm uninstall trivet --wait --cascade foreground
+  kubectl delete secret/trivet-generated configmap/trivet-formed
+  prints 'An earlier release has left' not install_chart --set replicas=1
+  install_chart --set replicas=1 --set={tls,auth}.generate=true
+  not kubectl get job trivet-init
+}
+
+# From the last release that is open by default.
+case_upgrade() {
+  local config
+  git -C "$root" archive --prefix open/ "$open_commit:dist/helm/trivet" | tar --extract
+  chart=open install_chart --set config.raft.hold_level=true
+  start_writer
+  issue_member
+  issue stranger extendedKeyUsage=serverAuth,clientAuth
+  secret root --from-literal token=the-root-token-of-this-test
+  secret short --from-literal token=too-short
+
+  refused trustNetwork=true helm upgrade trivet "$chart" --set "image.repository=$REPOSITORY" --wait
+  refused trustNetwork=true page Upgrade
+  refused trustNetwork=true upgrade --set "image.tag=$TAG"
+  refused cluster.form upgrade --set "image.tag=$open_tag,trustNetwork=true"
+  refused '16 characters' upgrade --set trustNetwork=true,auth.existingSecret=short
+  refused 'root token in /run/trivet/auth/token' upgrade --set trustNetwork=true,auth.existingSecret=missing
+  refused allowed_names upgrade --set trustNetwork=true,tls.optional=true,tls.existingSecret=stranger
+  refused tls.optional=true upgrade --set tls.existingSecret=member,auth.existingSecret=root
+  refused tls.optional=true upgrade --set={tls,auth}.generate=true
+
+  config=$(kubectl get configmap trivet -o jsonpath='{.data.trivet\.yaml}')
+  upgrade --set trustNetwork=true
+  same "what an old pod would restart with" "$config" "$(kubectl get configmap trivet -o jsonpath='{.data.trivet\.yaml}')"
+  prints "$TAG" kubectl exec trivet-0 -- trivet --version
+  say "roll back"
+  helm rollback trivet 1 --wait
+  prints "$open_tag" kubectl exec trivet-0 -- trivet --version
+  voters 3
+  stop_writer
+  no_restarts
 }
 
 evict() {
@@ -58,7 +161,7 @@ evict() {
 
 case_scale() {
   local first
-  install_chart
+  install_open
   first=$(pod_ids | cut -d ' ' -f 1)
   start_writer
   page Scale
@@ -87,18 +190,21 @@ case_scale() {
 
 case_mistakes() {
   say "nodes that cannot start, so an upgrade without a cluster"
-  not install_chart --set 'extraEnv[0].name=TRIVET_JAVA_OPTS,extraEnv[0].value=-Xmx1k' --timeout 10s
+  not install_open --set 'extraEnv[0].name=TRIVET_JAVA_OPTS,extraEnv[0].value=-Xmx1k' --timeout 10s
   not kubectl get configmap trivet-formed
   not upgrade --set-json 'extraEnv=[]' --timeout 30s
   delete_pods -l app=trivet
+  unformed
+  kubectl exec trivet-0 -- trivet init
   upgrade
   kubectl get configmap trivet-formed
   start_writer
 
   say "a setting that stops a node"
-  not upgrade --set config.auth.root_token_file=/missing --timeout 20s
+  not upgrade --set config.auth.root_token_file=/missing --no-hooks --timeout 20s
   eventually prints /missing kubectl describe pod trivet-2
   helm rollback trivet --wait
+  refused /missing upgrade --set config.auth.root_token_file=/missing
 
   say "a pod that is no member"
   kubectl scale statefulset trivet --replicas 4
@@ -115,6 +221,8 @@ case_mistakes() {
 case_unfit() {
   not install_chart --timeout 20s --set-json 'affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution=
     [{"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "trivet"}}}]'
+  not upgrade --set replicas=1 --timeout 20s
+  eventually kubectl exec trivet-0 -- trivet init --wait 10s
   upgrade --set replicas=1
   voters 1
   kubectl get configmap trivet-formed
@@ -125,14 +233,14 @@ case_down() {
   local pods
   git -C "$root" archive --prefix first/ "$first_chart:dist/helm/trivet" | tar --extract
   secret options --from-literal TRIVET_JAVA_OPTS=
-  chart=first install_chart --set "image.tag=$TAG" --set-json \
+  chart=first install_chart --set "image.tag=$open_tag" --set-json \
     'extraEnv=[{"name": "TRIVET_JAVA_OPTS", "valueFrom": {"secretKeyRef": {"name": "options", "key": "TRIVET_JAVA_OPTS"}}}]'
   start_writer
   kubectl delete secret options # so no container can be created
   delete_pods trivet-0
   pods=$(pod_ids)
 
-  CHANGES=(--set-json 'extraEnv=[]')
+  CHANGES=(--set "image.tag=$TAG,trustNetwork=true" --set-json 'extraEnv=[]')
   not upgrade "${CHANGES[@]}"
   prints 'kubectl delete pod trivet-0' kubectl logs job/trivet-prepare
   same "pods after a refused upgrade" "$pods" "$(pod_ids)"
@@ -149,12 +257,24 @@ case_down() {
 }
 
 case_apply() {
-  render | kubectl apply -f -
-  eventually prints 'helm template.*no-hooks' kubectl logs trivet-0
-  kubectl delete job,pod -l 'app.kubernetes.io/name=trivet,app!=trivet'
-  kubectl delete configmap trivet-formed
-  delete_pods -l app=trivet
+  render --set trustNetwork=true | kubectl apply -f -
+  unformed
+  eventually prints 'helm template.*trivet init' kubectl logs trivet-0
+  kubectl exec trivet-0 -- trivet init
   eventually voters 3
+}
+
+case_manifests() {
+  NAMESPACE=$namespace PROTECTION=tls.existingSecret=trivet-secret,auth.existingSecret=trivet-secret
+  page 'Your own Secret'
+  page 'Without Helm' 1
+  eventually voters 3
+  not client get key
+  use_tls tls.crt token
+  put colour blue
+  back_up
+  page 'Without Helm' 3
+  has colour blue
 }
 
 # With mutual TLS, a root token and an arbitrary user.
@@ -192,20 +312,36 @@ case_secure() {
 
 # On a running cluster.
 case_tls() {
+  install_open
+  start_writer
+  page 'Secure a running cluster' 1
+  stop_writer
+  use_generated
+  start_writer
+  page 'Secure a running cluster' 2
+  stop_writer
+  scheme=http credentials=()
+  not client get key
+  no_restarts
+}
+
+# From the generated Secret to one of another CA.
+case_authority() {
   install_chart
   issue_member
-  give ca.crt
+  use_generated
+  cat generated/ca.crt ca.crt > both.crt
+  use_tls both.crt generated/token
   start_writer
-  upgrade --set tls.existingSecret=member,tls.optional=true
+  refused tls.optional=true upgrade --set tls.existingSecret=member
+  upgrade --set tls.optional=true,trustNetwork=true
+  upgrade --set tls.existingSecret=member
+  upgrade --set tls.optional=false,trustNetwork=false
   stop_writer
-  upgrade --set tls.optional=false
-  not client get key
-  scheme=https credentials=(--cacert /tmp/ca.crt)
-  no_write_lost
 }
 
 case_volumes() {
-  install_chart
+  install_open
   start_writer
   page 'One volume is lost'
   eventually voters 3
@@ -223,6 +359,7 @@ case_volumes() {
 
 case_backup() {
   install_chart
+  use_generated
   put colour blue
   back_up
   lose trivet-{0,1,2}
@@ -238,10 +375,9 @@ case_backup() {
   upgrade --set replicas=1
 
   lose trivet-0
-  eventually prints 'cluster.form' kubectl logs trivet-0
+  eventually prints 'trivet init' kubectl logs trivet-0
   page 'All volumes are lost'
   has colour ''
-  kubectl get configmap trivet-formed
 }
 
 case_archive() {
@@ -251,8 +387,10 @@ case_archive() {
   give key.txt
   URL=s3://backups/trivet PUBLIC=$(age-keygen -y key.txt)
   install_chart
+  use_generated
   page 'Back up'
   eventually archive verify $URL --identity /tmp/key.txt
+  eventually client user add ann:password
   put colour blue
   REVISION=$(revision)
   put colour red
@@ -261,7 +399,15 @@ case_archive() {
   TIMELINE=$(archive list $URL | grep -oP 'timeline \K[^\s:,]+')
 
   page 'From the archive' 1
+  kubectl create secret generic trivet-key --from-file key.txt
+  not install_chart --values values.yaml --timeout 10s \
+    --set "restore.identitySecret=trivet-key,restore.timeline=$TIMELINE,restore.revision=$REVISION"
+  eventually prints 'restore.tokens=keep.*ann' kubectl logs trivet-0 -c restore
+  page 'From the archive' 1
+  kubectl delete secret trivet-key
+  sed -i 's/^restore:$/&\n  tokens: keep/' values.yaml
   page 'From the archive' 2
+  prints ann client user list
   has colour blue
   [ "$(revision)" -gt "$last" ] || fail "revisions are used again"
   no_restarts
@@ -281,9 +427,9 @@ case_adopt() {
   eventually ready 3
   start_writer
   back_up
-  page 'Without Helm' 1
-  stop_writer
   page 'Without Helm' 2
+  stop_writer
+  PROTECTION=trustNetwork=true page 'Without Helm' 3
   prints Bound kubectl get pvc trivet-backups
   prints '(\.svc:8080.*){3}' client member list
   upgrade --set replicas=4
@@ -299,6 +445,7 @@ case_migrate() {
   serve ./etcd --listen-client-urls "$OLD" --advertise-client-urls "$OLD"
   eventually tools /tmp/etcdctl --endpoints "$OLD" put colour blue
   install_chart
+  use_generated
   page 'Move from an etcd chart' 1 > copy.log 2>&1 &
   copy=$!
   eventually prints 'all records are copied' cat copy.log
@@ -311,17 +458,31 @@ case_migrate() {
 
 case_argo() {
   argo_sync --set replicas=1
+  unformed
+  kubectl exec trivet-0 -- trivet init
+  argo_post_sync
   argo_sync --set replicas=3
+  argo_post_sync
   voters 3
   kubectl get configmap trivet-formed
-  render --no-hooks | kubectl diff -f -
+  render --set trustNetwork=true --no-hooks | kubectl diff -f -
+
+  say "a certificate that cert-manager has yet to issue"
+  render --set trustNetwork=true,tls.optional=true,tls.certManager.issuerRef.name=ca | documents '/hook: .*pre-upgrade/' | run_hook
+
+  lose trivet-{0,1,2}
+  argo_sync --set replicas=3
+  unformed
 }
 
 # Argo CD only renders the chart, and cannot tell an install from an upgrade. So each sync runs the hooks of both.
 argo_sync() {
-  render "$@" > all.yaml
+  render --set trustNetwork=true "$@" > all.yaml
   documents '/hook: .*pre-(install|upgrade)/' < all.yaml | run_hook
   documents '!/helm.sh\/hook/' < all.yaml | kubectl apply -f -
+}
+
+argo_post_sync() {
   kubectl rollout status statefulset trivet --timeout 3m
   documents '/hook: .*post-/ && !/hook-weight/' < all.yaml | run_hook
   documents '/hook-weight/' < all.yaml | kubectl replace --force -f -

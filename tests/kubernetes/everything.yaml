@@ -11,7 +11,7 @@ tls:
   clientSecret: client
 auth: {existingSecret: root, backupSecret: backup}
 archive: {enabled: true, url: /archive, recipient: age1example, existingSecret: bucket, extraArgs: [--keep, 30d]}
-restore: {revision: 12000000, timeline: abc, identitySecret: key, extraArgs: [--s3-path-style]}
+restore: {revision: 12000000, timeline: abc, tokens: keep, identitySecret: key, extraArgs: [--s3-path-style]}
 networkPolicy: {clients: [{namespaceSelector: {matchLabels: {team: shop}}}]}
 serviceMonitor: {enabled: true, labels: {release: prometheus}}
 prometheusRule: {enabled: true, labels: {release: prometheus}}

@@ -50,8 +50,30 @@ helm() {
 }
 
 install_chart() { say "install $*" && helm install trivet $chart --set "image.repository=$REPOSITORY" --wait "$@" > /dev/null; }
+install_open() { install_chart --set trustNetwork=true "$@"; }
 upgrade() { say "upgrade $*" && helm upgrade trivet $chart --reuse-values --wait "$@" > /dev/null; }
 render() { helm template trivet $chart --set "image.repository=$REPOSITORY" "$@"; }
+
+# refused REGEX COMMAND…: an upgrade fails with this in Helm's error or in its first hook's log, and changes nothing.
+refused() {
+  local before output
+  before=$(release_state)
+  kubectl delete job trivet-prepare --ignore-not-found --cascade foreground > /dev/null
+  output=$(not "${@:2}" 2>&1 > /dev/null) || fail "it was not refused: ${*:2}"
+  prints "$1" echo "$output $(kubectl logs job/trivet-prepare 2>&1 || true)"
+  same "the release after ${*:2}" "$before" "$(release_state)"
+}
+
+release_state() { pod_ids && kubectl get statefulset,configmap trivet -o json | jq -c '[.items[] | .spec // .data]' | sha256sum; }
+generated() { kubectl get secret trivet-generated -o jsonpath='{.data}'; }
+
+# The first pod waits for "trivet init", and no Job is about to run it.
+unformed() {
+  eventually prints 'trivet init' kubectl logs trivet-0
+  if kubectl get job trivet-init &> /dev/null; then kubectl wait job/trivet-init --for condition=Complete --timeout 2m; fi
+  prints '"state" *: *"new"' kubectl exec trivet-0 -- cat /var/lib/trivet/data/node.json
+  ready 0
+}
 
 use_namespace() {
   kubectl create namespace "$1"
@@ -128,7 +150,22 @@ client() { tools /tmp/etcdctl "$(endpoint)" "${credentials[@]}" "$@"; }
 put() { eventually client put "$@"; }
 has() { eventually prints "^$2\$" client get "$1" --print-value-only; }
 
+# use_tls CA TOKEN: the files with which clients connect from here on.
+use_tls() {
+  cp "$1" "$namespace.crt"
+  give "$namespace.crt"
+  scheme=https credentials=(--cacert "/tmp/$namespace.crt" --user "root:$(< "$2")")
+}
+
+# In a directory of its own, as "issue" has another ca.crt.
+use_generated() {
+  mkdir -p generated
+  (cd generated && page Install 2)
+  use_tls generated/ca.crt generated/token
+}
+
 start_writer() {
+  tools rm -f "/tmp/$namespace.stop"
   tools /tmp/writer "$namespace" "$(endpoint)" "${credentials[@]}" > "$namespace.acknowledged" &
   writer=$!
   eventually test -s "$namespace.acknowledged"
@@ -175,7 +212,7 @@ issue() {
 # With the names that cert-manager would be asked for.
 issue_member() {
   local names
-  names=$(render --set tls.certManager.issuerRef.name=ca --show-only templates/certificate.yaml | sed -n 's/"//g; s/^    - /DNS:/p' | paste -sd,)
+  names=$(render --set trustNetwork=true,tls.certManager.issuerRef.name=ca --show-only templates/certificate.yaml | sed -n 's/"//g; s/^    - /DNS:/p' | paste -sd,)
   issue member "subjectAltName=$names" extendedKeyUsage=serverAuth,clientAuth
 }
 
