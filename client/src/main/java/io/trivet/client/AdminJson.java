@@ -3,6 +3,7 @@ package io.trivet.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.client.admin.AuthStatus;
 import io.trivet.client.admin.ClusterHistory;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.Integrity;
@@ -50,12 +51,15 @@ final class AdminJson {
                 all(json.path("members"), AdminJson::member),
                 json.path("takeover").isObject() ? takeover(json.path("takeover")) : null,
                 all(json.path("alerts"), AdminJson::alert),
-                json.path("archive").isObject() ? archive(json.path("archive")) : null,
-                json.path("auth").isObject() ? auth(json.path("auth")) : null);
+                json.path("archive").isObject() ? archive(json.path("archive")) : null);
     }
 
-    private static ClusterStatus.Auth auth(JsonNode json) {
-        return new ClusterStatus.Auth(
+    static Optional<AuthStatus> authStatus(CallResult response) {
+        return Optional.ofNullable(Json.body(response).get("auth")).map(AdminJson::authStatus);
+    }
+
+    private static AuthStatus authStatus(JsonNode json) {
+        return new AuthStatus(
                 json.path("requirement").asText(),
                 json.path("users_enabled").asBoolean(),
                 all(json.path("with_root_token"), JsonNode::asText),

@@ -2,6 +2,7 @@ package io.trivet.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.client.admin.AuthStatus;
 import io.trivet.client.admin.ClusterHistory;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
@@ -476,6 +477,10 @@ public final class AsyncTrivetClient {
                 .withoutTimeoutParameter()
                 .untilOneGives(response -> response.status() == 200 && AdminJson.hasLeader(response));
         return exchange(call, response -> AdminJson.status(ok(response)));
+    }
+
+    public CompletableFuture<Optional<AuthStatus>> authStatus() {
+        return exchange(reading(CLUSTER).withoutTimeoutParameter(), response -> AdminJson.authStatus(ok(response)));
     }
 
     public CompletableFuture<Optional<String>> archiveTimeline() {

@@ -4,6 +4,7 @@ import static io.trivet.client.AsyncTrivetClient.filled;
 import static io.trivet.client.Blocking.read;
 import static io.trivet.client.Blocking.write;
 
+import io.trivet.client.admin.AuthStatus;
 import io.trivet.client.admin.ClusterHistory;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
@@ -363,6 +364,11 @@ public final class TrivetClient implements AutoCloseable {
     /** Returns the members and the leader, as one node sees them. Each node is tried once, until one knows a leader. */
     public ClusterStatus status() {
         return read(calls.status());
+    }
+
+    /** Returns which members require tokens, as one node sees them, or empty from a node before 0.10.0. It needs no quorum. */
+    public Optional<AuthStatus> authStatus() {
+        return read(calls.authStatus());
     }
 
     /** Returns the timeline that an archiver has last reported to the responding node, or empty if none has. It needs no quorum. */

@@ -1,6 +1,6 @@
 package io.trivet.server.cli;
 
-import io.trivet.client.admin.ClusterStatus;
+import io.trivet.client.admin.AuthStatus;
 import io.trivet.server.config.Installation;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.TokenRequirement;
@@ -12,7 +12,7 @@ final class AuthText {
     private AuthText() {}
 
     /** Returns no lines for a cluster that is open everywhere. */
-    static List<String> of(ClusterStatus.Auth auth, int level) {
+    static List<String> of(AuthStatus auth, int level) {
         boolean isStored = auth.requirement().equals(TokenRequirement.STORED.word());
         if (!isStored && auth.withRootToken().isEmpty()) {
             return auth.usersEnabled() ? List.of("tokens: required by etcdctl auth enable") : List.of();
@@ -26,7 +26,7 @@ final class AuthText {
         return lines;
     }
 
-    private static String notStored(ClusterStatus.Auth auth, int level) {
+    private static String notStored(AuthStatus auth, int level) {
         String required = auth.usersEnabled()
                 ? "required by etcdctl auth enable, and by members with a root token; "
                 : "required only by members with a root token; ";

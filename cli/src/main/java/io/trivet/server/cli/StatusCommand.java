@@ -110,8 +110,11 @@ final class StatusCommand extends ClusterCommand {
                 printf("%s has no space for more data: %s%n", member.id(), member.shortage());
             }
         }
-        if (status.auth() != null) {
-            AuthText.of(status.auth(), status.level()).forEach(this::print);
+        try (TrivetClient client = endpoints.connectTo(status.node())) {
+            client.authStatus()
+                    .ifPresent(auth -> AuthText.of(auth, status.level()).forEach(this::print));
+        } catch (TrivetException e) {
+            warn("cannot read which members require tokens: " + e.getMessage());
         }
         Takeover takeover = status.takeover();
         if (takeover != null) {

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param takeover the takeover that created this cluster; null if there was none
  * @param alerts the current problems, the most severe first
  * @param archive the archive's status; null if no member knows of an archive
- * @param auth who requires tokens; null from a node before 0.10.0
  */
 public record ClusterStatus(
         URI node,
@@ -35,29 +34,13 @@ public record ClusterStatus(
         List<Member> members,
         @Nullable Takeover takeover,
         List<Alert> alerts,
-        @Nullable Archive archive,
-        @Nullable Auth auth) {
+        @Nullable Archive archive) {
     /** Creates the record, with copies of the collections. */
     public ClusterStatus {
         Objects.requireNonNull(node, "node");
         Objects.requireNonNull(clusterId, "clusterId");
         members = List.copyOf(members);
         alerts = List.copyOf(alerts);
-    }
-
-    /** Creates a status that does not say who requires tokens. */
-    public ClusterStatus(
-            URI node,
-            String clusterId,
-            @Nullable String leader,
-            long term,
-            long revision,
-            int level,
-            List<Member> members,
-            @Nullable Takeover takeover,
-            List<Alert> alerts,
-            @Nullable Archive archive) {
-        this(node, clusterId, leader, term, revision, level, members, takeover, alerts, archive, null);
     }
 
     /** Creates a status without an archive. */
@@ -97,25 +80,6 @@ public record ClusterStatus(
             int level,
             List<Member> members) {
         this(node, clusterId, leader, term, revision, level, members, null);
-    }
-
-    /**
-     * Who requires tokens. A member that is unreachable, or older than 0.10.0, is in neither list.
-     *
-     * @param requirement {@code stored} if the cluster requires tokens whatever a member's configuration says; otherwise {@code none} or
-     *     {@code cleared}
-     * @param usersEnabled whether {@code etcdctl auth enable} is in effect, which also makes every member require tokens
-     * @param withRootToken the IDs of the members whose configuration has a root token
-     * @param withoutRootToken the IDs of those whose configuration has none
-     */
-    public record Auth(
-            String requirement, boolean usersEnabled, List<String> withRootToken, List<String> withoutRootToken) {
-        /** Creates the record, with copies of the collections. */
-        public Auth {
-            Objects.requireNonNull(requirement, "requirement");
-            withRootToken = List.copyOf(withRootToken);
-            withoutRootToken = List.copyOf(withoutRootToken);
-        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.trivet.server.cli.migrate;
 
 import io.trivet.client.TrivetClient;
+import io.trivet.client.admin.AuthStatus;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.config.Installation;
@@ -18,7 +19,7 @@ record CopyProtection(SourceOptions source, Endpoints endpoints, Peer etcd, Peer
         if (!source.hasCredentials(endpoints) || Stranger.at(source.stranger(etcd, endpoints)) == Stranger.READS) {
             return;
         }
-        String why = whyOpen(client.status());
+        String why = whyOpen();
         if (!why.isEmpty() && !requiresCertificates()) {
             throw CallException.refused("etcd requires authentication, but " + why
                     + ", so anyone could read the copy. Enable tokens on all members ("
@@ -33,8 +34,8 @@ record CopyProtection(SourceOptions source, Endpoints endpoints, Peer etcd, Peer
     }
 
     /** Returns an empty text only if every member is known to require tokens. */
-    private static String whyOpen(ClusterStatus status) {
-        ClusterStatus.Auth auth = status.auth();
+    private String whyOpen() {
+        AuthStatus auth = client.authStatus().orElse(null);
         if (auth == null) {
             return "a node before 0.10.0 does not say whether all members require tokens";
         } else if (auth.usersEnabled() || auth.requirement().equals(TokenRequirement.STORED.word())) {
@@ -42,7 +43,7 @@ record CopyProtection(SourceOptions source, Endpoints endpoints, Peer etcd, Peer
         } else if (!auth.withoutRootToken().isEmpty()) {
             return "the cluster lets every client in at " + String.join(", ", auth.withoutRootToken());
         }
-        return status.members().stream()
+        return client.status().members().stream()
                 .map(ClusterStatus.Member::id)
                 .filter(id -> !auth.withRootToken().contains(id))
                 .findFirst()
