@@ -8,6 +8,7 @@ import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.embed.EmbeddedCluster;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.testing.FreePorts;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,6 +65,15 @@ class InitCommandTest {
         cluster.await(words, () -> cluster.nodes().get(id).readiness().reason().contains(words));
     }
 
+    private void loseAllDisks() throws IOException {
+        cluster.close();
+        for (String id : IDS) {
+            Disk.deleteTree(directory.resolve(id));
+        }
+        start("n1", "n2", "n3");
+        IDS.forEach(id -> awaitReason(id, "waits for trivet init"));
+    }
+
     @Test
     void when_allDisksAreLost_then_onlyInitFormsAnotherCluster() throws Exception {
         start("n1", "n2", "n3");
@@ -78,12 +88,7 @@ class InitCommandTest {
         cluster.awaitReady();
         at("n2", "get", "k").succeeds("kept");
 
-        cluster.close();
-        for (String id : IDS) {
-            Disk.deleteTree(directory.resolve(id));
-        }
-        start("n1", "n2", "n3");
-        IDS.forEach(id -> awaitReason(id, "waits for trivet init"));
+        loseAllDisks();
         at("n1", "init").succeeds("formed the cluster test");
         at("n2", "get", "k").fails(1);
     }
@@ -102,6 +107,25 @@ class InitCommandTest {
         at("n1", "init").succeeds("exists already");
         awaitReason("n1", "waits for a quorum");
         awaitReason("n2", "waits for a quorum");
+    }
+
+    @Test
+    void when_nodesThatHaveWaitedAreRestored_then_theyNeedNeitherMoveAsideNorInit() throws Exception {
+        String backup = directory.resolve("backup").toString();
+        start("n1", "n2", "n3");
+        at("n1", "init").succeeds("formed");
+        at("n1", "put", "k", "kept").succeeds();
+        at("n1", "snapshot", "save", backup).succeeds();
+        loseAllDisks();
+
+        cluster.close();
+        for (String id : IDS) {
+            trivet("restore", backup, "--config", cluster.configFile(id).toString())
+                    .succeeds();
+        }
+        start("n1", "n2", "n3");
+        cluster.awaitReady();
+        at("n2", "get", "k").succeeds("kept");
     }
 
     @Test

@@ -59,7 +59,7 @@ class RestoredTokensTest {
         List<Path> before = Disk.list(Disk.parent(data));
         String identity = Files.readString(data.resolve("node.json"));
 
-        restore().fails(2, "\"billing\"; access: read", "user \"ann\\x1b\"", "--tokens keep", "--tokens drop");
+        restore().fails(2, "\"billing\"; access: read all keys", "user \"ann\\x1b\"", "--tokens keep", "--tokens drop");
         restore("--tokens=keep", "--drop-tokens").fails(2, "does not go with");
         restore("--tokens=all").fails(2, "--tokens");
 
@@ -80,7 +80,7 @@ class RestoredTokensTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"keep, 200, only the backup's tokens work", "drop, 401, To let anybody in"})
+    @CsvSource({"keep, 200, only the backup's tokens work", "drop, 401, To enter it"})
     void when_theNodeHasNoRootToken_then_itIsClosed_andSaysHowToGetIn(String choice, int status, String warning)
             throws Exception {
         restore("--tokens=" + choice, "--set=auth.root_token=none").expect(0, warning, "set auth.root_token_file");

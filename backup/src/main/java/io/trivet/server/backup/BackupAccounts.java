@@ -1,5 +1,6 @@
 package io.trivet.server.backup;
 
+import io.trivet.server.auth.KeyText;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
@@ -7,6 +8,8 @@ import io.trivet.server.text.Text;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.AccountChange.Login;
+import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.command.Permission;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -39,10 +42,13 @@ record BackupAccounts(Accounts all) {
             return "user \"" + token.name() + "\"" + list("roles", login.roles().stream());
         }
         return "token " + token.id() + " \"" + token.name() + "\""
-                + list(
-                        "access",
-                        token.allow().stream().map(allowed -> allowed.access().word()))
+                + list("access", token.allow().stream().map(BackupAccounts::describe))
                 + (token.ttl().isEmpty() ? "" : "; ttl: " + token.ttl());
+    }
+
+    private static String describe(Permission allowed) {
+        KeyRange keys = allowed.keys();
+        return allowed.access().word() + (keys == null ? "" : " " + KeyText.of(keys));
     }
 
     private static String list(String label, Stream<String> words) {
@@ -55,8 +61,9 @@ record BackupAccounts(Accounts all) {
         if (node.isOn()) {
             return List.of();
         } else if (all.isOn() && (isDropped || all.tokens().isEmpty())) {
-            return List.of("the restored cluster requires tokens and has none, and this node has no root token. To let"
-                    + " anybody in, " + SET_ROOT_TOKEN);
+            return List.of(
+                    "the restored cluster requires tokens and has none, and this node has no root token. To enter"
+                            + " it, " + SET_ROOT_TOKEN);
         } else if (all.needsRootToken()) {
             return List.of("the restored cluster requires tokens, and this node has no root token, so only the backup's"
                     + " tokens work. To manage it, " + SET_ROOT_TOKEN);

@@ -99,7 +99,7 @@ public final class Restore {
     /**
      * @param bump how far above the backup's revision the new cluster begins, at least 0; null for an {@link AgeBump}.
      *     For a file of etcd, null is a million, provided that the result is above the revision of the directory that is moved aside
-     * @param moveAside whether a directory that holds a node is moved aside; otherwise it is refused
+     * @param moveAside whether a directory that holds data is moved aside; otherwise it is refused
      * @param choice null refuses a backup that has tokens or users
      * @param version the version of this software
      */
@@ -183,12 +183,11 @@ public final class Restore {
         DataDirectory.finishMoveAside(root); // outside the try: a failure here does not mean that there is data
         try (Destination destination = Destination.open(root)) {
             NodeIdentity node = destination.node();
-            if (node == null || node.state() != State.NEW) {
-                return node != null;
-            } else if (node.origin().equals(NodeIdentity.EMPTY)) {
+            if (node == null || isEmpty(node)) {
                 return false;
+            } else if (node.state() == State.NEW) {
+                destination.giveTo(destination.user());
             }
-            destination.giveTo(destination.user());
             return true;
         } catch (Refusal e) { // the node repairs or reports the problem when it starts
             return true;
@@ -353,8 +352,13 @@ public final class Restore {
         return warnings;
     }
 
+    /** Whether a node has only waited for a cluster. */
+    private static boolean isEmpty(NodeIdentity node) {
+        return node.state() == State.NEW && node.origin().equals(NodeIdentity.EMPTY);
+    }
+
     private void requirePermission(NodeIdentity identity) throws BackupException {
-        if (!moveAside) {
+        if (!moveAside && !isEmpty(identity)) {
             throw Kind.DATA_DIRECTORY.because("the data directory " + root + " holds " + identity.nodeId()
                     + " of cluster " + identity.clusterId() + " already; --move-aside keeps it under another name");
         }

@@ -9,7 +9,7 @@ public final class KeyText {
 
     private KeyText() {}
 
-    static String of(KeyRange range) {
+    public static String of(KeyRange range) {
         byte[] start = range.start();
         byte[] end = range.end();
         if (end == null) {

@@ -314,7 +314,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         }
         throw Reason.WRONG_RESTORE.because(
                 "this node and " + member.id() + " were restored from different backups, or for"
-                        + " different members, " + self.origin() + " and " + other.origin()
+                        + " different members or --tokens, " + self.origin() + " and " + other.origin()
                         + ": restore all from the same file, with the same members, options and release");
     }
 
