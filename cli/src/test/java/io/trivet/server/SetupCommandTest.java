@@ -45,6 +45,18 @@ class SetupCommandTest {
         return ConfigLoader.load(config, List.of());
     }
 
+    @Test
+    void when_aServerGetsTheCertificateOfAnother_then_theCheckSaysSo() throws Exception {
+        setup(TWO).succeeds("This is a new cluster");
+        String[] check = {"server", "--check", "--config", file("a/trivet.yaml").toString()};
+        assertEquals("", trivet(check).succeeds().err());
+
+        for (String name : List.of("node.crt", "node.key")) {
+            Files.write(file("a").resolve(name), Files.readAllBytes(file("b").resolve(name)));
+        }
+        trivet(check).expect(0, "clients will refuse this node", "another host than 10.0.0.1");
+    }
+
     /** The content of each file. */
     private Map<String, String> files() throws IOException {
         Map<String, String> files = new TreeMap<>();

@@ -80,6 +80,7 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
             ServiceMounts.requireMounted("data_dir", nodeConfig.dataDir());
             summary.print(out(), ConfigLoader.changes(config, overrides));
             expiries.forEach(this::printExpiry);
+            warnIfForAnotherHost(nodeConfig);
             return ExitCode.OK.code();
         }
         return run(nodeConfig, summary, !requiresMembers || ConfigLoader.listsMembers(config, overrides));
@@ -98,6 +99,18 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
             throws TlsException {
         if (tls != null) {
             expiries.put(section, TlsFiles.check(section, tls));
+        }
+    }
+
+    /** No refusal, as clients may reach the node only through another name. */
+    private void warnIfForAnotherHost(NodeConfig node) {
+        NodeConfig.Tls tls = node.http().tls();
+        try {
+            if (tls != null) {
+                TlsFiles.checkValidFor(tls, node.self().http());
+            }
+        } catch (TlsException e) {
+            warn("clients will refuse this node at its address in members: " + e.getMessage());
         }
     }
 

@@ -19,9 +19,9 @@ public final class Exposure {
         List<String> gaps = config.trustsNetwork() ? List.of() : gaps(config);
         if (!gaps.isEmpty()) {
             throw Reason.CONFIGURATION.because("this node would be open to its network: " + String.join("; ", gaps)
-                    + ". Either let " + Installation.command("setup")
-                    + " prepare TLS and a root token, or set trust_network: true if a service mesh or a private network"
-                    + " keeps strangers out (" + Installation.file("docs/security.md") + ")");
+                    + ". Add what is missing (" + Installation.file("docs/security.md") + "); for a new cluster, "
+                    + Installation.command("setup") + " prepares all of it. Or set trust_network: true, if a service"
+                    + " mesh or a private network keeps strangers out");
         }
     }
 
@@ -32,7 +32,7 @@ public final class Exposure {
             Tls tls = http.tls();
             List<String> lacks = new ArrayList<>(lackOfTls("http.tls", tls));
             if (!config.auth().isOn() && (tls == null || tls.authorities() == null)) {
-                lacks.add("neither a root token nor http.tls.client_ca");
+                lacks.add("neither auth.root_token_file nor http.tls.client_ca");
             }
             addGap(gaps, "the client port " + http.listen(), lacks);
         }

@@ -109,13 +109,23 @@ public final class TlsFiles {
     public static void checkIssuedFor(NodeConfig.Tls config, NodeConfig.Member member) throws TlsException {
         TlsFiles files = new TlsFiles(OF_MEMBERS, config, InstantSource.system());
         files.requireAcceptable();
-        Check forHosts = material -> {
+        files.requireValidFor(member.http());
+        files.requireValidFor(member.raft());
+    }
+
+    /** @throws TlsException unless the certificate in the files of {@code http.tls} is valid for clients that connect to an address */
+    public static void checkValidFor(NodeConfig.Tls config, NodeConfig.Address address) throws TlsException {
+        new TlsFiles("http.tls", config, InstantSource.system()).requireValidFor(address);
+    }
+
+    private void requireValidFor(NodeConfig.Address address) throws TlsException {
+        Check forHost = material -> {
             CertificateNames names = CertificateNames.of(material.ownCertificate());
-            if (!names.covers(member.http()) || !names.covers(member.raft())) {
-                throw new CertificateException(names + " is for another host");
+            if (!names.covers(address)) {
+                throw new CertificateException(names + " is for another host than " + address.host());
             }
         };
-        forHosts.require(files.current);
+        forHost.require(current);
     }
 
     private static TlsException in(String section, TlsException e) {

@@ -32,10 +32,10 @@ class ExposureTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            clients                                      | client port 0.0.0.0:8080 has no http.tls, and neither a root token nor
+            clients                                      | client port 0.0.0.0:8080 has no http.tls, and neither auth.root_token_file nor
             members[0].http=db1:8080                     | client port db1:8080 has no http.tls
             http.listen=[::]:8080 token                  | has no http.tls.
-            clients https                                | has neither a root token nor http.tls.client_ca.
+            clients https                                | has neither auth.root_token_file nor http.tls.client_ca.
             clients https token http.tls.optional=true   | has http.tls.optional, which accepts plaintext.
             clients https token peers                    | network: the Raft port 10.0.0.1:9080 has no raft.tls.
             raft.listen=0.0.0.0:9080                     | Raft port 0.0.0.0:9080 has no raft.tls.

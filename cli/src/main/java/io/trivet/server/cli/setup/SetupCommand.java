@@ -84,13 +84,14 @@ public final class SetupCommand extends ToolCommand {
         }
         print((isFirstRun ? "made " : "kept ") + operator.path()
                 + " for you; it has the CA's key, so keep it off the servers");
-        printNextSteps(operator, added);
+        printNextSteps(operator, isFirstRun, added);
     }
 
     /** Only the nodes know whether the cluster has formed. */
-    private void printNextSteps(OperatorDirectory operator, List<Member> added) {
+    private void printNextSteps(OperatorDirectory operator, boolean isFirstRun, List<Member> added) {
         print("");
-        print("The members of " + operator.clusterId() + " are "
+        print((isFirstRun ? "This is a new cluster, with a new CA and root token. " : "") + "The members of "
+                + operator.clusterId() + " are "
                 + String.join(", ", operator.members().stream().map(Member::id).toList()) + ".");
         print("Copy each new directory to its server, and start the node there with one of:");
         print("  sudo sh ID/" + ServerDirectory.SCRIPT + " [PACKAGE.deb]");

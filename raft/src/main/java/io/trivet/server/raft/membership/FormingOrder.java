@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FormingOrder {
     /** Long enough for the members to poll each other several times. */
-    private static final Duration LIFETIME = Duration.ofSeconds(10);
+    public static final Duration LIFETIME = Duration.ofSeconds(10);
 
     /** The member that has received an order that still holds. */
     public enum Holder {
