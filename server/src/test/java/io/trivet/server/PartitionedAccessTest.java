@@ -95,6 +95,21 @@ class PartitionedAccessTest extends ChangingCluster {
     }
 
     @Test
+    void when_onlyTheAskedNodeHasARootToken_then_authEnableStillWaitsForTheOthers() throws Exception {
+        startBoth();
+        cluster.isolate("b");
+        addRootUser();
+        stop("a");
+        settings.add("auth.root_token=" + ROOT);
+        start("a", "a");
+        await(() -> ask("a", ROOT, "PUT", "/v1/kv/k", "v").status() < 300);
+
+        Answer refused = ask("a", ROOT, "POST", "/v3/auth/enable", "{}");
+        assertEquals(503, refused.status());
+        assertTrue(refused.text().contains("would stay open: b;"), refused::text);
+    }
+
+    @Test
     void when_theClusterIsOpen_then_staleReadsHaveNoLimit() throws Exception {
         startBoth();
         decided(() -> put("a", "k", "v"));

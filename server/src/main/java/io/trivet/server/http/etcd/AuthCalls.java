@@ -46,7 +46,7 @@ final class AuthCalls {
         this.authenticator = authenticator;
         this.tokens = services.tokens();
         this.accounts = new AccountWrites(services);
-        this.enable = new AuthEnable(services, authenticator, accounts);
+        this.enable = new AuthEnable(services, accounts);
         this.headers = headers;
     }
 

@@ -1,6 +1,5 @@
 package io.trivet.server.http.etcd;
 
-import io.trivet.server.auth.Authenticator;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.Failure;
@@ -36,13 +35,11 @@ final class AuthEnable {
 
     private final Scheduler scheduler;
     private final ClusterService cluster;
-    private final Authenticator authenticator;
     private final AccountWrites accounts;
 
-    AuthEnable(Services services, Authenticator authenticator, AccountWrites accounts) {
+    AuthEnable(Services services, AccountWrites accounts) {
         this.scheduler = services.scheduler();
         this.cluster = services.cluster();
-        this.authenticator = authenticator;
         this.accounts = accounts;
     }
 
@@ -73,7 +70,7 @@ final class AuthEnable {
         } else if (!login.isRoot()) {
             throw EtcdErrors.ROOT_ROLE_MISSING.exception();
         }
-        List<String> unaware = authenticator.isOn() ? List.of() : cluster.mayLack(root.version());
+        List<String> unaware = all.isOn() ? List.of() : cluster.mayLack(root.version());
         if (!unaware.isEmpty()) {
             throw FailureException.unavailable(
                     Cause.MEMBER_UNREACHABLE,
