@@ -397,6 +397,20 @@ class EtcdAuthTest {
         }
     }
 
+    /** As a session does when it closes. A lease that was copied from etcd has no token either. */
+    @Test
+    void when_aLeaseIsOlderThanAuthentication_then_itsClientRevokesItAfterItsLastKey() throws Exception {
+        try (TestNode node = TestNode.ready(folder)) {
+            makeUsers(node, "");
+            long lease = lease(node, "", "b");
+            call(node, "", "auth/enable", "{}");
+            String ann = login(node, "ann", "a");
+
+            call(node, ann, "kv/deleterange", "{'key':'<b>'}");
+            call(node, ann, "lease/revoke", "{'ID':'" + lease + "'}");
+        }
+    }
+
     /** Makes a lease of 60 s with one record. */
     private static long lease(TestNode node, String token, String key) throws Exception {
         long lease = call(node, token, "lease/grant", "{'TTL':60}").path("ID").asLong();

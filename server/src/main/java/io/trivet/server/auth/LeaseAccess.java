@@ -10,9 +10,9 @@ import io.trivet.statemachine.expiry.Lease;
  * Stateless.
  *
  * <p>A token must be allowed to write all keys of the lease or, while there are none, must have granted it. Otherwise any
- * token could attach a record, and lock the owner out. An empty lease that is {@link Lease#SHARED}, or of no token, is
- * there for any program, so every token may attach records to it and renew it. None may revoke it. Nor may a token revoke
- * a shared lease that has keys, or it would attach one first.
+ * token could attach a record, and lock the owner out. An empty lease of no token is open to all, as its client may have
+ * logged in since. An empty one that is {@link Lease#SHARED} is there for any program, so every token may attach records to
+ * it and renew it. None may revoke it, even when it has keys, or it would attach one first.
  */
 public final class LeaseAccess {
     private LeaseAccess() {}
@@ -33,6 +33,6 @@ public final class LeaseAccess {
         if (lease.keys() > 0) {
             return !(revokes && isShared) && view.areKeysOfLeaseWithin(id, client.keys(Access.WRITE_ONLY));
         }
-        return lease.token().equals(token) || (!revokes && (isShared || isOfNoToken));
+        return lease.token().equals(token) || isOfNoToken || (isShared && !revokes);
     }
 }
