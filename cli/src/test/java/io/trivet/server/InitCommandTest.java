@@ -153,6 +153,16 @@ class InitCommandTest {
     }
 
     @Test
+    void when_oneNodeLacksTheRootToken_then_initThereFormsNothing() {
+        start("n1");
+        settings.add("auth.root_token=the-root-token-of-this-test");
+        start("n2", "n3");
+        IDS.forEach(id -> awaitReason(id, "waits for trivet init"));
+
+        at("n1", "init", "--wait=2s").fails(9, "n2, which has a root token, unlike this node");
+    }
+
+    @Test
     void when_formingIsOff_then_initSaysSo() {
         settings.add("cluster.form=false");
         start("n1", "n2", "n3");

@@ -54,7 +54,7 @@ public final class ClusterJoin {
                 0,
                 "",
                 false,
-                false,
+                identity.incarnation() == null && config.auth().isOn(), // a member's store may require them too
                 order == Holder.THIS_NODE);
     }
 
@@ -109,7 +109,7 @@ public final class ClusterJoin {
                             (member, by) -> transport.ask(member.raft(), Question.INTRODUCTION, by))
                     .join();
             Collection<Introduction> introductions = found.received().values();
-            order.setGivenToAnother(introductions.stream().anyMatch(Introduction::hasFormingOrder));
+            order.setGivenToAnother(introductions.stream().anyMatch(other -> JoinRules.followsOrder(config, other)));
             JoinRules rules = new JoinRules(config, directory.identity().at(Instant.now()), directory.root());
             JoinRules.Step step = rules.next(found, order.holder(), NodeIdentity.random());
             String doing = step.doing() + (step.accepters().isEmpty() ? "" : refusal.get());

@@ -208,6 +208,12 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 };
     }
 
+    /** Whether another member shows an order that counts here. One without a root token has taken it from any client. */
+    static boolean followsOrder(NodeConfig config, Introduction other) {
+        return other.hasFormingOrder()
+                && (other.requiresTokens() || !config.auth().isOn());
+    }
+
     private Step form(Responses<NodeConfig.Member, Introduction> others, Holder order, String freshId) {
         if (!mayForm(config, self, order)) {
             return Step.waiting(withoutCluster(others));
@@ -290,7 +296,10 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         } else if (!other.origin().equals(self.origin())) {
             return otherOrigin(member, self, other);
         } else if (introduction.membership().members().isEmpty()) {
-            return "waits for " + member.id() + ", which has cluster.form off, or has not seen trivet init yet";
+            return introduction.requiresTokens() && !config.auth().isOn()
+                    ? "waits for " + member.id()
+                            + ", which has a root token, unlike this node: set auth.root_token_file here"
+                    : "waits for " + member.id() + ", which has cluster.form off, or has not seen trivet init yet";
         }
         String lists = Differences.between(
                 config.members(),
