@@ -17,6 +17,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.AgeBump;
 import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.statemachine.Store;
@@ -541,6 +542,7 @@ class RestoreTest {
     private static void fillWithOtherNode(NodeConfig config) throws Exception {
         try (DataDirectory other = DataDirectory.open(config)) {
             other.prepareRaft();
+            other.update(other.identity().admitted(new Incarnation("other", List.of())));
             Files.createDirectories(other.store());
             Files.writeString(other.store().resolve("data"), "someone else's");
         }
