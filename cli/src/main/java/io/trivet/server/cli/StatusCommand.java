@@ -44,6 +44,8 @@ final class StatusCommand extends ClusterCommand {
                     + Installation.command("takeover") + " if that is lost for good");
         }
         try (TrivetClient client = endpoints.connectTo(status.node())) {
+            client.authStatus()
+                    .ifPresent(auth -> AuthText.of(auth, status.level()).forEach(this::print));
             print(client.load());
         } catch (TrivetException e) {
             // the token does not allow it, or the node is older
@@ -109,12 +111,6 @@ final class StatusCommand extends ClusterCommand {
             if (!member.shortage().isEmpty()) {
                 printf("%s has no space for more data: %s%n", member.id(), member.shortage());
             }
-        }
-        try (TrivetClient client = endpoints.connectTo(status.node())) {
-            client.authStatus()
-                    .ifPresent(auth -> AuthText.of(auth, status.level()).forEach(this::print));
-        } catch (TrivetException e) {
-            warn("cannot read which members require tokens: " + e.getMessage());
         }
         Takeover takeover = status.takeover();
         if (takeover != null) {
