@@ -83,10 +83,14 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
                 });
     }
 
-    /** The other members that have not reported to this node that they have applied a log index. */
+    /**
+     * The other members that have not reported to this node that they have applied a log index. One that has yet to join does not count: it
+     * serves nothing until it has applied the later entry that admits it.
+     */
     List<String> mayLack(long index) {
-        return members.list().stream()
-                .map(Member::id)
+        return members.current().members().stream()
+                .filter(member -> !member.instance().isEmpty())
+                .map(member -> member.id())
                 .filter(id -> !id.equals(self) && applied.getOrDefault(id, 0L) < index)
                 .toList();
     }
