@@ -84,7 +84,7 @@ class CheckpointTest {
             assertEquals(manifest.index(), target.appliedIndex());
             assertEquals(manifest.term(), target.appliedTerm());
             assertEquals(revision, target.revision());
-            target.apply(List.of(entry(manifest.index() + 1, put("more", "value"))));
+            target.apply(List.of(TestLog.entryOfRoot(manifest.index() + 1, put("more", "value"))));
             assertNotNull(target.read(key("more")).record());
         }
         assertEquals(manifest, CheckpointManifest.verify(checkpoint), "the source stays as it is");

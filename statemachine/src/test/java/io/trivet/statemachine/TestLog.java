@@ -72,6 +72,11 @@ public final class TestLog {
         return entry(index, new Write(command));
     }
 
+    /** An entry that applies after any log, which may have left the store requiring tokens. */
+    static Entry entryOfRoot(long index, Command command) {
+        return entry(index, new Write(command, TokenVersion.ROOT, null, null));
+    }
+
     static Entry entry(long index, Write write) {
         return new Entry(index, 1, ByteBuffer.wrap(ProposalCodec.encode(new Proposal(1_000 + index, List.of(write)))));
     }
