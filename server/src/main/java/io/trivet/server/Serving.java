@@ -167,8 +167,7 @@ final class Serving {
         WatchQuota quota = new WatchQuota(
                 config.limits().maxWatches(), config.http().maxConnections(), listeners.memory.lasting());
         Duration leaderTimeout = config.raft().maxStalenessForWatches();
-        return new WatchService(
-                scheduler, keys, store, quota, config.retention().revisions(), leaderTimeout, metrics);
+        return new WatchService(scheduler, keys, store, quota, leaderTimeout, metrics);
     }
 
     private void warnIfRootTokenIsMissing() {

@@ -206,8 +206,9 @@ class MembershipTest extends ChangingCluster {
 
     @Test
     void when_aNewNodeLacksTheRootToken_then_itDoesNotJoin() throws Exception {
+        start("n3", "n1", "n3"); // without a root token, so the cluster stores no requirement
         settings.add("auth.root_token=the-root-token-of-this-test");
-        start("n1", "n1");
+        start("n1", "n1", "n3");
         awaitReady("n1");
         settings.clear();
         String refusal = refusal("n2", "n1", "n2");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.embed.EmbeddedCluster;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.folder.Corruption;
@@ -24,14 +25,17 @@ import io.trivet.server.raft.membership.JoinRules;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Responses;
+import io.trivet.server.raft.peer.TestMembers;
 import io.trivet.server.raft.repair.AcknowledgedPosition;
 import io.trivet.server.raft.repair.Position;
 import io.trivet.server.raft.repair.RecoverRules;
 import io.trivet.server.raft.repair.RepairRules;
 import io.trivet.server.raft.repair.RepairRules.Decision;
+import io.trivet.server.service.LogLevels;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
+import io.trivet.testing.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -216,6 +220,7 @@ class RefusalTest {
                         7,
                         "n1 was removed",
                         () -> admit(EMPTIED, running(without("new"), Level.NEWEST, true))),
+                new Row(Reason.OLD_MEMBER, 4, "before 0.9.0, as on n2", this::startBesideOldMember),
                 new Row(Reason.LOST_WRITES, 6, "n2 knows that it had reached term 3 and index 9", () -> {
                     throw new AcknowledgedPosition(3, 9, 0).lostBy(new Position(3, 8), "n2");
                 }));
@@ -270,6 +275,16 @@ class RefusalTest {
         NodeIdentity removed =
                 new NodeIdentity("n2", "c", "i2", NodeIdentity.EMPTY, State.REMOVED, LEFT_OUT.incarnation());
         assertEquals(removed, IdentityRules.requireUsable(removed, config().members(), ROOT));
+    }
+
+    private void startBesideOldMember() throws Throwable {
+        Host host = new Host((message, cause) -> {}, Supervisor.NONE, LogLevels.FIXED, 1);
+        try (TestMembers old = new TestMembers();
+                EmbeddedCluster cluster = new EmbeddedCluster("test", directory::resolve, FreePorts::one, host)) {
+            old.introduce(cluster.member("n2"), Level.FLOOR - 1, true);
+            cluster.start(cluster.configure("n1", List.of("n1", "n2", "n3"), List.of()))
+                    .awaitStart();
+        }
     }
 
     private static Member member(int number, String instance) {

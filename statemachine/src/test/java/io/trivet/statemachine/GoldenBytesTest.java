@@ -646,13 +646,15 @@ class GoldenBytesTest {
         String root = "14" + "00000004" + "726f6f74" + "0000000000000000";
         String compact = "03" + "0000000000000007";
         assertArrayEquals(
-                hex(head + compact), ProposalCodec.encode(new Proposal(1, List.of(Write.ownCompaction(7, 8))), 8));
+                hex(head + compact),
+                ProposalCodec.encode(new Proposal(1, List.of(new Write(new Command.Compact(7)))), 8));
         assertArrayEquals(
                 hex(head + root + compact),
-                ProposalCodec.encode(new Proposal(1, List.of(Write.ownCompaction(7, 9))), 9));
+                ProposalCodec.encode(
+                        new Proposal(1, List.of(new Write(new Command.Compact(7), TokenVersion.ROOT, null, null))), 9));
         assertArrayEquals(
                 hex(head + root + "22" + "0000000000000007"),
-                ProposalCodec.encode(new Proposal(1, List.of(Write.ownCompaction(7, 10))), 10));
+                ProposalCodec.encode(new Proposal(1, List.of(Write.ownCompaction(7))), 10));
     }
 
     @Test

@@ -83,7 +83,7 @@ final class MixedLog {
 
     private List<Write> writes(Predicate<Command> wanted) {
         if (store.migration() == null && store.keys() < MANY_KEYS && random.nextInt(40) == 0) {
-            TokenVersion token = TokenVersion.ofRoot(store.level());
+            TokenVersion token = root();
             return IntStream.range(0, MANY_KEYS)
                     .mapToObj(i -> new Command.Put(oneOfManyKeys(i), new byte[1], "", Condition.ALWAYS))
                     .map(put -> new Write(put, token, null, null))
@@ -206,7 +206,7 @@ final class MixedLog {
         if (random.nextInt(store.accounts().isOn() ? 8 : 2) == 0) {
             return null;
         } else if (store.tokens().isEmpty() || random.nextBoolean()) {
-            return TokenVersion.ofRoot(store.level());
+            return root();
         }
         Token token = List.copyOf(store.tokens().values())
                 .get(random.nextInt(store.tokens().size()));
@@ -222,5 +222,10 @@ final class MixedLog {
             }
         }
         return null;
+    }
+
+    /** What a node puts on a write that needs no stored token. Releases before users put nothing there. */
+    private TokenVersion root() {
+        return store.level() >= Level.USERS ? TokenVersion.ROOT : null;
     }
 }

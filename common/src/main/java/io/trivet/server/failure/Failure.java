@@ -24,7 +24,7 @@ public sealed interface Failure {
 
     /**
      * Why nothing happened. Members send each other these names, so they must not change. Only services fail with
-     * {@link #OUT_OF_SPACE} and {@link #TOO_STALE}; these are never sent, and older builds could not read them.
+     * {@link #OUT_OF_SPACE} and {@link #TOO_STALE}; these are never sent.
      */
     enum Cause {
         /** No leader is known, or the known one is gone and nothing was sent to it. */
@@ -39,9 +39,9 @@ public sealed interface Failure {
         STOPPING,
         /** The target of a leadership transfer did not become the leader. */
         TRANSFER_FAILED,
-        /** A member's build does not support what the request needs. */
+        /** The cluster's level is too low for the request. */
         UPGRADE_ALL_MEMBERS,
-        /** A member whose build may be too old for the request does not respond. */
+        /** The request needs a member that does not respond. */
         MEMBER_UNREACHABLE,
         /** This node cannot confirm that its data is as fresh as the read demands. */
         TOO_STALE,

@@ -56,7 +56,9 @@ public final class Refusal extends RuntimeException {
         /** The directory is empty, but the cluster knows the node as a member with data. */
         LOST_DIRECTORY(ExitCode.DATA_DIRECTORY),
         /** The cluster knows the node at another address. */
-        OTHER_ADDRESS(ExitCode.DATA_DIRECTORY);
+        OTHER_ADDRESS(ExitCode.DATA_DIRECTORY),
+        /** A member runs a release that is too old for this one. A node that runs may learn that later. */
+        OLD_MEMBER(ExitCode.DATA_DIRECTORY);
 
         private final ExitCode exitCode;
 

@@ -31,7 +31,7 @@ final class FrameConnection {
 
     private static final long PROTOCOL = 0x5452495645540001L; // "TRIVET", version 1
 
-    /** The call number of a message that needs no response. Nodes before 0.7.0 respond anyway. */
+    /** The call number of a message that needs no response. */
     static final long NO_CALL = 0;
 
     private static final int SUMMED_BYTES = Long.BYTES + Byte.BYTES + Integer.BYTES;

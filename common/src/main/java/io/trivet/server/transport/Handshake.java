@@ -26,6 +26,7 @@ public interface Handshake {
      * @return false when the node may be sent requests, but is not proven to be the right one. It is greeted again
      *     after a second, and if that proves nothing either, the host is resolved again
      * @throws WrongPeerException when it is the wrong node
+     * @throws OldPeerException when its release is too old
      * @throws IOException when the response does not identify the node
      */
     boolean verify(Message response) throws IOException;

@@ -383,7 +383,7 @@ public final class PeerConnection implements AutoCloseable {
                     }
                 }
                 verified.complete(this);
-            } catch (WrongPeerException e) {
+            } catch (WrongPeerException | OldPeerException e) {
                 pause = verified.isDone() ? null : Deadline.after(WRONG_PEER_PAUSE, scheduler);
                 refuse(e);
             } catch (IOException | RuntimeException e) {

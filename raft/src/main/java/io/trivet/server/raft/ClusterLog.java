@@ -7,10 +7,13 @@ import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.raft.read.Reads;
 import io.trivet.server.raft.storage.LogState;
 import io.trivet.server.raft.write.ClusterClock;
+import io.trivet.server.raft.write.LevelGate;
 import io.trivet.server.raft.write.WriteQueue;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -18,18 +21,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The log as the running node provides it. */
-record ClusterLog(Scheduler scheduler, WriteQueue writes, Reads reads, ClusterClock clock, LogState log)
+record ClusterLog(Scheduler scheduler, LevelGate gate, WriteQueue writes, Reads reads, ClusterClock clock, LogState log)
         implements ReplicatedLog {
 
     @Override
     public CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
-        return timed(thread, () -> writes.propose(write, outcomeBytes, deadline, thread));
+        return gate.pass(
+                write.level(),
+                deadline,
+                () -> timed(thread, () -> writes.propose(write, outcomeBytes, deadline, thread)));
     }
 
     @Override
     public CompletableFuture<Outcome> renew(
             Write write, Deadline deadline, BooleanSupplier mayBeAlive, Executor thread) {
         return timed(thread, () -> writes.renew(write, deadline, mayBeAlive, thread));
+    }
+
+    /** Appends the writes of another member's message; see {@link WriteQueue#proposeForwarded}. */
+    CompletableFuture<List<Outcome>> proposeForwarded(List<Write> forwarded, Deadline deadline) {
+        int needed = forwarded.stream().mapToInt(Write::level).max().orElse(Level.FLOOR);
+        return gate.pass(needed, deadline, () -> writes.proposeForwarded(forwarded, deadline));
     }
 
     /**

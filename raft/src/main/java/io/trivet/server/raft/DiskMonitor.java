@@ -208,8 +208,7 @@ final class DiskMonitor {
     }
 
     private void leaveCorrupt(Voters voters, long askedAt, Corruption corruption) {
-        boolean getsHelp = repairs
-                && voters.healthy().stream().anyMatch(voter -> voter.status().integrity() != null);
+        boolean getsHelp = repairs && !voters.healthy().isEmpty();
         List<MemberView> staying = new ArrayList<>(voters.healthy());
         if (getsHelp) {
             staying.addAll(voters.waiting());
@@ -222,10 +221,10 @@ final class DiskMonitor {
             fatal.halt(
                     "this node's data is damaged; start it again, and it repairs itself: " + corruption.detail(), null);
         } else if (mayExit) {
-            String cure = repairs
-                    ? "no member with 0.6.0 can help, so replace it"
-                    : "storage.repair is off, so turn it on or replace the node";
-            fatal.halt("this node's data is damaged, and " + cure + ": " + corruption.detail(), null);
+            fatal.halt(
+                    "this node's data is damaged, and storage.repair is off, so turn it on or replace the node: "
+                            + corruption.detail(),
+                    null);
         } else if (dispensable == null && !hasLoggedStay) {
             hasLoggedStay = true;
             LOG.warn(

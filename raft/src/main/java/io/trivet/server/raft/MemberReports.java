@@ -11,7 +11,7 @@ public interface MemberReports {
     /** Asks every member for its status; never fails. */
     CompletableFuture<ClusterStatus> status();
 
-    /** Asks a member of level 7 for its report; fails if none comes by the deadline. */
+    /** Asks a member for its report; fails if none comes by the deadline. */
     CompletableFuture<byte[]> ask(Member member, Deadline deadline);
 
     /** Sets the supplier of this node's report. It must not block. */

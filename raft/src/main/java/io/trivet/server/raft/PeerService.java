@@ -20,7 +20,6 @@ import io.trivet.server.raft.read.Reads;
 import io.trivet.server.raft.rejoin.Rejoins;
 import io.trivet.server.raft.repair.Donor;
 import io.trivet.server.raft.takeover.Takeovers;
-import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -68,7 +67,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
 
     /** The parts that handle requests once this node is part of the cluster. */
     record Parts(
-            WriteQueue writes,
+            ClusterLog log,
             Reads reads,
             RaftContext context,
             ClusterAdmin admin,
@@ -199,7 +198,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         return switch (request.kind()) {
             case STATUS ->
                 done(PeerResponse.ok(PeerCodec.encode(parts.context().status().get())));
-            case PROPOSE -> propose(parts.writes(), body, deadline);
+            case PROPOSE -> propose(parts.log(), body, deadline);
             case CONFIRM -> done(PeerResponse.ok(PeerCodec.encode(parts.reads().confirmation())));
             case READ_INDEX -> {
                 Confirmation follower = PeerCodec.decodeConfirmation(body);
@@ -208,12 +207,8 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                         .readIndex(follower, deadline)
                         .thenApply(found -> PeerResponse.ok(PeerCodec.encode(found)));
             }
-            case TRANSFER, ADD_MEMBER, REMOVE_MEMBER, PROMOTE_MEMBER, DEMOTE_MEMBER ->
-                parts.admin()
-                        .router()
-                        .executeBare(request.kind(), body, deadline)
-                        .thenApply(PeerService::ok);
-            case UPDATE_MEMBER -> throw new IOException("UPDATE_MEMBER is only valid inside ADMINISTER");
+            case TRANSFER, ADD_MEMBER, REMOVE_MEMBER, PROMOTE_MEMBER, DEMOTE_MEMBER, UPDATE_MEMBER ->
+                throw new IOException(request.kind() + " is only valid inside ADMINISTER");
             case ADMINISTER ->
                 parts.admin()
                         .router()
@@ -243,10 +238,11 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     /**
      * Decodes the writes before they are proposed, so that nothing gets into the log that a replica could not read.
      */
-    private static CompletableFuture<PeerResponse> propose(WriteQueue writes, byte[] body, Deadline deadline) {
+    private static CompletableFuture<PeerResponse> propose(ClusterLog log, byte[] body, Deadline deadline) {
         List<Write> forwarded = ProposalCodec.decode(ByteBuffer.wrap(body)).writes();
-        return writes.proposeForwarded(forwarded, deadline)
-                .thenApply(outcomes -> PeerResponse.ok(encoded(outcomes, writes.maxBytes())));
+        return log.proposeForwarded(forwarded, deadline)
+                .thenApply(outcomes ->
+                        PeerResponse.ok(encoded(outcomes, log.writes().maxBytes())));
     }
 
     /**

@@ -4,8 +4,10 @@ import io.micrometer.core.instrument.Timer;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.check.CheckSchedule;
@@ -25,6 +27,7 @@ import io.trivet.server.raft.membership.LeaderAccess;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
+import io.trivet.server.raft.membership.ReleaseCheck;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.LeaderConnection;
@@ -44,6 +47,7 @@ import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.server.raft.takeover.OwnLog;
 import io.trivet.server.raft.takeover.Takeovers;
 import io.trivet.server.raft.write.ClusterClock;
+import io.trivet.server.raft.write.LevelGate;
 import io.trivet.server.raft.write.QueueMetrics;
 import io.trivet.server.raft.write.RaftSender;
 import io.trivet.server.raft.write.WriteQueue;
@@ -51,6 +55,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.CorruptException;
+import io.trivet.statemachine.command.Level;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -106,7 +111,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     private final Rejoins rejoins;
     private final DivergenceCheck divergence;
     private final Reads reads;
-    private final ReplicatedLog log;
+    private final ClusterLog log;
     private final LogPages pages;
     private final OwnLog ownLog;
     private final Takeovers takeovers;
@@ -177,14 +182,13 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 scheduler,
                 timer,
                 sender,
-                leadership,
-                level,
+                level::mayAppend,
                 queueMetrics,
                 config.limits().maxInflightWrites(),
                 local.memory().transferBytes(),
                 config.raft().electionTimeout());
         admin = new ClusterAdmin(context, level, store, sender, memberThread);
-        rejoins = Rejoins.of(config, context, level, admin.changes(), audit);
+        rejoins = Rejoins.of(config, context, admin.changes(), audit);
         WriteQueue queue = writes;
         BooleanSupplier stopped = () -> queue.isStopping() || applier.isHalted();
         divergence = new Divergence(
@@ -204,7 +208,8 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 stopped,
                 timer,
                 metrics);
-        log = new ClusterLog(scheduler, writes, reads, clock, storage);
+        LevelGate gate = new LevelGate(store, deadline -> reads.readBarrier(deadline, Runnable::run));
+        log = new ClusterLog(scheduler, gate, writes, reads, clock, storage);
         long firstTerm = members.incarnation().firstTerm();
         pages = new LogPages(
                 this::record, store, node::appliedIndex, firstTerm, stopped, storage.health()::reportCorruption);
@@ -302,14 +307,16 @@ public final class RaftService implements ClusterContact, SpaceLeft {
     }
 
     /**
-     * Appends a no-op entry with a new leader's clock. Two leaders of one term would otherwise have equal logs until a
-     * client writes, and {@link DivergenceCheck} could not tell them apart. A cluster's first term has the entry with
-     * its level.
+     * Appends a new leader's first entry, which has its clock. Two leaders of one term would otherwise have equal logs until a
+     * client writes, and {@link DivergenceCheck} could not tell them apart. Below the floor, that entry raises the level.
      */
-    private void signTerm() {
-        if (context.leadership().isEstablished() && store.appliedIndex() > 0) {
+    private void beginTerm() {
+        if (level.mayAppend()) {
             sender.proposeHere(
                     new Command.Compact(0), Deadline.after(config.raft().electionTimeout(), scheduler));
+        }
+        if (context.leadership().isEstablished() && level.current() < Level.NEWEST) {
+            level.check().thenRun(writes::leaderChanged);
         }
     }
 
@@ -348,9 +355,9 @@ public final class RaftService implements ClusterContact, SpaceLeft {
 
     /** From now on the node votes, asks for votes, acknowledges entries, and responds to all requests of members. */
     public void takePart(Guards guards) {
-        context.leadership().onSuccession(() -> timer.execute(this::signTerm));
+        context.leadership().onSuccession(() -> timer.execute(this::beginTerm));
         context.leadership().onSuccession(() -> memberThread.execute(admin.voters()::countVoters));
-        timer.execute(this::signTerm); // a single voter may lead already
+        timer.execute(this::beginTerm); // a single voter may lead already
         memberThread.execute(admin.voters()::countVoters);
         network.giveDataTo(context::mayHaveData);
         network.takePartInRaft(
@@ -360,7 +367,7 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                 admitted.members().incarnation().firstTerm());
         admitted.peers()
                 .ready(new PeerService.Parts(
-                        writes,
+                        log,
                         reads,
                         context,
                         admin,
@@ -371,7 +378,20 @@ public final class RaftService implements ClusterContact, SpaceLeft {
                         () -> config.auth().isOn() && !store.accounts().isOn()));
         elections.started();
 
-        memberThread.every(VOTER_CHECK_INTERVAL, admin.voters());
+        memberThread.every(VOTER_CHECK_INTERVAL, () -> {
+            if (store.level() >= Level.FLOOR) {
+                admin.voters().run();
+            }
+        });
+        ReleaseCheck releases = new ReleaseCheck(scheduler, config.nodeId(), network.transport());
+        timer.every(
+                ReleaseCheck.INTERVAL,
+                () -> releases.run(store, admitted.members()).whenComplete((done, failure) -> {
+                    if (failure != null && Threads.unwrap(failure) instanceof Refusal refusal) {
+                        leaveRaft();
+                        local.fatal().halt(String.valueOf(refusal.getMessage()), refusal);
+                    }
+                }));
         reads.keepFresh(config.raft().freshnessProbeInterval(), timer);
         timer.every(KEEP_ALIVE, network::keepAlive);
         monitorMembers(scheduleSnapshots(), guards.replicas());

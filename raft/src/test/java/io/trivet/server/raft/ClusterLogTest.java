@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.raft.storage.PlayedLog;
+import io.trivet.server.raft.write.LevelGate;
 import io.trivet.server.raft.write.TestQueue;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +34,7 @@ class ClusterLogTest {
 
     /** Of a write that takes 10 ns. */
     private Map<Wait, Long> waits(TestQueue node, Runnable meanwhile) {
-        ClusterLog log = new ClusterLog(node.clock, node.queue, null, null, disk);
+        ClusterLog log = new ClusterLog(node.clock, new LevelGate(null, null), node.queue, null, null, disk);
         TimedRequest request = new TimedRequest(node.clock, Runnable::run, 0);
         log.propose(TestQueue.put(1), node.in(Duration.ofSeconds(1)), request);
         node.clock.advance(Duration.ofNanos(10));

@@ -54,12 +54,12 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
                 Map.of(),
                 fault,
                 QUICK,
-                new Integrity(Integrity.Check.NONE, !fault.isEmpty(), null));
+                new Integrity(Integrity.Check.NONE, fault.contains("damaged"), null));
         return new MemberView(follower(id, 10, QUICK).member(), false, status, 0);
     }
 
     private static MemberStatus status(long applied, Duration syncTime) {
-        return Statuses.follower(applied, "", Loading.NONE, Map.of(), "", syncTime, null);
+        return Statuses.follower(applied, "", Loading.NONE, Map.of(), "", syncTime, Statuses.INTACT);
     }
 
     @Override

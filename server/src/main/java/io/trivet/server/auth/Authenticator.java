@@ -184,7 +184,7 @@ public final class Authenticator implements AutoCloseable {
         byte[] hash = Secrets.hash(secret);
         TokenService service = tokens;
         if (roots.contain(hash)) {
-            return new RootGrant(roots, hash, service).authorization(address, latest, thread);
+            return CompletableFuture.completedFuture(new RootGrant(roots, hash).authorization(address));
         }
         String id = Secrets.id(secret);
         if (id == null) {

@@ -41,7 +41,6 @@ public final class CommandAccess {
             authorization.requireSome(Access.WRITE_ONLY);
         } else if (command instanceof Command.Compact) {
             authorization.require(Access.WRITE, KeyRange.ALL); // a client that may delete all keys may compact
-            authorization.requireCurrent(); // below level 9, replicas do not check the token
         } else if (command instanceof Command.RequireTokens) {
             authorization.requireRoot();
         } else {

@@ -122,10 +122,10 @@ final class OpenAccess implements Grant {
     }
 
     /** What remains of a stream's access while tokens are on. */
-    private final class OldLeases implements Grant {
+    private static final class OldLeases implements Grant {
         @Override
-        public @Nullable TokenVersion version() {
-            return tokens.root();
+        public TokenVersion version() {
+            return TokenVersion.ROOT;
         }
 
         @Override

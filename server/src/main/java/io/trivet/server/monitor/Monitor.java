@@ -117,7 +117,8 @@ public final class Monitor implements AutoCloseable {
     private CompletableFuture<Void> collect(ClusterStatus status) {
         Map<String, byte[]> reports = new HashMap<>(Map.of(self, report().encode()));
         List<NodeConfig.Member> others = status.members().stream()
-                .filter(view -> Observation.reports(view) && !view.member().id().equals(self))
+                .filter(view ->
+                        Observation.isReachable(view) && !view.member().id().equals(self))
                 .map(ClusterStatus.MemberView::member)
                 .toList();
         return Responses.ofAll(others, Deadline.after(REPORT_TIMEOUT, scheduler), cluster::ask)

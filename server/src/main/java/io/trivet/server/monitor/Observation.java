@@ -3,7 +3,6 @@ package io.trivet.server.monitor;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Role;
-import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -23,11 +22,6 @@ record Observation(Instant time, long nanoTime, ClusterStatus status, Map<String
 
     static boolean isReachable(MemberView member) {
         return member.status().role() != Role.UNREACHABLE;
-    }
-
-    /** Whether a member is reachable, and supports the request for a {@link Report}. */
-    static boolean reports(MemberView member) {
-        return member.status().level() >= Level.MEMBER_METRICS;
     }
 
     /** How many seconds a member is behind; NaN if unknown. */

@@ -35,14 +35,8 @@ final class Quantities {
     static final Quantity LAG = Quantity.ofMembers(
             "max by (member) (trivet_raft_lag)", Observation::isReachable, (now, member) -> (double) member.lag());
 
-    /**
-     * How far each member is behind. A member of an earlier release reports no figure, which must not raise an alert.
-     */
-    static final Quantity BEHIND = Quantity.ofMembers(
-            "trivet_raft_behind_seconds",
-            member -> true,
-            (now, member) ->
-                    isOfEarlierRelease(member) && now.status().behind(member) == null ? 0 : now.behindSeconds(member));
+    static final Quantity BEHIND =
+            Quantity.ofMembers("trivet_raft_behind_seconds", member -> true, Observation::behindSeconds);
 
     static final Quantity SPACE_SHORT = Quantity.ofMembers(
             "trivet_space_short",
@@ -111,15 +105,7 @@ final class Quantities {
         return (double) Math.max(reachable, now.status().leader() == null ? 0 : 1);
     }
 
-    private static boolean isOfEarlierRelease(MemberView member) {
-        return Observation.isReachable(member) && !Observation.reports(member);
-    }
-
-    /** Returns NaN while a member of an earlier release may be serving the backups. */
     private static double backupAge(Observation now) {
-        if (now.status().members().stream().anyMatch(Quantities::isOfEarlierRelease)) {
-            return Double.NaN;
-        }
         return now.time().getEpochSecond()
                 - now.metrics().values().stream()
                         .mapToDouble(member -> member.highest(LAST_BACKUP.selector()))
@@ -140,8 +126,7 @@ final class Quantities {
     }
 
     private static Stream<Sample> repairAge(Observation now, MemberView member) {
-        return Stream.ofNullable(member.status().integrity())
-                .flatMap(integrity -> Stream.ofNullable(integrity.lastRepair()))
+        return Stream.ofNullable(member.status().integrity().lastRepair())
                 .map(repair -> new Sample(
                         Map.of(
                                 Quantity.MEMBER,

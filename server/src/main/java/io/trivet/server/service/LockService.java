@@ -46,7 +46,6 @@ public final class LockService implements AutoCloseable {
     private final Scheduler scheduler;
     private final KeyValueService keys;
     private final ReplicatedLog log;
-    private final Store store;
     private final KeyWaiters handovers;
     private final TimerThread timer;
     private final WaitingRequests<Outcome, WaitingLock> waiting;
@@ -84,7 +83,6 @@ public final class LockService implements AutoCloseable {
         this.timer = scheduler.timer("trivet-locks");
         this.keptAliveAt = scheduler.nanoTime();
         this.log = log;
-        this.store = store;
         this.handovers = new KeyWaiters(executor, LockService::ticket);
         this.waiting = new WaitingRequests<>(keys, timer, maxWaits, "too many requests wait for a lock on this node");
         metrics.gauge(
@@ -215,7 +213,7 @@ public final class LockService implements AutoCloseable {
             Request request, Outcome outcome, Duration timeout, WaitingClient client, Executor thread) {
         if (outcome instanceof Outcome.Locked locked && client.hasLeft() && !request.isRepeatable()) {
             Command unlock = unlock(request.key(), locked.fencingToken());
-            keys.write(new Write(unlock, TokenVersion.ofRoot(store.level()), null, null), timeout, thread);
+            keys.write(new Write(unlock, TokenVersion.ROOT, null, null), timeout, thread);
             return new Outcome.NotPossible(locked.revision(), Outcome.Reason.LOCK_LOST, 0);
         }
         return outcome;

@@ -80,7 +80,7 @@ public final class Retention implements AutoCloseable {
         if (!log.isLeader() || store.compactedRevision() >= target) {
             return CompletableFuture.completedFuture(null);
         }
-        Write step = Write.ownCompaction(store.view(view -> view.compactionStep(target)), store.level());
+        Write step = Write.ownCompaction(store.view(view -> view.compactionStep(target)));
         return log.propose(step, Deadline.after(TIMEOUT, scheduler), Runnable::run)
                 .thenComposeAsync(compacted -> compactTo(target), timer);
     }

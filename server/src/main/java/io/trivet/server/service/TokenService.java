@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's tokens, users and roles. Their writes go through {@link KeyValueService}. Thread-safe; no method
@@ -55,12 +54,9 @@ public final class TokenService {
     /** Makes a change on behalf of this node, unless the accounts have changed since {@code all} was read. */
     public CompletableFuture<Outcome> tryChange(Accounts all, AccountChange change, Duration timeout, Executor thread) {
         return keys.write(
-                new Write(new Command.ChangeAccounts(all.revision(), change), root(), null, null), timeout, thread);
-    }
-
-    /** The version that binds the writes of a configured root token; see {@link TokenVersion#ofRoot}. */
-    public @Nullable TokenVersion root() {
-        return TokenVersion.ofRoot(store.level());
+                new Write(new Command.ChangeAccounts(all.revision(), change), TokenVersion.ROOT, null, null),
+                timeout,
+                thread);
     }
 
     /** See {@link Token#remainingMillis}. */

@@ -199,23 +199,6 @@ class AuthenticatorTest {
     }
 
     @Test
-    void when_aNodeHasMissedTheFirstLevel_then_rootsRefusedWriteIsRepeatedWithItsToken(@TempDir Path directory)
-            throws Exception {
-        store.close();
-        openNewStore(directory);
-        start("auth.root_token=" + ROOT_TOKEN);
-        commit(new Command.RaiseLevel(Level.NEWEST));
-        Authorization early = withToken(ROOT_TOKEN, false).join();
-        assertNull(early.token());
-        withoutQuorum = FailureException.noLeader("");
-        assertTrue(withToken(ROOT_TOKEN, true).join().allowsAll());
-
-        withoutQuorum = null;
-        assertEquals(TokenVersion.ROOT, withToken(ROOT_TOKEN, true).join().token());
-        assertEquals(TokenVersion.ROOT, early.token(), "for the next write of a stream");
-    }
-
-    @Test
     void when_theClusterRequiresTokens_then_onlyRootClearsThat_andANodeWithoutARootTokenSaysSo() throws Exception {
         Write clear = new Write(new Command.RequireTokens(TokenRequirement.CLEARED, false));
         assertThrows(FailureException.class, () -> withToken(null, false).join().require(clear));

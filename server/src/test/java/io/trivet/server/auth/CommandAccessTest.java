@@ -138,9 +138,6 @@ class CommandAccessTest {
         Write compact = new Write(new Command.Compact(1));
         require(compact.command(), all);
         assertThrows(FailureException.class, () -> require(compact.command(), new Permission(Access.WRITE, WRITABLE)));
-        assertThrows(
-                FailureException.class,
-                () -> Authorizations.of(() -> false, all).require(compact));
         assertThrows(FailureException.class, () -> require(new Command.DeleteToken("t"), all));
     }
 

@@ -30,6 +30,7 @@ import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.RootToken;
+import io.trivet.server.raft.peer.Statuses;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,10 +67,8 @@ class MonitorTest {
         Monitor monitor;
         Supplier<CompletableFuture<byte[]>> report;
         boolean isDown;
-        int level = Level.NEWEST;
         long lag;
         String shortage = "";
-        int asked;
 
         PlayedMember(String id) {
             this.id = id;
@@ -109,11 +108,11 @@ class MonitorTest {
             }
         }
 
-        Integrity integrity;
+        Integrity integrity = Statuses.INTACT;
 
         MemberView view() {
             Role role = id.equals(leader) ? Role.LEADER : Role.FOLLOWER;
-            Map<String, Duration> behind = level == Level.NEWEST ? Map.of(id, Duration.ZERO) : Map.of();
+            Map<String, Duration> behind = Map.of(id, Duration.ZERO);
             return new MemberView(
                     Settings.member(id, id + ":7001", id + ":8001"),
                     false,
@@ -127,8 +126,8 @@ class MonitorTest {
                                     1,
                                     1,
                                     "",
-                                    level,
-                                    level,
+                                    Level.NEWEST,
+                                    Level.NEWEST,
                                     shortage,
                                     Loading.NONE,
                                     behind,
@@ -149,9 +148,7 @@ class MonitorTest {
 
         @Override
         public CompletableFuture<byte[]> ask(Member member, Deadline deadline) {
-            PlayedMember other = Map.of("a", a, "b", b, "c", c).get(member.id());
-            other.asked++;
-            return other.report.get();
+            return Map.of("a", a, "b", b, "c", c).get(member.id()).report.get();
         }
 
         @Override
@@ -381,15 +378,6 @@ class MonitorTest {
     void when_monitorIsClosed_then_theCallersThreadReadsNoMeter() {
         b.stop();
         assertThrows(RejectedExecutionException.class, b.report::get);
-    }
-
-    @Test
-    void when_memberIsOfAnEarlierRelease_then_itIsNotAsked_andRaisesNoAlert() {
-        c.level = Level.MEMBER_METRICS - 1;
-        scheduler.advance(ofMinutes(5));
-        assertEquals(0, c.asked);
-        assertTrue(nextFigures(c).hasResponded());
-        assertEquals(List.of(), alerts());
     }
 
     @Test

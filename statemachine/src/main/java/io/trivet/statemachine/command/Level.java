@@ -6,6 +6,11 @@ package io.trivet.statemachine.command;
  * {@link Command.RaiseLevel} once all members support the new level, and only then uses that level's features. Until
  * then, older builds can read everything on disk.
  *
+ * <p>A node runs only beside those of the release before, whose level is the {@link #FLOOR}. A leader raises a lower level
+ * before it appends anything else. So only this module knows the levels below, to replay old entries to the same bytes.
+ * Elsewhere, code that serves only the release before names a newer level, or has the comment "Remove at floor N".
+ * {@code FloorTest} fails once the floor has reached that level.
+ *
  * <p>Each constant names a feature, and is the level from which that feature may be used. Features that came together
  * share a number. The numbers are stored and sent, so they never change. Code that means a level as a whole uses its
  * first constant.
@@ -23,7 +28,7 @@ package io.trivet.statemachine.command;
  * </ul>
  */
 public final class Level {
-    /** The level of a new cluster, and of a member whose messages name no level. */
+    /** The level of an empty store. */
     public static final int OLDEST = 1;
 
     /** Transactions, {@link IdempotencyKey}s, {@link Command.RaiseLevel}, and the time of the write in each record. */
@@ -133,6 +138,12 @@ public final class Level {
 
     /** A lease records that a configured root token has granted it, or has attached a record. */
     public static final int ROOT_LEASES = 11;
+
+    /** The level of the release before. No member supports less. */
+    public static final int FLOOR = 10;
+
+    /** The release that has brought the {@link #FLOOR}. */
+    public static final String FLOOR_RELEASE = "0.9.0";
 
     /** The highest level that this build supports. */
     public static final int NEWEST = LASTING_KEYS;

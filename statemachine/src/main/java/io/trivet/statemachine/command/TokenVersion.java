@@ -1,7 +1,5 @@
 package io.trivet.statemachine.command;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * A token as it was when a permission was checked.
  *
@@ -13,14 +11,6 @@ public record TokenVersion(String id, long number) {
      * it too.
      */
     public static final TokenVersion ROOT = new TokenVersion("root", 0);
-
-    /**
-     * The version to put on a write that needs no stored token, at this cluster {@link Level}; null at levels that
-     * older builds read.
-     */
-    public static @Nullable TokenVersion ofRoot(int level) {
-        return level >= Level.USERS ? ROOT : null;
-    }
 
     public TokenVersion {
         Valid.counters(number);

@@ -26,12 +26,14 @@ public record Write(
     /**
      * A compaction that the cluster itself starts. Its token distinguishes it from a client's compaction that was sent
      * just before authentication was turned on.
-     *
-     * @param level the cluster's level
      */
-    public static Write ownCompaction(long revision, int level) {
-        TokenVersion token = level >= Level.COMPACTION_TOKEN ? TokenVersion.ROOT : null;
-        return new Write(new Command.Compact(revision, level >= Level.AUTOMATIC_COMPACTION), token, null, null);
+    public static Write ownCompaction(long revision) {
+        return new Write(new Command.Compact(revision, true), TokenVersion.ROOT, null, null);
+    }
+
+    /** Whether its outcome may depend on the cluster's time. That of a plain put or delete does not. */
+    public boolean needsTime() {
+        return level() >= Level.EXPIRY || idempotencyKey != null;
     }
 
     /** The minimum cluster {@link Level} at which this write may enter the log. */

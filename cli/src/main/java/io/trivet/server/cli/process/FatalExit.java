@@ -62,12 +62,13 @@ public final class FatalExit implements FatalErrorHandler {
     }
 
     /**
-     * The exit code for a storage failure. A node that is too old for its data, or has diverged, must not be restarted:
-     * see docs/exit-codes.md.
+     * The exit code for a storage failure. A node that is too old for its data, too new for a member, or has diverged,
+     * must not be restarted: see docs/exit-codes.md.
      */
     static ExitCode code(@Nullable Throwable storageFailure) {
-        boolean hasDiverged = storageFailure instanceof Refusal refusal && refusal.reason() == Refusal.Reason.DIVERGED;
-        return hasDiverged || storageFailure instanceof NewerFormatException
+        boolean needsOperator = storageFailure instanceof Refusal refusal
+                && (refusal.reason() == Refusal.Reason.DIVERGED || refusal.reason() == Refusal.Reason.OLD_MEMBER);
+        return needsOperator || storageFailure instanceof NewerFormatException
                 ? ExitCode.DATA_DIRECTORY
                 : ExitCode.STORAGE;
     }

@@ -52,10 +52,12 @@ class FatalExitTest {
 
     /** A restart for a takeover may be refused for a moment. A service manager must try again. */
     @Test
-    void when_aNodeThatHasRunIsRefused_then_onlyDivergenceKeepsItDown() {
+    void when_aNodeThatHasRunIsRefused_then_onlyDivergenceOrAnOldMemberKeepsItDown() {
         for (Reason reason : Reason.values()) {
             assertEquals(
-                    reason == Reason.DIVERGED ? ExitCode.DATA_DIRECTORY : ExitCode.STORAGE,
+                    reason == Reason.DIVERGED || reason == Reason.OLD_MEMBER
+                            ? ExitCode.DATA_DIRECTORY
+                            : ExitCode.STORAGE,
                     FatalExit.code(reason.because("refused")),
                     reason::name);
         }

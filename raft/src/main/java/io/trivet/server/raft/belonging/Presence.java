@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param identity the identity of its data directory
  * @param hasLeader whether it leads, or is in contact with a leader
- * @param removed the instances that its cluster has removed; empty while it starts, and from a node of 0.5.0
+ * @param removed the instances that its cluster has removed; empty while it starts
  */
 public record Presence(NodeIdentity identity, boolean hasLeader, List<String> removed) {
     public static final Question<Presence> QUESTION = new Question<>(PeerRequest.Kind.PRESENCE, Presence::decode);
@@ -52,9 +52,6 @@ public record Presence(NodeIdentity identity, boolean hasLeader, List<String> re
     public static Presence decode(byte[] bytes) throws IOException {
         ByteReader in = new ByteReader(ByteBuffer.wrap(bytes), "a node's presence");
         in.version(VERSION);
-        return new Presence(
-                NodeIdentity.decode(in.bytes()),
-                in.bool(),
-                in.hasMore() ? in.list(Integer.BYTES, ByteReader::text) : List.of());
+        return new Presence(NodeIdentity.decode(in.bytes()), in.bool(), in.list(Integer.BYTES, ByteReader::text));
     }
 }

@@ -16,11 +16,9 @@ import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,19 +40,12 @@ final class CheckRun {
     /** The poll interval for late digests: a voter that is down or far behind may report its digest much later. */
     private static final Duration LATE_POLL = Duration.ofSeconds(5);
 
-    /**
-     * This release loses the time of a compaction in a restart. Two of its nodes that restart together then agree with
-     * each other, and are wrong.
-     */
-    private static final String UNRELIABLE_RELEASE = "0.6.";
-
     private final ReplicaCheck.Replica replica;
     private final long index;
     private final boolean scrubs;
     private final ContentDigest content;
     private final CheckPace pace;
     private final Map<String, Check> reported = new HashMap<>();
-    private final Set<String> unreliable = new HashSet<>();
 
     private @Nullable ScrubPass pass;
     private String digest = "";
@@ -88,7 +79,8 @@ final class CheckRun {
     }
 
     /** Runs one step. Returns the delay until the next; null after the last. */
-    @Nullable Duration step() {
+    @Nullable
+    Duration step() {
         try {
             if (digest.isEmpty()) {
                 return digestSome();
@@ -167,9 +159,6 @@ final class CheckRun {
             Check theirs = voter.status().check();
             if (theirs.index() == index && !theirs.digest().isEmpty()) {
                 reported.put(voter.member().id(), theirs);
-                if (voter.status().version().startsWith(UNRELIABLE_RELEASE)) {
-                    unreliable.add(voter.member().id());
-                }
             }
         }
         reported.keySet()
@@ -178,7 +167,7 @@ final class CheckRun {
                 .filter(voter -> !reported.containsKey(voter.member().id())
                         && voter.status().check().index() <= index)
                 .toList();
-        Comparison comparison = new Comparison(replica.self(), digest, voters.size(), reported, unreliable);
+        Comparison comparison = new Comparison(replica.self(), digest, voters.size(), reported);
         if (!comparison.outvotedBy().isEmpty()) {
             conclude(Verdict.DIFFERENT, state.isCopy());
             String detail = "at index " + index + " this node's replica differs from those of "

@@ -9,7 +9,6 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -76,9 +75,7 @@ public final class CheckSchedule {
         if (members.stream()
                 .anyMatch(member -> member.check().isReading() && member.fault().isEmpty())) {
             busyAt = now;
-        } else if (cluster.level() >= Level.REPLICA_CHECKS
-                && members.size() > 1
-                && isDue(members, Duration.ofNanos(now - busyAt))) {
+        } else if (members.size() > 1 && isDue(members, Duration.ofNanos(now - busyAt))) {
             busyAt = now;
             proposer.proposeHere(new Command.Check(false), Deadline.after(SHORTEST_INTERVAL, scheduler));
         }

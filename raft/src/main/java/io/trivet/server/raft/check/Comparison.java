@@ -5,7 +5,6 @@ import io.trivet.server.raft.peer.Integrity.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * The digests of the voters at one log entry, and what they prove about one replica. Immutable.
@@ -14,9 +13,8 @@ import java.util.Set;
  * @param voters the number of voters
  * @param reported the checks that voters have reported, by their ids; includes this node if it votes
  * @param self the id of this node
- * @param unreliable the ids of voters whose release can lose a part of its state in a restart
  */
-record Comparison(String self, String own, int voters, Map<String, Check> reported, Set<String> unreliable) {
+record Comparison(String self, String own, int voters, Map<String, Check> reported) {
     Verdict verdict() {
         if (reported.keySet().stream().allMatch(self::equals)) {
             return Verdict.UNKNOWN;
@@ -31,7 +29,7 @@ record Comparison(String self, String own, int voters, Map<String, Check> report
 
     /**
      * The voters that prove this replica wrong; empty without proof. They are a quorum with another digest, and two of them have applied
-     * the log themselves since all were last equal, with a reliable release.
+     * the log themselves since all were last equal.
      */
     List<String> outvotedBy() {
         return reported.values().stream()
@@ -45,7 +43,7 @@ record Comparison(String self, String own, int voters, Map<String, Check> report
     }
 
     private boolean isWitness(String id) {
-        return !Objects.requireNonNull(reported.get(id)).isCopy() && !unreliable.contains(id);
+        return !Objects.requireNonNull(reported.get(id)).isCopy();
     }
 
     /** The voters with another digest. */

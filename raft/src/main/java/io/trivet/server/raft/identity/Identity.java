@@ -9,7 +9,7 @@ import io.trivet.statemachine.command.ByteWriter;
  * The identity that a node claims.
  *
  * @param incarnation the id of its {@link Incarnation}; empty until it is part of one
- * @param raft its address in the list of members; empty if a node before 0.8.0 does not list itself
+ * @param raft its address in the list of members
  */
 public record Identity(String cluster, String incarnation, String id, String instance, String raft) {
     private static final int VERSION = 1;

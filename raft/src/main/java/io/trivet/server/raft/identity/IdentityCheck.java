@@ -2,7 +2,6 @@ package io.trivet.server.raft.identity;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.transport.WrongPeerException;
 import io.trivet.statemachine.command.Member;
@@ -70,8 +69,10 @@ public final class IdentityCheck {
         } else if (isReplaced(sent, found)) {
             throw mismatch(sent, "the address leads to " + found.id() + " with a data directory that was removed", "");
         } else if (!sent.isFor(found)) {
-            String where = found.raft().isEmpty() ? "" : ", whose address is " + found.raft();
-            throw mismatch(sent, "the address leads to " + found.id() + where, isOfIncarnation ? found.id() : "");
+            throw mismatch(
+                    sent,
+                    "the address leads to " + found.id() + ", whose address is " + found.raft(),
+                    isOfIncarnation ? found.id() : "");
         }
         if (isOfIncarnation) {
             logged.values().removeIf(sent.raft()::equals);
@@ -113,7 +114,10 @@ public final class IdentityCheck {
         if (greeting.isFor(own)) {
             return true;
         } else if (sender.cluster().equals(own.cluster())) {
-            logMisdirected(sender.raft(), greeting.raft());
+            logOnce(
+                    greeting.raft(),
+                    "closed a connection of " + sender.raft() + ": it is meant for " + greeting.raft()
+                            + ", and has reached " + config.nodeId());
         } else {
             logOnce(
                     greeting.raft(),
@@ -121,26 +125,6 @@ public final class IdentityCheck {
                             + ", for a member: one of the two has a wrong cluster_id, or a wrong address");
         }
         return false;
-    }
-
-    /** Whether a Raft message is intended for this node. Used for nodes before 0.8.0, which send no greeting. */
-    public boolean accepts(String group, String from, String to) {
-        Incarnation incarnation = directory.get().incarnation();
-        if (!to.equals(config.self().raft().toString())) {
-            logMisdirected(from, to);
-            return false;
-        } else if (incarnation != null
-                && !incarnation.groupId(config.clusterId()).equals(group)) {
-            logMisdirected(from, to + " of another cluster");
-            return false;
-        }
-        return true;
-    }
-
-    private void logMisdirected(String from, String to) {
-        logOnce(
-                to,
-                "closed a connection of " + from + ": it is meant for " + to + ", and has reached " + config.nodeId());
     }
 
     /** Returns the text as one line. It is logged again only after the right node has responded at the address. */

@@ -12,7 +12,6 @@ import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.TokenVersion;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -25,16 +24,13 @@ import org.jspecify.annotations.Nullable;
 public final class AdminRouter {
     private final RaftContext context;
     private final Members members;
-    private final ClusterLevel level;
     private final Store store;
     private final MemberChanges changes;
     private final LeadershipTransfer transfer;
 
-    AdminRouter(
-            RaftContext context, ClusterLevel level, Store store, MemberChanges changes, LeadershipTransfer transfer) {
+    AdminRouter(RaftContext context, Store store, MemberChanges changes, LeadershipTransfer transfer) {
         this.context = context;
         this.members = context.members();
-        this.level = level;
         this.store = store;
         this.changes = changes;
         this.transfer = transfer;
@@ -90,38 +86,32 @@ public final class AdminRouter {
     public CompletableFuture<Void> addMember(
             Member member, boolean observer, @Nullable TokenVersion token, Deadline deadline) {
         byte[] added = PeerCodec.encode(Members.unjoined(member).observing(observer));
-        return change(
-                new AdminRequest(Kind.ADD_MEMBER, token, added), observer ? Level.OBSERVERS : Level.OLDEST, deadline);
+        return change(new AdminRequest(Kind.ADD_MEMBER, token, added), deadline);
     }
 
     /** Makes a member an observer, or a voter. Completes when it is one; otherwise like {@link #addMember}. */
     public CompletableFuture<Void> observe(
             String id, boolean observes, @Nullable TokenVersion token, Deadline deadline) {
         Kind kind = observes ? Kind.DEMOTE_MEMBER : Kind.PROMOTE_MEMBER;
-        return change(AdminRequest.of(kind, token, id), Level.OBSERVERS, deadline);
+        return change(AdminRequest.of(kind, token, id), deadline);
     }
 
     /** Changes a member's client address; otherwise like {@link #addMember}. */
     public CompletableFuture<Void> updateMember(
             String id, Address http, @Nullable TokenVersion token, Deadline deadline) {
         byte[] updated = PeerCodec.encode(new io.trivet.statemachine.command.Member(id, "", "", http.toString()));
-        return change(new AdminRequest(Kind.UPDATE_MEMBER, token, updated), Level.ADMIN_REQUESTS, deadline);
+        return change(new AdminRequest(Kind.UPDATE_MEMBER, token, updated), deadline);
     }
 
     /** Removes a member permanently. Completes when it no longer votes; otherwise like {@link #addMember}. */
     public CompletableFuture<Void> removeMember(String id, @Nullable TokenVersion token, Deadline deadline) {
-        return change(AdminRequest.of(Kind.REMOVE_MEMBER, token, id), Level.OLDEST, deadline);
+        return change(AdminRequest.of(Kind.REMOVE_MEMBER, token, id), deadline);
     }
 
-    /**
-     * @param needed the level that all members must support first; a leader of an older build would add an observer as
-     *     a voter
-     */
-    private CompletableFuture<Void> change(AdminRequest request, int needed, Deadline deadline) {
-        return level.require(needed, deadline)
-                .thenCompose(understood -> deadline.bound(
-                        byLeader(request, deadline),
-                        () -> FailureException.unknown("the deadline passed before the members were changed")));
+    private CompletableFuture<Void> change(AdminRequest request, Deadline deadline) {
+        return deadline.bound(
+                byLeader(request, deadline),
+                () -> FailureException.unknown("the deadline passed before the members were changed"));
     }
 
     private CompletableFuture<Void> byLeader(AdminRequest request, Deadline deadline) {
@@ -134,20 +124,8 @@ public final class AdminRouter {
                 : send(leader, request, deadline).thenAccept(AdminRouter::requireAgreed);
     }
 
-    /** Older leaders know only the bare request. An update is sent once all members are new, perhaps before the level has risen. */
     private CompletableFuture<PeerResponse> send(Address to, AdminRequest request, Deadline deadline) {
-        return level.current() >= Level.ADMIN_REQUESTS || request.kind() == Kind.UPDATE_MEMBER
-                ? context.transport().ask(to, Kind.ADMINISTER, PeerCodec.encode(request), deadline)
-                : context.transport().ask(to, request.kind(), request.body(), deadline);
-    }
-
-    /**
-     * Carries out a request that names no token. While older members may run, the sender's check of the client must
-     * suffice.
-     */
-    public CompletableFuture<Void> executeBare(Kind kind, byte[] body, Deadline deadline) {
-        TokenVersion token = level.current() < Level.ADMIN_REQUESTS ? TokenVersion.ROOT : null;
-        return execute(new AdminRequest(kind, token, body), deadline);
+        return context.transport().ask(to, Kind.ADMINISTER, PeerCodec.encode(request), deadline);
     }
 
     /** Carries out a request of this node's client or of another member. Fails unless this node leads. */
@@ -159,14 +137,8 @@ public final class AdminRouter {
                 case TRANSFER -> transferFromHere(id, deadline);
                 case REMOVE_MEMBER -> changes.remove(id, deadline);
                 case PROMOTE_MEMBER, DEMOTE_MEMBER ->
-                    level.require(Level.OBSERVERS, deadline)
-                            .thenCompose(
-                                    understood -> changes.observe(id, request.kind() == Kind.DEMOTE_MEMBER, deadline));
-                case ADD_MEMBER -> {
-                    io.trivet.statemachine.command.Member added = PeerCodec.decodeMember(request.body());
-                    yield level.require(added.observer() ? Level.OBSERVERS : Level.OLDEST, deadline)
-                            .thenCompose(understood -> changes.add(added, deadline));
-                }
+                    changes.observe(id, request.kind() == Kind.DEMOTE_MEMBER, deadline);
+                case ADD_MEMBER -> changes.add(PeerCodec.decodeMember(request.body()), deadline);
                 case UPDATE_MEMBER -> {
                     io.trivet.statemachine.command.Member updated = PeerCodec.decodeMember(request.body());
                     yield changes.update(updated.id(), updated.http(), deadline);

@@ -47,9 +47,9 @@ public final class ClusterAdmin {
                 context.drain(),
                 proposer,
                 thread);
-        changes = new MemberChanges(members, level, context.leadership(), voters, context.probe(), thread);
+        changes = new MemberChanges(members, level, voters, context.probe(), thread);
         transfer = new LeadershipTransfer(context.node(), context.raftState(), context.drain(), thread);
-        router = new AdminRouter(context, level, store, changes, transfer);
+        router = new AdminRouter(context, store, changes, transfer);
     }
 
     /**
@@ -104,7 +104,7 @@ public final class ClusterAdmin {
     public boolean trySettle() {
         boolean isNewest = level.current() == Level.NEWEST;
         if (!isNewest && context.leadership().isEstablished()) {
-            level.askAndRaise();
+            level.check();
         }
         return isNewest && members.current().index() > 0;
     }

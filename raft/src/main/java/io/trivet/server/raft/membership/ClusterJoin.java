@@ -3,6 +3,7 @@ package io.trivet.server.raft.membership;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.failure.Refusal;
 import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
@@ -13,7 +14,6 @@ import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerTransport;
-import io.trivet.server.raft.peer.Question;
 import io.trivet.server.raft.peer.Responses;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Level;
@@ -25,6 +25,8 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -83,8 +85,19 @@ public final class ClusterJoin {
         Incarnation incarnation = Objects.requireNonNull(directory.identity().incarnation());
         Members members = new Members(store, incarnation, self.instance(), config);
         rules.requireAddress(members.current());
+        if (self.incarnation() != null) {
+            await(new ReleaseCheck(scheduler, config.nodeId(), transport).run(store, members));
+        }
         MemberCheck.compareLists(config, members);
         return members;
+    }
+
+    private static <T> T await(CompletableFuture<T> checked) {
+        try {
+            return checked.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof Refusal refusal ? refusal : e;
+        }
     }
 
     /** Waits until this node forms or joins a cluster, and returns its identity as a member, which is not on disk yet. */
@@ -97,17 +110,11 @@ public final class ClusterJoin {
             Consumer<String> waiting)
             throws InterruptedException {
         String id = config.nodeId();
-        List<NodeConfig.Member> others = config.members().stream()
-                .filter(member -> !member.id().equals(id))
-                .toList();
+        ReleaseCheck releases = new ReleaseCheck(scheduler, id, transport);
         RepeatFilter log = new RepeatFilter();
         AtomicReference<String> refusal = new AtomicReference<>("");
         while (true) {
-            Responses<NodeConfig.Member, Introduction> found = Responses.ofAll(
-                            others,
-                            Deadline.after(TIMEOUT, scheduler),
-                            (member, by) -> transport.ask(member.raft(), Question.INTRODUCTION, by))
-                    .join();
+            Responses<NodeConfig.Member, Introduction> found = await(releases.introductions(config.members()));
             Collection<Introduction> introductions = found.received().values();
             order.setGivenToAnother(introductions.stream().anyMatch(other -> JoinRules.followsOrder(config, other)));
             JoinRules rules = new JoinRules(config, directory.identity().at(Instant.now()), directory.root());

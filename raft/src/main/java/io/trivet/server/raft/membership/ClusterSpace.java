@@ -2,7 +2,6 @@ package io.trivet.server.raft.membership;
 
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.statemachine.command.Level;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -57,8 +56,7 @@ public final class ClusterSpace {
 
     /** On the leader: which member has no space, why, and what to do about it. Empty when all have, and on other nodes. */
     public String shortage() {
-        // At the oldest level, members cannot report a shortage.
-        if (!leadership.isEstablished() || own.clusterLevel() == Level.OLDEST) {
+        if (!leadership.isEstablished()) {
             return "";
         }
         String here = own.shortage();

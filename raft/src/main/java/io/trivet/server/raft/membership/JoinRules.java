@@ -83,9 +83,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
             return Step.waiting("waits for " + source.id());
         }
         Member known = introduction.member(self.nodeId());
-        // A rejoin makes the leader raise the level.
-        boolean rejoins =
-                config.cluster().rejoins() && (!config.raft().holdLevel() || introduction.level() >= Level.REJOINS);
+        boolean rejoins = config.cluster().rejoins();
         boolean isFounder = isFounder(incarnation);
         if (!isFounder && introduction.hasRemoved(self.instance())) { // a founder may still have its vote
             throw IdentityRules.removed(self);
@@ -126,19 +124,10 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         Stream<Address> listed = introduction.membership().members().stream()
                 .filter(member -> !member.id().equals(self.nodeId()))
                 .map(Members::raft);
-        String doing =
-                known.instance().isEmpty() ? "joins the cluster of " + source.id() : rejoining(source, introduction);
+        String doing = (known.instance().isEmpty() ? "joins" : "has an empty data directory, and rejoins")
+                + " the cluster of " + source.id();
         return new Step(
                 null, Stream.concat(Stream.of(source.raft()), listed).distinct().toList(), rejoins, doing);
-    }
-
-    /** A leader before 0.8.0 gives no reason for its refusal. */
-    private String rejoining(NodeConfig.Member source, Introduction introduction) {
-        String doing = "has an empty data directory, and rejoins the cluster of " + source.id();
-        return introduction.level() >= Level.REJOINS
-                ? doing
-                : doing + " once the others run 0.8.0 or newer without raft.hold_level (if they cannot, run "
-                        + Installation.command("member replace " + config.nodeId()) + endpoint(source) + ")";
     }
 
     /**

@@ -8,7 +8,6 @@ import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.server.raft.peer.Newcomer;
-import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.outcome.Outcome;
@@ -18,8 +17,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Changes the members, on the leader: decides whether a change is allowed, and then proposes the log entry with the new
@@ -28,27 +25,21 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe; nothing blocks.
  */
 public final class MemberChanges {
-    private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);
-
     private final Members members;
     private final ClusterLevel level;
-    private final Leadership leadership;
     private final VoterReconciler reconciler;
     private final ClusterLevel.Probe probe;
     private final Executor thread;
-    private String lastRefusal = "";
 
     /** @param thread the reconciler's thread, which JRaft may block */
     public MemberChanges(
             Members members,
             ClusterLevel level,
-            Leadership leadership,
             VoterReconciler reconciler,
             ClusterLevel.Probe probe,
             Executor thread) {
         this.members = members;
         this.level = level;
-        this.leadership = leadership;
         this.reconciler = reconciler;
         this.probe = probe;
         this.thread = thread;
@@ -221,22 +212,12 @@ public final class MemberChanges {
         });
     }
 
-    /**
-     * Refuses a newcomer that is too old. Also logs that here, once, because a node of the first release ignores the
-     * response.
-     */
-    private void requireLevel(Newcomer asking) {
-        int needed = level.current();
-        if (asking.level() >= needed) {
-            return;
+    /** Refuses a newcomer that could not read the log. */
+    public void requireLevel(Newcomer asking) {
+        if (asking.level() < level.current()) {
+            throw MemberRefusal.NODE_TOO_OLD.because(asking.identity().nodeId() + " cannot join: the cluster has level "
+                    + level.current() + ", and its build understands up to " + asking.level() + "; upgrade it");
         }
-        String refusal = asking.identity().nodeId() + " cannot join: the cluster has level " + needed
-                + ", and its build understands up to " + asking.level() + "; upgrade it";
-        if (!refusal.equals(lastRefusal)) {
-            lastRefusal = refusal;
-            LOG.warn(refusal);
-        }
-        throw MemberRefusal.NODE_TOO_OLD.because(refusal);
     }
 
     /** Decides on a change of the current members; fails when this node does not lead. */
@@ -245,7 +226,7 @@ public final class MemberChanges {
     }
 
     private Membership standing() {
-        if (!leadership.isEstablished()) {
+        if (!level.mayAppend()) {
             throw FailureException.noLeader("this node does not lead");
         }
         Membership now = members.current();
@@ -297,9 +278,6 @@ public final class MemberChanges {
     }
 
     private CompletableFuture<Void> change(Membership next, Deadline deadline) {
-        if (new Command.ChangeMembers(next).level() > level.current()) {
-            throw FailureException.noLeader("this node does not lead yet");
-        }
         return reconciler.propose(next, deadline).thenAccept(outcome -> {
             if (outcome instanceof Outcome.MembersChanged changed && !changed.changed()) {
                 throw MemberRefusal.CHANGE_UNDER_WAY.because("another change came first");

@@ -13,7 +13,4 @@ public interface OwnCondition {
 
     /** Whether a compaction would free some of this node's space. */
     boolean compactionFreesSpace();
-
-    /** The cluster's level, as this node's store has it. */
-    int clusterLevel();
 }

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** This node's status, as it reports it to other members. Thread-safe; does not block. */
 public final class OwnStatus implements OwnCondition {
+    private static final String CORRUPT = "its data is damaged: ";
+
     private final RaftNode node;
     private final CachedRaftState raftState;
     private final PeerTransport transport;
@@ -85,11 +87,6 @@ public final class OwnStatus implements OwnCondition {
         return storage.space().compactionFreesSpace();
     }
 
-    @Override
-    public int clusterLevel() {
-        return store.level();
-    }
-
     /** @param repaired the last repair of this node; null without one */
     public void reportIntegrity(Supplier<Integrity.Check> checked, @Nullable Repair repaired) {
         check = checked;
@@ -117,13 +114,13 @@ public final class OwnStatus implements OwnCondition {
                 store.revision(),
                 version,
                 holdsLevel && store.revision() > 0
-                        ? store.level()
+                        ? Math.max(Level.FLOOR, store.level())
                         : Level.NEWEST, // a new cluster has no release to roll back to
-                clusterLevel(),
+                store.level(),
                 shortage(),
                 snapshots.loading(),
                 known,
-                hang.isEmpty() && corruption != null ? MemberStatus.CORRUPT + corruption.detail() : hang,
+                hang.isEmpty() && corruption != null ? CORRUPT + corruption.detail() : hang,
                 storage.health().syncTime(),
                 new Integrity(check.get(), corruption != null, lastRepair),
                 placement.candidacy(isPartitioned()),

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The checksum of one of the leader's entries, which it attaches to its messages until a follower has accepted its log.
  * Raft assumes that two entries with the same index and term are equal. But members that have lost their state of a
- * term can elect a second leader in it. The fields are unknown to JRaft's message, so releases up to 0.5.0 ignore them.
+ * term can elect a second leader in it. It travels in fields that JRaft's message does not know.
  */
 public record EntryChecksum(long index, long term, long checksum) {
 

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param membership the members; for a node that is not part of a cluster yet, those that are to form it
  * @param level the level of that cluster
  * @param confirmed whether a quorum has confirmed the membership, and only its members vote; otherwise it may be outdated
- * @param term the term of the last entry that it has applied, read after the membership; 0 from a node before 0.8.0
- * @param leader the id of the member that it follows, or its own; empty for none, and from a node before 0.9.0
+ * @param term the term of the last entry that it has applied, read after the membership
+ * @param leader the id of the member that it follows, or its own; empty for none
  * @param excludesLateVotes whether no leader can still give a vote to an instance that the membership lists as removed; false from a node
  *     before 0.10.0
  * @param requiresTokens whether it requires tokens by its own configuration only, which other nodes do not follow; false from a node

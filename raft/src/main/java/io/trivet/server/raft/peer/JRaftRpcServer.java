@@ -7,10 +7,8 @@ import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
@@ -21,7 +19,6 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.PeerService;
-import io.trivet.server.raft.identity.Caller;
 import io.trivet.server.raft.identity.Greeting;
 import io.trivet.server.raft.identity.IdentityCheck;
 import io.trivet.server.tls.CertificateNames;
@@ -29,6 +26,7 @@ import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.Listener;
 import io.trivet.server.transport.Message;
 import io.trivet.server.transport.TlsConnections;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
 import java.io.IOException;
 import java.util.Map;
@@ -146,7 +144,9 @@ final class JRaftRpcServer implements RpcServer {
     private final class Requests implements Listener.Handler {
         private final LeaderConnection.Inbound connection = new LeaderConnection.Inbound();
         private final Recipient recipient = new Recipient();
-        private final Caller caller = new Caller(scheduler, identities);
+
+        /** Null until the other node has greeted; then whether it has meant this one. */
+        private volatile @Nullable Boolean isMeant;
 
         /** Null without TLS. */
         private MemberNames.@Nullable Inbound certified;
@@ -162,7 +162,8 @@ final class JRaftRpcServer implements RpcServer {
             try {
                 request = MessageCodec.decode(message);
                 if (request instanceof PeerRequest asked && MemberHandshake.isGreeting(asked)) {
-                    respond.accept(MessageCodec.encode(caller.greets(Greeting.decode(asked.body()))));
+                    isMeant = identities.accepts(Greeting.decode(asked.body()));
+                    respond.accept(MessageCodec.encode(identities.own())); // a misdirected node gets it too
                     return;
                 }
             } catch (IOException | StoreException e) {
@@ -170,17 +171,12 @@ final class JRaftRpcServer implements RpcServer {
                         refusal(RaftError.EREQUEST, "this node cannot read what it is asked: " + e.getMessage()));
                 return;
             }
-            if (request instanceof AppendEntriesRequest entries) {
-                caller.addresses(entries.getGroupId(), entries.getServerId(), entries.getPeerId());
-            } else if (request instanceof RequestVoteRequest vote) {
-                caller.addresses(vote.getGroupId(), vote.getServerId(), vote.getPeerId());
-            }
-            String why = caller.isMisdirected() ? MISDIRECTED : certified == null ? "" : certified.refusal(request);
+            String why = objection(request);
             if (why.isEmpty()) {
                 serve(request, respond);
             } else if (request instanceof PeerRequest asked && asked.kind() == PeerRequest.Kind.JOIN) {
                 // A newcomer shows its operator a refusal. To other requests, a refusal would mean that this node is of
-                // an older release.
+                // another cluster.
                 respond.accept(MessageCodec.encode(PeerResponse.refused(why)));
             } else {
                 respond.accept(
@@ -188,6 +184,14 @@ final class JRaftRpcServer implements RpcServer {
                                 ? MessageCodec.encode(PeerResponse.failed(FailureException.noLeader(why)))
                                 : refusal(RaftError.ENOENT, why));
             }
+        }
+
+        /** Why the sender may not ask this; empty if it may. */
+        private String objection(Object request) {
+            if (isMeant == null) {
+                return "this node works only with nodes of " + Level.FLOOR_RELEASE + " or later";
+            }
+            return isMisdirected() ? MISDIRECTED : certified == null ? "" : certified.refusal(request);
         }
 
         private void serve(Object request, Consumer<Message> respond) {
@@ -202,12 +206,7 @@ final class JRaftRpcServer implements RpcServer {
                 CompletableFuture.completedFuture(asked)
                         .thenCompose(handler)
                         .exceptionally(failure -> PeerResponse.failed(Threads.unwrap(failure)))
-                        .thenAccept(response -> {
-                            respond.accept(MessageCodec.encode(response));
-                            if (asked.kind() == PeerRequest.Kind.READ_INDEX) {
-                                caller.askedAsFollower(response.result() == PeerResponse.Result.OK);
-                            }
-                        });
+                        .thenAccept(response -> respond.accept(MessageCodec.encode(response)));
             } else {
                 process(request, respond);
             }
@@ -215,7 +214,7 @@ final class JRaftRpcServer implements RpcServer {
 
         @Override
         public boolean isMisdirected() {
-            return caller.isMisdirected();
+            return Boolean.FALSE.equals(isMeant);
         }
 
         @Override

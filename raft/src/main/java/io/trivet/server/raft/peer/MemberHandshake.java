@@ -7,16 +7,14 @@ import io.trivet.server.raft.identity.IdentityCheck;
 import io.trivet.server.tls.CertificateNames;
 import io.trivet.server.transport.Handshake;
 import io.trivet.server.transport.Message;
-import io.trivet.statemachine.command.Member;
+import io.trivet.server.transport.OldPeerException;
+import io.trivet.statemachine.command.Level;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends a {@link Greeting} as the body of a request for an {@link Introduction}. Nodes before 0.8.0 ignore that body,
- * and introduce themselves. So all releases identify themselves in one round trip, at any level.
- */
+/** Sends a {@link Greeting} as the body of an {@code INTRODUCE} request, and verifies the {@link Identity} in the response. */
 final class MemberHandshake implements Handshake {
-    /** The request's timeout: a node before 0.8.0 would wait this long for a quorum to confirm its members. */
+    /** A node that is too old to know greetings introduces itself instead, and waits this long for a quorum first. */
     private static final long TIMEOUT_MILLIS = 1;
 
     private final IdentityCheck check;
@@ -66,12 +64,9 @@ final class MemberHandshake implements Handshake {
         if (!(response instanceof PeerResponse older)) {
             throw new IOException("it does not say who it is");
         }
-        if (older.orThrow().result() == PeerResponse.Result.REFUSED) {
-            throw check.refused(greeting, older.message());
-        }
-        Introduction introduction = PeerCodec.decodeIntroduction(older.body());
-        Member listed = introduction.member(introduction.identity().nodeId());
-        return Identity.of(introduction.identity(), listed == null ? "" : listed.raft());
+        throw older.orThrow().result() == PeerResponse.Result.REFUSED // it is of another cluster
+                ? check.refused(greeting, older.message())
+                : new OldPeerException(Level.FLOOR_RELEASE);
     }
 
     @Override

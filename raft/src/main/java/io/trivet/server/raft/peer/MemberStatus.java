@@ -28,11 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param behind its lag in time, by node id; a leader adds the other members'. Unknown figures are missing
  * @param fault says that its disk hangs, or its data is corrupt; empty otherwise
  * @param syncTime the median time of its log's last syncs; zero when that is not known
- * @param integrity null for a build before 0.6.0, which can neither repair itself nor help another
- * @param candidacy sent only together with {@code integrity}
  * @param hangs whether the fault keeps it from storing entries. A corrupt member still stores them
  * @param freeBytes how much of its disk it may still use; {@link #UNKNOWN_SPACE} if it does not say
- * @param rootToken sent only together with {@code integrity}
  */
 public record MemberStatus(
         Role role,
@@ -49,7 +46,7 @@ public record MemberStatus(
         Map<String, Duration> behind,
         String fault,
         Duration syncTime,
-        @Nullable Integrity integrity,
+        Integrity integrity,
         Candidacy candidacy,
         boolean hangs,
         long freeBytes,
@@ -57,12 +54,6 @@ public record MemberStatus(
 
     /** The {@link #freeBytes} of a member that does not respond, or of a build before 0.10.0. */
     public static final long UNKNOWN_SPACE = Long.MAX_VALUE;
-
-    /**
-     * The prefix of a {@link #fault} that is not a hanging disk. The text must never change: members before 0.9.0 match
-     * it in place of {@link #hangs}.
-     */
-    public static final String CORRUPT = "its data is damaged: ";
 
     /** The status of a member that receives no snapshot, and reports nothing about its disk or its lag. */
     public MemberStatus(
@@ -91,7 +82,7 @@ public record MemberStatus(
                 Map.of(),
                 "",
                 Duration.ZERO,
-                null,
+                new Integrity(Integrity.Check.NONE, false, null),
                 Candidacy.DEFAULT,
                 false,
                 UNKNOWN_SPACE,
@@ -150,7 +141,7 @@ public record MemberStatus(
 
     /** Whether it has found corruption that is not repaired yet. */
     public boolean isCorrupt() {
-        return integrity != null && integrity.isCorrupt();
+        return integrity.isCorrupt();
     }
 
     /** Whether it is corrupt, or differs from another replica while no quorum has its digest. */
@@ -158,9 +149,9 @@ public record MemberStatus(
         return isCorrupt() || check().verdict() == Integrity.Verdict.DIFFERENT;
     }
 
-    /** The member's last check; {@link Integrity.Check#NONE} if it reports none. */
+    /** The member's last check. */
     public Integrity.Check check() {
-        return integrity == null ? Integrity.Check.NONE : integrity.check();
+        return integrity.check();
     }
 
     /** The status of a node that is repairing itself. It takes no part in Raft, so it counts as unreachable. */
@@ -196,10 +187,9 @@ public record MemberStatus(
      * @param priority its {@code raft.leader_priority}
      * @param unreachable the ids of the members that did not respond when it last asked for their status
      * @param deferral why it leads although a voter has a higher priority; empty otherwise
-     * @param isPartitioned whether it cannot connect to the leader that it follows; always false for a build before 0.9.0
+     * @param isPartitioned whether it cannot connect to the leader that it follows
      */
     public record Candidacy(int priority, List<String> unreachable, String deferral, boolean isPartitioned) {
-        /** The default, also for a build before 0.7.0, which sends no candidacy. */
         public static final Candidacy DEFAULT =
                 new Candidacy(NodeConfig.Raft.DEFAULT_LEADER_PRIORITY, List.of(), "", false);
 
@@ -219,8 +209,7 @@ public record MemberStatus(
             for (int left = in.readInt(); left > 0; left--) {
                 unreachable.add(in.readUTF());
             }
-            return new Candidacy(
-                    priority, List.copyOf(unreachable), in.readUTF(), in.available() > 0 && in.readBoolean());
+            return new Candidacy(priority, List.copyOf(unreachable), in.readUTF(), in.readBoolean());
         }
     }
 }

@@ -38,11 +38,11 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
         PROMOTE_MEMBER,
         /** Make the member named in the body an observer; only for the leader. */
         DEMOTE_MEMBER,
-        /** Set the client address of the member in the body; only within {@link #ADMINISTER}. */
+        /** Set the client address of the member in the body; only for the leader. */
         UPDATE_MEMBER,
         /**
-         * Carry out the {@link AdminRequest} in the body, if its token is valid; only for the leader. From level 10 on, it wraps {@link
-         * #TRANSFER} and the changes of members.
+         * Carry out the {@link AdminRequest} in the body, if its token is valid; only for the leader. It wraps {@link #TRANSFER} and
+         * the changes of members, which are not sent by themselves.
          */
         ADMINISTER,
         /** Return the identity of your data directory, and whether you have a leader. */
@@ -53,12 +53,9 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
          * Continue in the cluster incarnation in the body, unless you have followed another one; return your presence.
          */
         TAKE_OVER,
-        /** Return your metrics and your load, for the sender's monitor; only for members of level 7. */
+        /** Return your metrics and your load, for the sender's monitor. */
         METRICS,
-        /**
-         * Accept the acknowledged positions in the body, and return yours. Builds before 0.6.0 refuse this and the next
-         * three.
-         */
+        /** Accept the acknowledged positions in the body, and return yours. */
         MARKS,
         /** Report what you have for the repair of the instance in the body. */
         REPORT_FOR_REPAIR,
@@ -82,7 +79,7 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
             return this == REPORT_FOR_REPAIR || this == READ_LOG || this == OFFER_SNAPSHOT;
         }
 
-        /** Whether this request is part of a takeover. Builds before 0.5.0 refuse those. */
+        /** Whether this request is part of a takeover. */
         public boolean isOfTakeover() {
             return this == PRESENCE || this == REPORT_LOG || this == TAKE_OVER;
         }

@@ -7,6 +7,7 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.transport.Message;
+import io.trivet.server.transport.OldPeerException;
 import io.trivet.server.transport.PeerConnection;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.server.transport.UnsentException;
@@ -107,7 +108,8 @@ public final class PeerTransport {
      * {@link Failure.Unavailable} when the request was certainly not carried out, and otherwise with
      * {@link Failure.Unknown}. It fails soon after the deadline, which, if extendable, is extended while the connection
      * transfers data. It usually completes on an I/O thread, which must not be blocked. Only a {@code PRESENCE} request
-     * may fail with a {@link WrongPeerException}: a takeover must know which nodes run.
+     * may fail with a {@link WrongPeerException}: a takeover must know which nodes run. Only an {@code INTRODUCE} request may
+     * fail with an {@link OldPeerException}.
      */
     public CompletableFuture<PeerResponse> ask(Address to, PeerRequest.Kind kind, byte[] body, Deadline deadline) {
         Peer peer = peer(to);
@@ -151,7 +153,8 @@ public final class PeerTransport {
             if (failure instanceof UnsentException) {
                 peer.isAbsent = true;
             }
-            if (failure instanceof WrongPeerException && kind == PeerRequest.Kind.PRESENCE) {
+            if ((failure instanceof WrongPeerException && kind == PeerRequest.Kind.PRESENCE)
+                    || (failure instanceof OldPeerException && kind == PeerRequest.Kind.INTRODUCE)) {
                 reply.completeExceptionally(failure);
                 return;
             }

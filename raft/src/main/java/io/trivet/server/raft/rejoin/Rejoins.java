@@ -7,20 +7,14 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.MemberChanges;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.RaftContext;
-import io.trivet.server.raft.peer.ClusterStatus;
-import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.MemberRefusal;
-import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.Question;
-import io.trivet.server.raft.peer.Role;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.time.Duration;
@@ -50,17 +44,13 @@ public final class Rejoins {
     private static final Duration DAY = Duration.ofDays(1);
 
     /** The other nodes. */
-    public interface Peers extends ClusterLevel.Probe {
+    public interface Peers {
         /** Asks the node at an address who it is. */
         CompletableFuture<NodeIdentity> identify(Address at, Deadline deadline);
     }
 
-    /**
-     * The time since which this leader has found only a newcomer in the place of an instance.
-     *
-     * @param level the level that the newcomer supports
-     */
-    private record Sighting(String newcomer, int level, long term, long since) {}
+    /** The time since which this leader has found only a newcomer in the place of an instance. */
+    private record Sighting(String newcomer, long term, long since) {}
 
     private record Rejoin(Member lost, long at) {}
 
@@ -68,7 +58,6 @@ public final class Rejoins {
     private final NodeConfig config;
     private final Members members;
     private final Leadership leadership;
-    private final ClusterLevel level;
     private final MemberChanges changes;
     private final Peers peers;
     private final Predicate<String> audit;
@@ -81,7 +70,6 @@ public final class Rejoins {
             NodeConfig config,
             Members members,
             Leadership leadership,
-            ClusterLevel level,
             MemberChanges changes,
             Peers peers,
             Predicate<String> audit) {
@@ -89,34 +77,16 @@ public final class Rejoins {
         this.config = config;
         this.members = members;
         this.leadership = leadership;
-        this.level = level;
         this.changes = changes;
         this.peers = peers;
         this.audit = audit;
     }
 
     /** Creates the instance for a running node. */
-    public static Rejoins of(
-            NodeConfig config,
-            RaftContext context,
-            ClusterLevel level,
-            MemberChanges changes,
-            Predicate<String> audit) {
-        Peers peers = new Peers() {
-            @Override
-            public CompletableFuture<ClusterStatus> ask() {
-                return context.ask();
-            }
-
-            @Override
-            public CompletableFuture<NodeIdentity> identify(Address at, Deadline deadline) {
-                return context.transport()
-                        .ask(at, Question.INTRODUCTION, deadline)
-                        .thenApply(Introduction::identity);
-            }
-        };
-        return new Rejoins(
-                context.scheduler(), config, context.members(), context.leadership(), level, changes, peers, audit);
+    public static Rejoins of(NodeConfig config, RaftContext context, MemberChanges changes, Predicate<String> audit) {
+        Peers peers = (at, deadline) ->
+                context.transport().ask(at, Question.INTRODUCTION, deadline).thenApply(Introduction::identity);
+        return new Rejoins(context.scheduler(), config, context.members(), context.leadership(), changes, peers, audit);
     }
 
     /** Records that an instance is alive, as it has sent a request. Each follower does so at its freshness probe. */
@@ -158,53 +128,26 @@ public final class Rejoins {
     private CompletableFuture<Void> vacate(Member lost, Newcomer asking, Deadline deadline) {
         if (!config.cluster().rejoins()) {
             throw refusal(lost, "cluster.rejoin is off on the leader, " + config.nodeId());
-        } else if (asking.level() < level.current()) {
-            throw MemberRefusal.NODE_TOO_OLD.because(
-                    "the cluster has level " + level.current() + "; upgrade " + lost.id());
-        } else if (!isSilent(sighted(lost, asking))) {
+        }
+        changes.requireLevel(asking);
+        if (!isSilent(sighted(lost, asking))) {
             throw MemberRefusal.MEMBER_EXISTS.because("the leader waits until the earlier instance is silent");
-        } else if (level.current() < Level.REJOINS) { // an older leader would not remove the vote
-            return peers.ask().thenAccept(status -> {
-                level.update(withNewcomers(status));
-                throw MemberRefusal.NODE_TOO_OLD.because("the cluster has level " + status.level());
-            });
         }
         return changes.vacate(lost, () -> record(lost), deadline);
     }
 
     private Sighting sighted(Member lost, Newcomer asking) {
-        Sighting now = new Sighting(
-                asking.identity().instance(), asking.level(), leadership.leadingTerm(), scheduler.nanoTime());
+        Sighting now = new Sighting(asking.identity().instance(), leadership.leadingTerm(), scheduler.nanoTime());
         return sightings.merge(
                 lost.instance(),
                 now,
-                (old, next) -> old.newcomer().equals(next.newcomer())
-                                && old.level() == next.level()
-                                && old.term() == next.term()
-                        ? old
-                        : next);
+                (old, next) -> old.newcomer().equals(next.newcomer()) && old.term() == next.term() ? old : next);
     }
 
     private boolean isSilent(Sighting first) {
         return first.term() == leadership.leadingTerm()
                 && scheduler.nanoTime() - first.since()
                         >= SILENT_TIMEOUTS * config.raft().electionTimeout().toNanos();
-    }
-
-    /** An instance that was lost during an upgrade never reports its level. That of its newcomer counts in its place. */
-    private ClusterStatus withNewcomers(ClusterStatus all) {
-        List<MemberView> views = all.members().stream().map(this::orNewcomer).toList();
-        return new ClusterStatus(all.leader(), all.term(), all.revision(), all.level(), views);
-    }
-
-    private MemberView orNewcomer(MemberView view) {
-        Member member = members.current().member(view.member().id());
-        Sighting seen = member == null ? null : sightings.get(member.instance());
-        if (seen == null || !isSilent(seen) || view.status().role() != Role.UNREACHABLE) {
-            return view;
-        }
-        MemberStatus status = new MemberStatus(Role.UNREACHABLE, 0, null, 0, 0, 0, "", seen.level(), 0, "");
-        return new MemberView(view.member(), view.observer(), status, 0);
     }
 
     /** Enforces the daily limit and audits a rejoin, once for each instance, however often its entry is proposed. */

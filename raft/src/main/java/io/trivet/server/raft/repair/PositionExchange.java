@@ -221,8 +221,8 @@ public final class PositionExchange implements AutoCloseable {
     }
 
     /**
-     * Exchanges positions with a member. Completes with whether it leads; never fails. A member that refuses runs an
-     * earlier release, or will start the exchange itself once it has started.
+     * Exchanges positions with a member. Completes with whether it leads; never fails. A member that refuses will start
+     * the exchange itself once it has started.
      */
     private CompletableFuture<Boolean> exchange(Address other) {
         return exchange(other, Deadline.after(TIMEOUT, scheduler));

@@ -233,7 +233,7 @@ public final class Rebuild implements Closeable {
         }
         throw new NotYetException(
                 intact.isEmpty()
-                        ? "for a sound member: the others are down, damaged, or older than 0.6.0"
+                        ? "for a sound member: the others are down or damaged"
                         : "for a member that has the entries that it lacks");
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A checksum for JRaft's metadata of a snapshot: its last entry and its voters. With a wrong index, a node would skip
- * entries. It is a field that JRaft's message does not know, so releases up to 0.5.0 ignore it. Stateless.
+ * entries. It is a field that JRaft's message does not know. Snapshots of releases up to 0.5.0 lack it. Stateless.
  */
 final class SnapshotChecksum {
 

@@ -94,7 +94,7 @@ final class SnapshotDownload extends SnapshotCopier {
             receive();
         } catch (RemotingException | InterruptedException e) {
             setError(RaftError.ECANCELED, "the copy was interrupted: %s", e.getMessage());
-        } catch (CorruptException e) { // a leader of 0.5.0 or older sends it anyway
+        } catch (CorruptException e) { // the leader has not noticed it yet
             LOG.error("the leader sends a damaged snapshot, so have another member lead: {}", e.getMessage());
             setError(RaftError.ECANCELED, "the snapshot is damaged: %s", e.getMessage());
             mayRetry.join();

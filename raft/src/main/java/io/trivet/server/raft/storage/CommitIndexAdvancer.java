@@ -28,7 +28,7 @@ public final class CommitIndexAdvancer {
     }
 
     private volatile Synced synced = NOTHING;
-    private volatile ReadIndex committed = new ReadIndex(0, ReadIndex.UNKNOWN);
+    private volatile ReadIndex committed = new ReadIndex(0, 0);
     private volatile @Nullable LongConsumer raiseCommitIndex;
 
     /** Called once JRaft's node runs and its commit index can be raised. */
@@ -58,10 +58,8 @@ public final class CommitIndexAdvancer {
 
     /** Called when the leader has sent a read index. */
     public void committed(ReadIndex readIndex) {
-        if (readIndex.term() != ReadIndex.UNKNOWN) {
-            committed = readIndex;
-            commit();
-        }
+        committed = readIndex;
+        commit();
     }
 
     private void commit() {

@@ -25,8 +25,8 @@ import java.util.List;
  * @param hasLeader whether it leads, or is in contact with a leader
  * @param needsTokens whether it asks clients for tokens, or has the user root and so may have missed {@code auth enable}
  * @param shortage why it has no space for more data; empty when it has
- * @param clusterMillis the cluster's time, as it has counted it; 0 from a node of 0.5.0
- * @param token what it knows of the operator's token
+ * @param clusterMillis the cluster's time, as it has counted it
+ * @param refusesToken whether it knows that the operator's token was revoked or changed, or has expired
  * @param obstacle why it could not restart now, as a takeover requires; empty when it could
  */
 record LogReport(
@@ -45,18 +45,8 @@ record LogReport(
         boolean needsTokens,
         String shortage,
         long clusterMillis,
-        TokenState token,
+        boolean refusesToken,
         String obstacle) {
-
-    /** What a member knows of a token. */
-    enum TokenState {
-        /** Nothing shows that it is invalid. */
-        VALID,
-        /** It was revoked or changed, or has expired. */
-        INVALID,
-        /** A node of 0.5.0 does not report the token's state. */
-        UNKNOWN
-    }
 
     private static final int VERSION = 1;
 
@@ -92,7 +82,7 @@ record LogReport(
                 .bool(needsTokens)
                 .text(shortage)
                 .counter(clusterMillis)
-                .bool(token == TokenState.INVALID)
+                .bool(refusesToken)
                 .text(obstacle)
                 .toBytes();
     }
@@ -119,9 +109,9 @@ record LogReport(
                 in.bool(),
                 in.bool(),
                 in.text(),
-                in.hasMore() ? in.counter() : 0,
-                !in.hasMore() ? TokenState.UNKNOWN : in.bool() ? TokenState.INVALID : TokenState.VALID,
-                in.hasMore() ? in.text() : "");
+                in.counter(),
+                in.bool(),
+                in.text());
     }
 
     private static EntryId entry(ByteReader in) {

@@ -11,7 +11,6 @@ import io.trivet.server.raft.node.RaftLog;
 import io.trivet.server.raft.node.Voters;
 import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.storage.RaftStorage;
-import io.trivet.server.raft.takeover.LogReport.TokenState;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -181,7 +180,7 @@ public final class OwnLog {
                         || tail.mayEnableTokens(),
                 context.status().shortage(),
                 now,
-                isInvalid ? TokenState.INVALID : TokenState.VALID,
+                isInvalid,
                 obstacle);
     }
 

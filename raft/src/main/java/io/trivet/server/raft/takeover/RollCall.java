@@ -8,7 +8,6 @@ import io.trivet.server.transport.ListenerProbe;
 import io.trivet.server.transport.WrongPeerException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +24,7 @@ record RollCall(Result result, @Nullable Presence presence, String trouble, Stri
 
     enum Result {
         PRESENT,
-        /** It responds as a member, but its build does not support takeovers. */
-        TOO_OLD,
-        /** A node runs there and cannot be asked, such as for a certificate. It may be part of a quorum. */
+        /** A node runs there and cannot be asked, such as for its certificate or release. It may be part of a quorum. */
         UNWILLING,
         /** No node responds there, or a different one than this member. */
         ABSENT
@@ -37,7 +34,6 @@ record RollCall(Result result, @Nullable Presence presence, String trouble, Stri
      * Retries until the deadline, because a member that restarts refuses connections for a moment. Blocks meanwhile.
      */
     static RollCall of(Address member, TakeoverCalls calls, Deadline deadline) throws InterruptedException {
-        CompletableFuture<Boolean> isMember = calls.isMember(member, deadline);
         boolean runs = false;
         while (true) {
             Throwable failure;
@@ -50,9 +46,8 @@ record RollCall(Result result, @Nullable Presence presence, String trouble, Stri
             runs = !(failure instanceof Question.RefusedException || failure instanceof WrongPeerException)
                     && (runs || ListenerProbe.isResponsive(member.host(), member.port(), deadline));
             if (deadline.remainingMillis() < 2 * PAUSE.toMillis()) {
-                Result result = isMember.join() ? Result.TOO_OLD : runs ? Result.UNWILLING : Result.ABSENT;
                 return new RollCall(
-                        result,
+                        runs ? Result.UNWILLING : Result.ABSENT,
                         null,
                         String.valueOf(failure.getMessage()),
                         failure instanceof WrongPeerException wrong ? wrong.member() : "");

@@ -31,7 +31,6 @@ final class Survey {
     /**
      * @param reports the reports of the incarnation's members that respond
      * @param starting the ids of members that run, but cannot report yet
-     * @param tooOld the ids of members that respond, but whose build does not support takeovers
      * @param unwilling the ids of members that run, but cannot be asked
      * @param troubles why members have sent no presence, by their ids
      * @param successor an incarnation that has taken over already; the rest is incomplete then
@@ -39,7 +38,6 @@ final class Survey {
     record Result(
             List<LogReport> reports,
             List<String> starting,
-            List<String> tooOld,
             List<String> unwilling,
             Map<String, String> troubles,
             @Nullable Incarnation successor) {}
@@ -51,7 +49,6 @@ final class Survey {
     private final Set<String> asked = new HashSet<>();
     private final List<LogReport> reports = new ArrayList<>();
     private final List<String> starting = new ArrayList<>();
-    private final List<String> tooOld = new ArrayList<>();
     private final List<String> unwilling = new ArrayList<>();
     private final Map<String, String> troubles = new HashMap<>();
 
@@ -95,7 +92,7 @@ final class Survey {
                 .filter(id -> survey.troubles.containsKey(id) && !survey.unwilling.contains(id))
                 .sorted()
                 .forEach(survey.unwilling::add);
-        return new Result(survey.reports, survey.starting, survey.tooOld, survey.unwilling, survey.troubles, successor);
+        return new Result(survey.reports, survey.starting, survey.unwilling, survey.troubles, successor);
     }
 
     private List<Member> notAsked(List<Member> members) {
@@ -127,7 +124,6 @@ final class Survey {
     private void note(Member member, RollCall call, Map<Member, Presence> present) {
         switch (call.result()) {
             case PRESENT -> present.put(member, Objects.requireNonNull(call.presence()));
-            case TOO_OLD -> tooOld.add(member.id());
             case UNWILLING -> unwilling.add(member.id());
             case ABSENT -> misplaced.add(call.instead());
         }

@@ -41,14 +41,9 @@ record TakeoverCalls(
         CompletableFuture<PeerResponse> ask(Address to, Kind kind, byte[] body, Deadline deadline);
     }
 
-    /** Fails when the node does not respond in time, is of an earlier release, or of another cluster. */
+    /** Fails when the node does not respond in time, or is of another cluster. */
     CompletableFuture<Presence> presence(Address of, Deadline deadline) {
         return ask(of, Presence.QUESTION, deadline);
-    }
-
-    /** Whether a node responds as a member of this node's incarnation. Works with nodes of all releases. */
-    CompletableFuture<Boolean> isMember(Address at, Deadline deadline) {
-        return ask(at, new Question<>(Kind.STATUS, body -> true), deadline).exceptionally(failure -> false);
     }
 
     /** @param token as in {@link OwnLog#report} */
@@ -89,10 +84,9 @@ record TakeoverCalls(
     }
 
     private <T> CompletableFuture<T> ask(Address to, Question<T> question, Deadline deadline) {
-        CompletableFuture<PeerResponse> response =
-                to.equals(self) && question.kind().isOfTakeover()
-                        ? here.apply(question.kind(), question.body())
-                        : transport.ask(to, question.kind(), question.body(), deadline);
+        CompletableFuture<PeerResponse> response = to.equals(self)
+                ? here.apply(question.kind(), question.body())
+                : transport.ask(to, question.kind(), question.body(), deadline);
         return response.thenApply(received -> question.read(to, received));
     }
 }

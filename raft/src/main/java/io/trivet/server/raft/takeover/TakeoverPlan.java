@@ -7,7 +7,6 @@ import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.raft.peer.MemberRefusal;
-import io.trivet.server.raft.takeover.LogReport.TokenState;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.TokenVersion;
@@ -87,9 +86,8 @@ final class TakeoverPlan {
         if (token == null) {
             plan.requireOpen(self);
         } else if (!token.equals(TokenVersion.ROOT)) {
-            plan.requireToken(self);
+            plan.requireToken();
         }
-        plan.requireNewBuilds();
         plan.requireWilling();
         if (named != null) {
             plan.requireKnown(named);
@@ -171,19 +169,13 @@ final class TakeoverPlan {
      * Checks the token at all members. The asked node has authenticated the operator by its own data, which may be
      * older than theirs.
      */
-    private void requireToken(String self) {
-        LogReport own = report(self);
+    private void requireToken() {
         for (LogReport other : left) {
-            if (other.token() == TokenState.INVALID) {
+            if (other.refusesToken()) {
                 throw new FailureException(
                         new Failure.Unauthenticated(
                                 other.id()
                                         + " knows that the token has expired, or was revoked or changed; use the root token, or another one"));
-            } else if (other.token() == TokenState.UNKNOWN
-                    && own != null
-                    && other.last().compareTo(own.last()) > 0) {
-                throw TakeoverRefusal.NO_DATA.because(self + " may have missed a change of the token, and " + other.id()
-                        + " runs 0.5.0, which does not tell; ask " + other.id() + ", or use the root token");
             }
         }
     }
@@ -195,13 +187,6 @@ final class TakeoverPlan {
                     .collect(Collectors.joining(", "));
             throw TakeoverRefusal.LOST_DIFFERS.because("these members run, but cannot be asked: " + causes
                     + "; they are not lost, so correct that, or stop their nodes");
-        }
-    }
-
-    private void requireNewBuilds() {
-        if (!survey.tooOld().isEmpty()) {
-            throw TakeoverRefusal.NODE_TOO_OLD.because("a takeover needs 0.5.0 or newer, and these members run an"
-                    + " earlier release: " + names(survey.tooOld()) + "; upgrade them first");
         }
     }
 

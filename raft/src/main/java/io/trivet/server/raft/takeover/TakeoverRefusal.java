@@ -12,8 +12,6 @@ enum TakeoverRefusal {
     NOT_SETTLED,
     /** The members that do not respond differ from those that the operator has named. */
     LOST_DIFFERS,
-    /** A member's build does not support takeovers. */
-    NODE_TOO_OLD,
     /** A member has no space for more data. */
     NO_SPACE,
     /** No member that responds has received any data, or the asked node lacks the tokens. */

@@ -95,20 +95,17 @@ public final class ClusterClock {
     public Proposal stamp(List<Write> writes, long wallMillis, int level) {
         boolean needsTime = false;
         for (Write write : writes) {
-            needsTime |= needsTime(write, level);
+            needsTime |= needsTime(write);
         }
         long now = needsTime ? millis() : 0;
         long stalledSince = needsTime && level >= Level.STALL_GRACE ? stalls.appending(now) : 0;
         return new Proposal(Math.max(0, wallMillis), now, stalledSince, writes);
     }
 
-    private static boolean needsTime(Write write, int level) {
-        if (write.command() instanceof Command.Compact) {
-            // A compaction needs the time only if its token may have expired. Members of 0.6.0 would not store the
-            // time.
-            return level >= Level.COMPACTION_TOKEN && write.token() != null && !TokenVersion.ROOT.equals(write.token());
-        }
-        return write.level() >= Level.EXPIRY || write.idempotencyKey() != null;
+    private static boolean needsTime(Write write) {
+        return write.command() instanceof Command.Compact // needs it only if its token may have expired
+                ? write.token() != null && !TokenVersion.ROOT.equals(write.token())
+                : write.needsTime();
     }
 
     /** Whether this node may assign timestamps: it leads, and has applied the entries of all earlier leaders. */

@@ -4,7 +4,6 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.List;
@@ -47,25 +46,23 @@ final class PendingWrite {
     volatile Scheduler.Timeout timeout = () -> {};
 
     /** Whether the lease or lock that a local client renews may still be alive; null for other writes. */
-    @Nullable BooleanSupplier mayBeAlive;
-
-    /** The cluster level that the write requires. */
-    final int level;
-
-    /** The window of the leader for which the members have confirmed {@link #level}. */
-    @Nullable Window levelConfirmedFor;
+    @Nullable
+    BooleanSupplier mayBeAlive;
 
     /** The window of the leader whose log may contain the write. Only that leader's refusal resets it to null. */
-    @Nullable Window sentTo;
+    @Nullable
+    Window sentTo;
 
     /** Whether the deadline has passed. The write is then never requeued, or sent to another leader. */
     boolean isLate;
 
     /** Why no leader has accepted the write so far; null while it has only waited for its turn. */
-    @Nullable FailureException refusal;
+    @Nullable
+    FailureException refusal;
 
     /** Until when the write waits for a new leader; null until it first finds no leader that accepts it. */
-    @Nullable Deadline leaderDeadline;
+    @Nullable
+    Deadline leaderDeadline;
 
     PendingWrite(List<Write> writes, long outcomeBytes, Deadline deadline, boolean isForwarded, long queuedAt) {
         this.writes = writes;
@@ -73,16 +70,13 @@ final class PendingWrite {
         this.isForwarded = isForwarded;
         this.queuedAt = queuedAt;
         int allBytes = 0;
-        int highest = Level.OLDEST;
         boolean renews = false;
         for (Write write : writes) {
             renews |= write.command().isRenewal();
             allBytes += write.expectedBytes();
-            highest = Math.max(highest, write.level());
         }
         this.bytes = allBytes;
         this.weight = allBytes + outcomeBytes;
-        this.level = highest;
         this.hasRenewal = renews;
         this.sharesEntry = writes.get(0).sharesEntry();
     }

@@ -14,6 +14,7 @@ import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
@@ -63,7 +64,8 @@ public final class RaftSender implements WriteSender {
 
     @Override
     public CompletableFuture<List<Outcome>> append(List<Write> writes) {
-        return clock.isLeading()
+        boolean hasLevel = store.level() >= Level.FLOOR || writes.get(0).command() instanceof Command.RaiseLevel;
+        return clock.isLeading() && hasLevel
                 ? drain.append(() -> space.append(writes, this::appendWithinDisks))
                 : CompletableFuture.failedFuture(FailureException.noLeader("this node does not lead yet"));
     }

@@ -121,7 +121,7 @@ final class SpaceGate {
         long past = revision - store.compactedRevision();
         return past == 0 || past > MAX_COMPACTED || !space.compactionFreesSpace()
                 ? CompletableFuture.completedFuture(List.of())
-                : append.apply(List.of(Write.ownCompaction(revision, store.level())));
+                : append.apply(List.of(Write.ownCompaction(revision)));
     }
 
     /** Whether a write may add more than a little data. */

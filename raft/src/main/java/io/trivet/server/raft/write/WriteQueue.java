@@ -9,8 +9,6 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.CachedRaftState;
-import io.trivet.server.raft.membership.ClusterLevel;
-import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Proposer;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
@@ -60,8 +58,7 @@ public final class WriteQueue {
     private final Scheduler scheduler;
     private final TimerThread timer;
     private final WriteSender sender;
-    private final Leadership leadership;
-    private final ClusterLevel level;
+    private final BooleanSupplier mayAppend;
     private final QueueMetrics metrics;
     private final int maxWrites;
     private final long maxBytes;
@@ -88,6 +85,7 @@ public final class WriteQueue {
     private volatile boolean isStopping;
 
     /**
+     * @param mayAppend whether this node, as a new leader, is ready for writes
      * @param maxWrites how many writes may wait or be in flight; more are refused
      * @param maxBytes the queued bytes at which large writes are refused. Writes stay queued after their clients have
      *     left
@@ -96,8 +94,7 @@ public final class WriteQueue {
             Scheduler scheduler,
             TimerThread timer,
             WriteSender sender,
-            Leadership leadership,
-            ClusterLevel level,
+            BooleanSupplier mayAppend,
             QueueMetrics metrics,
             int maxWrites,
             long maxBytes,
@@ -105,8 +102,7 @@ public final class WriteQueue {
         this.scheduler = scheduler;
         this.timer = timer;
         this.sender = sender;
-        this.leadership = leadership;
-        this.level = level;
+        this.mayAppend = mayAppend;
         this.metrics = metrics;
         this.maxWrites = maxWrites;
         this.maxBytes = maxBytes;
@@ -202,8 +198,8 @@ public final class WriteQueue {
     }
 
     /**
-     * Must be called when the leader changes. Sends again a moment later, as the sender may not know the new leader
-     * yet.
+     * Must be called when the leader changes, or this node becomes ready to append. Sends again a moment later, as the
+     * sender may not know the new leader yet.
      */
     public void leaderChanged() {
         sendReady();
@@ -262,9 +258,8 @@ public final class WriteQueue {
         return window.isOpenFor(waiting) && !isJustElected();
     }
 
-    /** A new leader knows the cluster's time and level only when it has applied all earlier entries. */
     private boolean isJustElected() {
-        return window.isLocal && !leadership.isEstablished();
+        return window.isLocal && !mayAppend.getAsBoolean();
     }
 
     /** Removes the next batch from the queue. It is empty if the writes have to wait. */
@@ -277,15 +272,9 @@ public final class WriteQueue {
             PendingWrite next = waiting.first();
             waiting.remove(next);
             admitDeferred();
-            if (window.equals(next.levelConfirmedFor) || !level.holdsBack(next.level)) {
-                next.postpone(movedAt);
-                next.sentTo = window;
-                batch.addLast(next);
-            } else {
-                Window to = window;
-                next.refusal = ClusterLevel.notRaised();
-                timer.execute(() -> confirmLevel(next, to));
-            }
+            next.postpone(movedAt);
+            next.sentTo = window;
+            batch.addLast(next);
         }
         if (!batch.isEmpty()) {
             window.sent(batch);
@@ -344,27 +333,19 @@ public final class WriteQueue {
      *
      * @return whether the write was requeued; if not, the caller must fail it
      */
-    private synchronized boolean putBackOrRelease(PendingWrite write, Window from, Throwable failure) {
+    private boolean putBackOrRelease(PendingWrite write, Window from, Throwable failure) {
         if (failure instanceof FailureException refusal && isForLeaderChange(refusal) && !write.isForwarded) {
             write.sentTo = null;
             waitForLeader(write, refusal);
-            if (!write.hasLeaderWaitExpired() && putBack(write)) {
+            if (!write.hasLeaderWaitExpired() && !write.isLate && !isStopping) {
+                waiting.addFirst(write);
+                retryLater();
                 from.closedBy = refusal;
                 return true;
             }
         }
         release(write);
         return false;
-    }
-
-    /** Returns a write that was not appended to the head of the queue. Returns false if it is too late for that. */
-    private boolean putBack(PendingWrite write) {
-        if (write.isLate || isStopping) {
-            return false;
-        }
-        waiting.addFirst(write);
-        retryLater();
-        return true;
     }
 
     private void release(PendingWrite write) {
@@ -411,31 +392,6 @@ public final class WriteQueue {
             retryLater();
         }
         sendReady();
-    }
-
-    /**
-     * Asks the members whether they support a write's level, while other writes overtake it. A leader then raises the
-     * cluster's level. A follower has to ask too, as a leader that is too old could not even decode the message.
-     */
-    private void confirmLevel(PendingWrite write, Window to) {
-        level.require(write.level, write.deadline)
-                .thenRun(() -> requeueConfirmed(write, to))
-                .whenComplete((confirmed, failure) -> {
-                    if (failure != null && !putBackOrRelease(write, to, Threads.unwrap(failure))) {
-                        write.outcomes.completeExceptionally(Threads.unwrap(failure));
-                    }
-                    sendReady();
-                });
-    }
-
-    /** Requeues a write whose level the members have confirmed for that leader. */
-    private synchronized void requeueConfirmed(PendingWrite write, Window to) {
-        boolean isRaised = !to.isLocal || write.level <= level.current();
-        if (!isRaised || !to.equals(window) || !putBack(write)) {
-            throw FailureException.noLeader("the leader is changing");
-        }
-        write.levelConfirmedFor = to;
-        write.refusal = null;
     }
 
     private void expireAt(Deadline deadline, PendingWrite write) {

@@ -47,7 +47,7 @@ class CheckScheduleTest {
         for (int second = 1; second <= 3600; second++) {
             clock.advance(Duration.ofSeconds(1));
             storeBytes += bytesPerSecond;
-            schedule.update(new ClusterStatus("a", 1, 0, level, List.of(members)));
+            schedule.update(new ClusterStatus("a", 1, 0, Level.NEWEST, List.of(members)));
             if (proposed > before) {
                 return second;
             }
@@ -93,10 +93,8 @@ class CheckScheduleTest {
     }
 
     @Test
-    void when_aMemberStillReadsOrIsTooOld_then_noCheckBegins() {
+    void when_aMemberStillReads_then_noCheckBegins() {
         assertEquals(-1, secondsToCheck(member(20, 9, ""), member(20, 0, "")));
-        level = Level.REPLICA_CHECKS - 1;
-        assertEquals(-1, secondsToCheck(member(20, 0, ""), member(20, 0, "")));
     }
 
     @Test

@@ -6,11 +6,8 @@ import io.trivet.server.raft.peer.Integrity.Check;
 import io.trivet.server.raft.peer.Integrity.Verdict;
 import io.trivet.server.raft.peer.Loading;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -50,20 +47,10 @@ class ComparisonTest {
             }
         }
 
-        Comparison comparison = new Comparison("n0", "a", digests.length(), told, Set.of());
+        Comparison comparison = new Comparison("n0", "a", digests.length(), told);
 
         assertEquals(verdict, comparison.verdict());
         assertEquals(outvotedBy, String.join(" ", comparison.outvotedBy()));
         assertEquals(digests.equals("aaa"), comparison.isUnanimous());
-    }
-
-    @Test
-    void when_aVoterRunsAnUnreliableRelease_then_itIsNoWitness() {
-        Check other = new Check(1, false, true, Loading.NONE, "b", false, Verdict.UNKNOWN);
-
-        Comparison comparison = new Comparison("n0", "a", 3, Map.of("n1", other, "n2", other), Set.of("n2"));
-
-        assertEquals(Verdict.DIFFERENT, comparison.verdict());
-        assertEquals(List.of(), comparison.outvotedBy());
     }
 }

@@ -11,6 +11,7 @@ import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.RootToken;
+import io.trivet.server.raft.peer.Statuses;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -114,7 +115,7 @@ class ClusterProbeTest {
                 behind,
                 "",
                 Duration.ZERO,
-                null,
+                Statuses.INTACT,
                 Candidacy.DEFAULT,
                 false,
                 MemberStatus.UNKNOWN_SPACE,

@@ -21,7 +21,6 @@ class ClusterSpaceTest implements OwnCondition {
     private final Leadership leadership = new Leadership(SystemScheduler.INSTANCE, "n1", peer -> null);
     private String own = "";
     private MemberStatus other = status("");
-    private int level = 2;
     private final ClusterSpace space = new ClusterSpace("n1", this, leadership);
 
     @Test
@@ -58,15 +57,6 @@ class ClusterSpaceTest implements OwnCondition {
         space.reset();
         leadership.started(2);
         assertEquals("", space.shortage(), "what others said before is forgotten");
-    }
-
-    /** Some members could not read the refusal. */
-    @Test
-    void when_theClusterHasTheOldestLevel_then_nothingIsRefused() {
-        leadership.started(1);
-        level = 1;
-        own = "its disk is full";
-        assertEquals("", look());
     }
 
     @Test
@@ -117,7 +107,7 @@ class ClusterSpaceTest implements OwnCondition {
                 Map.of(),
                 "",
                 Duration.ZERO,
-                null,
+                Statuses.INTACT,
                 MemberStatus.Candidacy.DEFAULT,
                 false,
                 bytes,
@@ -137,11 +127,6 @@ class ClusterSpaceTest implements OwnCondition {
     @Override
     public String shortage() {
         return own;
-    }
-
-    @Override
-    public int clusterLevel() {
-        return level;
     }
 
     private String look() {

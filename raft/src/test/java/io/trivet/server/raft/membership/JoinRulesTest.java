@@ -209,17 +209,11 @@ class JoinRulesTest {
         assertRefused(Reason.LOST_DIRECTORY, () -> next(running(member(1), false), running(member(1), true)));
 
         settings.add("cluster.rejoin=true");
-        Introduction old = running(5, member(1), Level.REJOINS - 1, true, "");
-        Introduction able = running(5, member(1), Level.REJOINS, true, "");
-        assertTrue(next(old).rejoins());
-        assertTrue(next(old).doing().contains("once the others run 0.8.0"));
+        Introduction confirmed = running(member(1), true);
+        assertTrue(next(confirmed).rejoins());
         assertEquals(
                 "has an empty data directory, and rejoins the cluster of n2",
-                next(able).doing());
-
-        settings.add("raft.hold_level=true");
-        assertTrue(next(able).rejoins());
-        assertRefused(Reason.LOST_DIRECTORY, () -> next(old));
+                next(confirmed).doing());
     }
 
     @Test

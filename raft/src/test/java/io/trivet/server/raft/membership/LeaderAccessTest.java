@@ -11,6 +11,7 @@ import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.RootToken;
+import io.trivet.server.raft.peer.Statuses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -103,7 +104,7 @@ class LeaderAccessTest {
                         Map.of(),
                         "",
                         Duration.ZERO,
-                        null,
+                        Statuses.INTACT,
                         new MemberStatus.Candidacy(50, unreachable, "", word.startsWith("X")),
                         false,
                         MemberStatus.UNKNOWN_SPACE,

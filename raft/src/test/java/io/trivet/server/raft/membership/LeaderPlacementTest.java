@@ -124,7 +124,7 @@ class LeaderPlacementTest {
     static Stream<Arguments> unfit() {
         return Stream.of(
                 unfit("does not follow the leader", member -> member.term = 2),
-                unfit("has a hanging disk or corrupt data", member -> member.fault = MemberStatus.CORRUPT + "a bit"),
+                unfit("has a hanging disk or corrupt data", member -> member.fault = "its data is damaged: a bit"),
                 unfit("has a hanging disk or corrupt data", member -> member.verdict = Integrity.Verdict.DIFFERENT),
                 unfit("is out of space", member -> member.shortage = "its disk is full"),
                 unfit("has a slow disk", member -> member.syncTime = Duration.ofMillis(101)),

@@ -228,10 +228,12 @@ class MemberChangesTest {
     @Test
     void when_theLeaderDoesNotKnowTheMembersOrTheLevel_then_itChangesNothing() throws Exception {
         cluster = new PlayedMembers(directory, 3, Level.OLDEST);
+        assertOutcome("Unavailable", remove("n3"));
+
+        cluster.level.check();
         assertOutcome("change_under_way: the cluster is just being formed", remove("n3"));
 
         cluster.voters.run();
-        assertOutcome("Unavailable", observe("n3", true));
         assertOutcome("done", remove("n3"));
 
         cluster.leadership.stopped(Leadership.End.LOSS, "another leads");

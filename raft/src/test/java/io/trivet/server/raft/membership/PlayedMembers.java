@@ -95,7 +95,7 @@ public final class PlayedMembers implements MemberSource, ClusterLevel.Probe, Au
         };
         level = new ClusterLevel(clock, store, leadership, this, proposer);
         voters = new VoterReconciler(clock, node, this, leadership, new LeaderDrain(clock), proposer, Runnable::run);
-        changes = new MemberChanges(members, level, leadership, voters, this, Runnable::run);
+        changes = new MemberChanges(members, level, voters, this, Runnable::run);
         node.leads = true;
         node.voting = founders.stream().map(Members::raft).toList();
         leadership.started(1);

@@ -98,7 +98,8 @@ class TimeBehindTest {
     }
 
     private void answer(long applied, Map<String, Duration> own) {
-        behind.statusReceived("b", Statuses.follower(applied, "", Loading.NONE, own, "", Duration.ZERO, null));
+        behind.statusReceived(
+                "b", Statuses.follower(applied, "", Loading.NONE, own, "", Duration.ZERO, Statuses.INTACT));
     }
 
     private long millis(String member) {

@@ -1,24 +1,22 @@
 package io.trivet.server.raft.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.raft.identity.Caller;
 import io.trivet.server.raft.identity.Greeting;
 import io.trivet.server.raft.identity.Identity;
 import io.trivet.server.raft.identity.IdentityCheck;
 import io.trivet.server.transport.Listener;
+import io.trivet.server.transport.Message;
+import io.trivet.server.transport.OldPeerException;
 import io.trivet.server.transport.PeerConnection;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.statemachine.command.Member;
@@ -54,16 +52,12 @@ class MemberHandshakeTest {
         });
     }
 
-    /** Plays nodes before 0.8.0. Each connection stays with the one that it has reached. */
-    private Listener serveOlder(AtomicReference<PeerResponse> node) throws IOException {
+    /** Plays nodes that respond alike to any request. Each connection stays with the one that it has reached. */
+    private Listener play(AtomicReference<Object> response) throws IOException {
         return Listener.start(SystemScheduler.INSTANCE, members.threads, address.host(), address.port(), null, () -> {
-            PeerResponse reached = node.get();
+            Object reached = response.get();
             return (request, answer) -> answer.accept(MessageCodec.encode(reached));
         });
-    }
-
-    private static PeerResponse introduction(NodeIdentity node, Address own) {
-        return PeerResponse.ok(PeerCodec.encode(new Introduction(node, listing(node.nodeId(), own), 8, false, 0)));
     }
 
     private static Membership listing(String id, Address raft, String... removed) {
@@ -134,62 +128,46 @@ class MemberHandshakeTest {
     }
 
     @Test
-    void when_theNodesAreOfAnEarlierRelease_then_theirIntroductionsTellThemApart() throws Exception {
-        AtomicReference<PeerResponse> node = new AtomicReference<>(introduction(TestMembers.identity("c"), ELSEWHERE));
-        Listener listener = serveOlder(node);
+    void when_aNodeKnowsNoGreetings_then_itIsSentNothing_andARequestForItsIntroductionSaysWhy() throws Exception {
+        Listener listener = play(new AtomicReference<>(PeerResponse.ok(new byte[0])));
         try (listener) {
-            assertUnsent("the address leads to c, whose address is " + ELSEWHERE);
-
-            node.set(introduction(TestMembers.identity("b"), address));
-            Poll.until(
-                    () -> ask().handle((response, failure) -> failure == null).join());
+            Throwable unsent =
+                    assertThrows(CompletionException.class, () -> ask().join()).getCause();
+            assertInstanceOf(Failure.Unavailable.class, Failure.of(unsent));
+            CompletableFuture<Introduction> asked = members.transport.ask(
+                    address, Question.INTRODUCTION, Deadline.after(LONG, SystemScheduler.INSTANCE));
+            assertInstanceOf(
+                    OldPeerException.class,
+                    assertThrows(CompletionException.class, asked::join).getCause());
         }
     }
 
     @Test
-    void when_aNamesakeOfAnotherFormationResponds_then_itCanBeAsked_butItsConnectionIsNotKept() throws Exception {
+    void when_aNamesakeOfAnotherIncarnationResponds_then_itsConnectionIsNotKept() throws Exception {
         NodeIdentity right = TestMembers.identity("b");
         NodeIdentity namesake = right.admitted(new Incarnation("another", List.of()));
-        AtomicReference<PeerResponse> node = new AtomicReference<>(introduction(namesake, address));
-        Listener listener = serveOlder(node);
+        AtomicReference<Object> node = new AtomicReference<>(Identity.of(namesake, address.toString()));
+        Listener listener = play(node);
         try (listener) {
-            assertEquals(
-                    namesake, PeerCodec.decodeIntroduction(ask().join().body()).identity());
+            PeerConnection connection = members.connections.to(address.host(), address.port(), () -> {}, () -> {});
+            assertEquals(node.get(), send(connection, vote("any", address)));
 
-            node.set(introduction(right, address));
-            Poll.until(() ->
-                    PeerCodec.decodeIntroduction(ask().join().body()).identity().equals(right));
+            node.set(Identity.of(right, address.toString()));
+            Poll.until(() -> node.get().equals(send(connection, vote("any", address))));
         }
     }
 
     @Test
-    void when_anEarlierReleaseSendsRaftsMessagesToTheWrongNode_then_thatClosesTheConnection() throws Exception {
+    void when_aNodeHasNotGreeted_then_itsRequestsAreRefused() throws Exception {
         serve(TestMembers.identity("b"), address);
         try (PeerConnections older = new PeerConnections(SystemScheduler.INSTANCE, members.threads, null, null)) {
             PeerConnection connection = older.to(address.host(), address.port(), () -> {}, () -> {});
-            for (RequestVoteRequest wrong : List.of(vote("trivet-f-test", ELSEWHERE), vote("trivet-g-test", address))) {
-                send(connection, wrong);
-                Poll.until(() -> !connection.isOpen());
-            }
 
-            send(connection, vote("trivet-f-test", address));
-            send(connection, new PeerRequest(PeerRequest.Kind.STATUS, "", 1, new byte[0]));
-            assertEquals(1, served.get());
+            Object response = send(connection, new PeerRequest(PeerRequest.Kind.STATUS, "", 1, new byte[0]));
+
+            assertEquals("this node works only with nodes of 0.9.0 or later", ((PeerResponse) response).message());
+            assertEquals(0, served.get());
         }
-    }
-
-    @Test
-    void when_anEarlierReleaseKeepsTakingThisNodeForTheLeader_then_itIsMisdirected() {
-        ManualScheduler clock = new ManualScheduler();
-        Caller older = new Caller(clock, members.check);
-        for (boolean isServed : List.of(false, true, false)) {
-            older.askedAsFollower(isServed);
-            assertFalse(older.isMisdirected());
-            clock.advance(LONG);
-        }
-
-        older.askedAsFollower(false);
-        assertTrue(older.isMisdirected());
     }
 
     @Test
@@ -202,10 +180,11 @@ class MemberHandshakeTest {
         assertEquals(3, MessageCodec.encode(greeting.sender()).type());
     }
 
-    private static void send(PeerConnection connection, Object request) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        connection.ask(MessageCodec.encode(request), LONG, (response, failure) -> ended.complete(null));
-        ended.join();
+    /** Returns the response; null if there is none. */
+    private static Object send(PeerConnection connection, Object request) {
+        CompletableFuture<Message> ended = new CompletableFuture<>();
+        connection.ask(MessageCodec.encode(request), LONG, (response, failure) -> ended.complete(response));
+        return ended.join() == null ? null : MessageCodec.decodeResponse(ended.join());
     }
 
     private static RequestVoteRequest vote(String group, Address to) {

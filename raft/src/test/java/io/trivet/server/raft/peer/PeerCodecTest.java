@@ -12,6 +12,7 @@ import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Repair;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
+import io.trivet.server.transport.OldPeerException;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.TokenVersion;
@@ -120,26 +121,6 @@ class PeerCodecTest {
     }
 
     @Test
-    void when_aMemberHasAFault_then_aFieldSaysWhetherItHangs_andTheWordsDoForOlderMembers() throws IOException {
-        Integrity integrity = new Integrity(Integrity.Check.NONE, true, null);
-        for (String fault : List.of("", "its disk hangs", "its data is damaged: a bit")) {
-            byte[] bytes = without(
-                    Long.BYTES,
-                    PeerCodec.encode(
-                            Statuses.follower(1, "", Loading.NONE, Map.of(), fault, Duration.ZERO, integrity)));
-            assertEquals(
-                    !fault.contains("hangs"),
-                    PeerCodec.decodeStatus(without(2, bytes)).canAcknowledge(),
-                    "of 0.8.0");
-
-            for (byte hangs : new byte[] {0, 1}) {
-                bytes[bytes.length - 1] = hangs;
-                assertEquals(hangs == 0, PeerCodec.decodeStatus(bytes).canAcknowledge(), fault);
-            }
-        }
-    }
-
-    @Test
     void when_aChangeGoesToTheLeader_then_itsBytesAreTheAgreedOnes() throws IOException {
         TokenVersion token = new TokenVersion("t", 7);
         byte[] bytes = PeerCodec.encode(AdminRequest.of(PeerRequest.Kind.TRANSFER, token, "n"));
@@ -149,45 +130,13 @@ class PeerCodecTest {
         assertEquals("n", PeerCodec.decodeAdminRequest(bytes).memberId());
     }
 
-    /** A build of 0.6.0 neither sends nor reads the last bytes. */
     @Test
-    void when_aStatusHasNoCandidacy_then_thePriorityIsTheDefault() throws IOException {
-        MemberStatus status = MemberStatus.inRepair(MemberStatus.CORRUPT + "a bit", Loading.NONE);
-        byte[] bytes = PeerCodec.encode(status);
-        int length = 2 * Integer.BYTES + Short.BYTES + 2 + Long.BYTES;
-        assertEquals(
-                "00000032" + "00000000" + "0000" + "0000" + "7fffffffffffffff",
-                HexFormat.of().formatHex(bytes, bytes.length - length, bytes.length));
-        assertEquals(status, PeerCodec.decodeStatus(without(length, bytes)));
-    }
+    void when_anIntroductionLacksItsLastFields_then_onlyThatOfTheReleaseBeforeIsRead() throws IOException {
+        Introduction told = new Introduction(NodeIdentity.fresh("n1", "c"), Membership.NONE, 1, false, 0);
+        byte[] ofReleaseBefore = without(3, PeerCodec.encode(told));
 
-    /** What builds of level 1 send has the same bytes but the last. */
-    @Test
-    void when_aMessageHasNoLevel_then_itIsTheOldest() throws IOException {
-        MemberStatus status = new MemberStatus(Role.LEADER, 3, "node2", 10, 12, 9, "0.1.0", 1, 1, "");
-        int ofDisk = Short.BYTES + Long.BYTES;
-        assertEquals(
-                status,
-                PeerCodec.decodeStatus(
-                        without(3 * Integer.BYTES + Short.BYTES + 2 * Long.BYTES + ofDisk, PeerCodec.encode(status))));
-        assertEquals(
-                status, PeerCodec.decodeStatus(without(Integer.BYTES + ofDisk, PeerCodec.encode(status))), "of 0.4.0");
-        assertEquals(status, PeerCodec.decodeStatus(without(ofDisk, PeerCodec.encode(status))), "of 0.5.0");
-        NodeIdentity identity = NodeIdentity.fresh("n1", "c");
-        Newcomer newcomer = new Newcomer(identity, 1, false);
-        assertEquals(newcomer, PeerCodec.decodeNewcomer(without(Integer.BYTES + 1, PeerCodec.encode(newcomer))));
-        assertEquals(newcomer, PeerCodec.decodeNewcomer(without(1, PeerCodec.encode(newcomer))), "of 0.7.0");
-        Introduction told = new Introduction(identity, Membership.NONE, 1, false, 0);
-        assertEquals(
-                told,
-                PeerCodec.decodeIntroduction(
-                        without(Integer.BYTES + Long.BYTES + Short.BYTES + 3, PeerCodec.encode(told))));
-        assertEquals(
-                told,
-                PeerCodec.decodeIntroduction(without(Long.BYTES + Short.BYTES + 3, PeerCodec.encode(told))),
-                "of 0.7.0");
-        assertEquals(told, PeerCodec.decodeIntroduction(without(Short.BYTES + 3, PeerCodec.encode(told))), "of 0.8.0");
-        assertEquals(told, PeerCodec.decodeIntroduction(without(3, PeerCodec.encode(told))), "of 0.9.0");
+        assertEquals(told, PeerCodec.decodeIntroduction(ofReleaseBefore));
+        assertThrows(OldPeerException.class, () -> PeerCodec.decodeIntroduction(without(Short.BYTES, ofReleaseBefore)));
     }
 
     private static byte[] without(int last, byte[] bytes) {

@@ -2,10 +2,11 @@ package io.trivet.server.raft.peer;
 
 import java.time.Duration;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** What played members say of themselves. */
 public final class Statuses {
+    public static final Integrity INTACT = new Integrity(Integrity.Check.NONE, false, null);
+
     private Statuses() {}
 
     /** That of a follower of {@code a} in the first term, which has applied all that it knows to be committed. */
@@ -16,7 +17,7 @@ public final class Statuses {
             Map<String, Duration> behind,
             String fault,
             Duration syncTime,
-            @Nullable Integrity integrity) {
+            Integrity integrity) {
         return new MemberStatus(
                 Role.FOLLOWER,
                 1,
@@ -34,7 +35,7 @@ public final class Statuses {
                 syncTime,
                 integrity,
                 MemberStatus.Candidacy.DEFAULT,
-                !fault.isEmpty() && !fault.startsWith(MemberStatus.CORRUPT),
+                !fault.isEmpty() && !integrity.isCorrupt(),
                 MemberStatus.UNKNOWN_SPACE,
                 RootToken.UNKNOWN);
     }
@@ -56,7 +57,7 @@ public final class Statuses {
                 Map.of(),
                 "",
                 Duration.ZERO,
-                null,
+                INTACT,
                 MemberStatus.Candidacy.DEFAULT,
                 false,
                 MemberStatus.UNKNOWN_SPACE,

@@ -15,8 +15,10 @@ import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.identity.IdentityCheck;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.PeerConnections;
+import io.trivet.statemachine.command.Membership;
 import io.trivet.testing.FreePorts;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -84,7 +86,19 @@ public final class TestMembers implements AutoCloseable {
         return serve(address, check("at-" + address.port(), address), handler);
     }
 
-    /** The same for any node, whose own address may be another. */
+    /**
+     * Has a member introduce itself.
+     *
+     * @param level its cluster's level
+     * @param isOld whether it omits the fields that 0.9.0 and 0.10.0 have added
+     */
+    public void introduce(NodeConfig.Member member, int level, boolean isOld) {
+        byte[] all = PeerCodec.encode(new Introduction(identity(member.id()), Membership.NONE, level, false, 0));
+        PeerResponse response = PeerResponse.ok(isOld ? Arrays.copyOf(all, all.length - Short.BYTES - 3) : all);
+        serve(member.raft(), check(member.id(), member.raft()), request -> CompletableFuture.completedFuture(response));
+    }
+
+    /** Has any node answer, whose own address may be another. */
     public RpcServer serve(
             Address address, IdentityCheck node, Function<PeerRequest, CompletableFuture<PeerResponse>> handler) {
         JRaftRpcServer server = new JRaftRpcServer(

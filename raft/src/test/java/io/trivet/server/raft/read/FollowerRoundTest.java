@@ -86,7 +86,7 @@ class FollowerRoundTest {
     }
 
     private void tell(long index) {
-        answer.complete(PeerResponse.ok(PeerCodec.encode(new ReadIndex(index, ReadIndex.UNKNOWN))));
+        answer.complete(PeerResponse.ok(PeerCodec.encode(new ReadIndex(index, 1))));
     }
 
     @Test

@@ -15,7 +15,6 @@ import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.PlayedMembers;
-import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.statemachine.command.Level;
 import java.nio.file.Path;
@@ -58,7 +57,6 @@ class RejoinsTest implements Rejoins.Peers {
                 config,
                 cluster.members,
                 cluster.leadership,
-                cluster.level,
                 cluster.changes,
                 this,
                 id -> canAudit && audited.add(id));
@@ -94,7 +92,7 @@ class RejoinsTest implements Rejoins.Peers {
 
     @Test
     void when_theEarlierInstanceIsNotSilentForLongEnough_then_itStays() throws Exception {
-        form(3, Level.REJOINS);
+        form(3, Level.FLOOR);
         Newcomer first = startEmpty(3, "first", Level.NEWEST);
         accept(first);
         assertEquals(3_000, identifiedBy.remainingMillis(), "the newcomer is to get the response in time");
@@ -105,7 +103,6 @@ class RejoinsTest implements Rejoins.Peers {
                 () -> rejoins.recordContact("i3"),
                 () -> cluster.leadership.started(2),
                 () -> accept(startEmpty(3, "second", Level.NEWEST)),
-                () -> accept(startEmpty(3, "first", Level.REJOINS)),
                 () -> {
                     startEmpty(3, "i3", Level.NEWEST);
                     assertOutcome("member_exists: the leader finds another node", accept(first));
@@ -168,25 +165,15 @@ class RejoinsTest implements Rejoins.Peers {
     }
 
     @Test
-    void when_twoOfFiveLoseTheirDisksDuringAnUpgrade_then_theLevelRisesToWhatTheirNewcomersUnderstand()
-            throws Exception {
-        form(5, Level.REJOINS - 1);
-        Newcomer fourth = startEmpty(4, "new 4", Level.NEWEST);
-        Newcomer fifth = startEmpty(5, "new 5", Level.REJOINS);
-        assertOutcome("node_too_old", acceptAfterSilence(fourth));
-        accept(fifth);
-        accept(fourth);
-        assertEquals(Level.REJOINS - 1, cluster.level.current(), "the earlier instance of n5 may still run");
+    void when_aMemberLosesItsDiskDuringAnUpgrade_then_itRejoins_andTheLevelRisesAfterwards() throws Exception {
+        form(5, Level.FLOOR);
+        cluster.down.add("n4");
+        cluster.level.check();
+        assertEquals(Level.FLOOR, cluster.level.current());
 
-        cluster.clock.advance(SILENCE);
-        accept(fourth);
-        assertEquals(Level.REJOINS, cluster.level.current());
-        assertOutcome("done", accept(fourth));
-    }
-
-    @Override
-    public CompletableFuture<ClusterStatus> ask() {
-        return cluster.ask();
+        rejoin(4, "new");
+        cluster.level.check();
+        assertEquals(Level.NEWEST, cluster.level.current());
     }
 
     @Override

@@ -57,13 +57,6 @@ class CommitIndexAdvancerTest {
     }
 
     @Test
-    void when_leaderDoesNotTellTheTerm_then_nothingIsCommitted() {
-        commit.synced(5, 5, ReadIndex.UNKNOWN);
-        commit.committed(new ReadIndex(5, ReadIndex.UNKNOWN));
-        assertEquals(List.of(), raised);
-    }
-
-    @Test
     void when_endOfTheLogIsGone_then_itIsNotCommitted() {
         commit.synced(5, 6, 2);
         commit.truncated();

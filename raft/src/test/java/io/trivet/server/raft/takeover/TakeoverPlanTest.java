@@ -11,14 +11,12 @@ import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.folder.Takeover;
 import io.trivet.server.raft.node.EntryId;
-import io.trivet.server.raft.takeover.LogReport.TokenState;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.TokenVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,7 +34,6 @@ class TakeoverPlanTest {
     private final List<Report> reports = new ArrayList<>();
     private List<String> starting = List.of();
     private String unjoined = "";
-    private List<String> tooOld = List.of();
     private List<String> unwilling = List.of();
 
     /** What a member reports. */
@@ -52,7 +49,7 @@ class TakeoverPlanTest {
         private boolean hasLeader;
         private boolean needsTokens;
         private String shortage = "";
-        private TokenState token = TokenState.VALID;
+        private boolean refusesToken;
         private String obstacle = "";
 
         Report(String id, EntryId committed, EntryId... tail) {
@@ -86,11 +83,10 @@ class TakeoverPlanTest {
                             needsTokens,
                             shortage,
                             committed.index() * 100,
-                            token,
+                            refusesToken,
                             obstacle)
                     .encode();
-            int omitted = token == TokenState.UNKNOWN ? 1 + Integer.BYTES : 0; // by 0.5.0
-            return LogReport.decode(Arrays.copyOf(bytes, bytes.length - omitted));
+            return LogReport.decode(bytes);
         }
     }
 
@@ -107,7 +103,7 @@ class TakeoverPlanTest {
     private Incarnation plan(Set<String> lost) {
         List<LogReport> sent = reports.stream().map(Report::sent).toList();
         return TakeoverPlan.make(
-                new Survey.Result(sent, starting, tooOld, unwilling, Map.of("a1", "refused", "a2", "timed out"), null),
+                new Survey.Result(sent, starting, unwilling, Map.of("a1", "refused", "a2", "timed out"), null),
                 own,
                 "b1",
                 lost,
@@ -244,16 +240,6 @@ class TakeoverPlanTest {
     }
 
     @Test
-    void when_aMemberOfAnOldReleaseHasALongerLog_then_theTokenMayHaveEndedThere() {
-        siteB();
-        reports.get(1).token = TokenState.UNKNOWN;
-        assertEquals("b1", plan(SITE_A).takeover().source());
-
-        upTo("a1", 101).token = TokenState.UNKNOWN;
-        assertRefused("no_data: b1 may have missed a change of the token", null);
-    }
-
-    @Test
     void when_moreThanNineAreLeft_then_theRestObserves() {
         members = IntStream.range(0, 12).mapToObj(i -> "b" + i).toList();
         IntStream.range(1, 12).forEach(i -> upTo("b" + i, 100 + i));
@@ -351,8 +337,6 @@ class TakeoverPlanTest {
         assertRefused("not_settled: a2 is starting", SITE_A);
         unwilling = List.of("a1");
         assertRefused("lost_differs: these members run, but cannot be asked: a1 (refused);", null);
-        tooOld = List.of("a1");
-        assertRefused("node_too_old", SITE_A);
     }
 
     @Test
@@ -392,7 +376,7 @@ class TakeoverPlanTest {
     @Test
     void when_anotherMemberKnowsThatTheTokenHasEnded_then_itIsRefused() {
         siteB();
-        reports.get(2).token = TokenState.INVALID;
+        reports.get(2).refusesToken = true;
 
         Failure failure =
                 assertThrows(FailureException.class, () -> plan(SITE_A)).failure();

@@ -56,10 +56,8 @@ class ClusterClockTest {
     }
 
     @Test
-    void when_aCompactionHasAToken_then_itsEntryHasTheTimeFromLevel9On() {
+    void when_aCompactionHasAToken_then_itsEntryHasTheTime() {
         Write compact = new Write(new Command.Compact(3), new TokenVersion("t", 1), null, null);
-        assertEquals(
-                new Proposal(9, 0, List.of(compact)), clock.stamp(List.of(compact), 9, Level.COMPACTION_TOKEN - 1));
         clock.notBefore(1_000_000);
         assertEquals(new Proposal(9, 1_000_000, List.of(compact)), clock.stamp(List.of(compact), 9, Level.NEWEST));
     }

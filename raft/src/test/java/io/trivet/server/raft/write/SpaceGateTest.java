@@ -79,11 +79,6 @@ class SpaceGateTest implements OwnCondition {
         return compactionFreesSpace;
     }
 
-    @Override
-    public int clusterLevel() {
-        return Level.NEWEST;
-    }
-
     @Test
     void when_thereIsNoSpace_then_onlyWhatAddsDataIsRefused() {
         append(new Command.RaiseLevel(Level.EXPIRY));

@@ -2,20 +2,13 @@ package io.trivet.server.raft.write;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
-import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.Leadership;
-import io.trivet.server.raft.peer.ClusterStatus;
-import io.trivet.server.raft.peer.ClusterStatus.MemberView;
-import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.Entry;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.Write;
@@ -27,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** A write queue on a clock that the test moves. The test ends each batch that is sent, and says which node leads. */
 public final class TestQueue implements WriteSender, AutoCloseable {
@@ -43,8 +37,7 @@ public final class TestQueue implements WriteSender, AutoCloseable {
     final Store store;
 
     Address leader;
-    MemberStatus otherStatus = status(Level.OLDEST, Level.OLDEST);
-    CompletableFuture<Void> membersAnswer = CompletableFuture.completedFuture(null);
+    BooleanSupplier mayAppend = leadership::isEstablished;
     Error thrownBySender;
 
     /** An entry, or a message to another leader. */
@@ -68,13 +61,11 @@ public final class TestQueue implements WriteSender, AutoCloseable {
     /** No node leads at first. */
     public TestQueue(Path folder) {
         store = Store.open(folder, "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
-        ClusterLevel level = new ClusterLevel(clock, store, leadership, this::members, this);
         queue = new WriteQueue(
                 clock,
                 clock.timer("test"),
                 this,
-                leadership,
-                level,
+                () -> mayAppend.getAsBoolean(),
                 new QueueMetrics(metrics),
                 MAX_WRITES,
                 8 << 20,
@@ -141,24 +132,6 @@ public final class TestQueue implements WriteSender, AutoCloseable {
         Sent batch = new Sent(to, writes, deadline, new CompletableFuture<>());
         sent.add(batch);
         return batch.outcomes();
-    }
-
-    private CompletableFuture<ClusterStatus> members() {
-        return membersAnswer.thenApply(answered -> new ClusterStatus(
-                "n1",
-                1,
-                0,
-                Math.max(store.level(), otherStatus.clusterLevel()),
-                List.of(view("n1", status(Level.TRANSACTIONS, store.level())), view("n2", otherStatus))));
-    }
-
-    private static MemberView view(String id, MemberStatus status) {
-        Address address = new Address(id, 1);
-        return new MemberView(new NodeConfig.Member(id, address, address), false, status, 0);
-    }
-
-    static MemberStatus status(int level, int clusterLevel) {
-        return new MemberStatus(Role.FOLLOWER, 1, "n1", 1, 1, 0, "test", level, clusterLevel, "");
     }
 
     @Override

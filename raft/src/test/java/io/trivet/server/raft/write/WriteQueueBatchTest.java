@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 class WriteQueueBatchTest extends WriteQueueFixture {
     @BeforeEach
     void lead() {
-        afterTheFirstWrite();
         node.elect(SELF);
         pass(WriteQueue.RETRY);
     }

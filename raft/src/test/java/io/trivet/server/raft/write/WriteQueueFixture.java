@@ -1,6 +1,5 @@
 package io.trivet.server.raft.write;
 
-import static io.trivet.server.raft.write.TestQueue.put;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.trivet.server.failure.Failure;
@@ -35,11 +34,6 @@ abstract class WriteQueueFixture {
     void open(@TempDir Path folder) {
         node = new TestQueue(folder);
         sent = node.sent;
-    }
-
-    /** So that no write waits for the cluster's level. */
-    void afterTheFirstWrite() {
-        node.apply(List.of(put(0)));
     }
 
     CompletableFuture<Outcome> propose(Write write) {

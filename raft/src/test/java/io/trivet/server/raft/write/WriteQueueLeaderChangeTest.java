@@ -32,9 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class WriteQueueLeaderChangeTest extends WriteQueueFixture {
     @BeforeEach
-    void write() {
-        afterTheFirstWrite();
-    }
+    void write() {}
 
     @Test
     void when_thereIsNoLeader_then_aWriteGoesToTheNextAtOnce() {

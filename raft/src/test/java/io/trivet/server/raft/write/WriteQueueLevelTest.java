@@ -3,132 +3,154 @@ package io.trivet.server.raft.write;
 import static io.trivet.server.raft.write.TestQueue.OTHER;
 import static io.trivet.server.raft.write.TestQueue.SELF;
 import static io.trivet.server.raft.write.TestQueue.put;
-import static io.trivet.server.raft.write.TestQueue.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.membership.ClusterLevel;
+import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.RootToken;
+import io.trivet.server.raft.peer.Statuses;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** The queue together with {@link ClusterLevel} and {@link LevelGate}. */
 class WriteQueueLevelTest extends WriteQueueFixture {
-    private static final Write RAISE = new Write(new Command.RaiseLevel(Level.TRANSACTIONS));
-    private static final String TOO_OLD =
-            "UPGRADE_ALL_MEMBERS: this needs a newer version of Trivet on every member: upgrade n2";
+    private final CompletableFuture<Void> barrier = new CompletableFuture<>();
+    private MemberStatus other = Statuses.reporting(Level.NEWEST, RootToken.ABSENT);
+    private ClusterLevel level;
 
-    /** A write that needs the second level. */
-    private CompletableFuture<Outcome> proposeNew(int number) {
-        IdempotencyKey key = new IdempotencyKey(new byte[] {1}, new byte[] {1});
-        CompletableFuture<Outcome> write = propose(new Write(put(number).command(), null, key, null));
-        pass(Duration.ZERO);
-        return write;
+    @BeforeEach
+    void wire() {
+        level = new ClusterLevel(node.clock, node.store, node.leadership, this::members, node);
+        node.mayAppend = level::mayAppend;
     }
 
-    private void raise() {
-        assertEquals(List.of(RAISE), sent.get(0).writes());
-        sent.get(0).outcomes().complete(node.apply(List.of(RAISE)));
+    private CompletableFuture<ClusterStatus> members() {
+        MemberView view = new MemberView(new Member("n2", OTHER, OTHER), false, other, 0);
+        return CompletableFuture.completedFuture(new ClusterStatus("n1", 1, 0, node.store.level(), List.of(view)));
     }
 
-    @Test
-    void when_allMembersKnowTheLevel_then_theLeaderRaisesItFirst() {
-        afterTheFirstWrite();
-        node.otherStatus = status(2, 1);
+    private void beginAt(int stored) {
+        if (stored > Level.OLDEST) {
+            node.apply(List.of(new Write(new Command.RaiseLevel(stored))));
+        }
+    }
+
+    private void lead() {
         node.elect(SELF);
-        proposeNew(1);
-        raise();
-        sent.get(1).end();
-        proposeNew(2);
-        assertEquals("[-1] [1] [2]", batches());
+        level.check().thenRun(node.queue::leaderChanged);
     }
 
-    /** So it has the same revision however soon it comes. */
-    @Test
-    void when_aClusterIsNew_then_itsFirstWriteWaitsForTheLevel() {
-        node.otherStatus = status(2, 1);
+    /** Requires that the only entry in flight has this command, and applies it. */
+    private void commit(Command expected) {
+        List<Write> writes = List.of(new Write(expected));
+        assertEquals(List.of(writes), sent.stream().map(TestQueue.Sent::writes).toList());
+        sent.remove(0).outcomes().complete(node.apply(writes));
+    }
+
+    private CompletableFuture<Outcome> proposeAtLevel(int needed) {
+        return new LevelGate(node.store, deadline -> barrier).pass(needed, node.in(TIMEOUT), () -> propose(put(1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Level.OLDEST, Level.TOKENS, Level.FLOOR - 1})
+    void when_aMemberIsDownBelowTheFloor_then_theFirstEntryRaisesTheLevelToIt(int stored) {
+        beginAt(stored);
+        other = MemberStatus.UNREACHABLE;
         propose(put(1));
-        node.elect(SELF);
-        pass(Duration.ZERO);
-        raise();
-        assertEquals("[-1] [1]", batches());
-    }
-
-    @Test
-    void when_aMemberIsTooOldOrSilent_then_itIsNamedAndOtherWritesGoOn() {
-        node.elect(SELF);
-        assertEquals(TOO_OLD, failure(proposeNew(1)));
-        node.otherStatus = MemberStatus.UNREACHABLE;
-        assertEquals(
-                "MEMBER_UNREACHABLE: this begins to work once every member has reported its version, and there is no response from n2",
-                failure(proposeNew(2)));
-        propose(put(3));
-        pass(Duration.ZERO);
-        assertEquals("[3]", batches());
-    }
-
-    @Test
-    void when_theMembersTakeTheirTime_then_otherWritesPassAndTheWriteIsNotSentLate() {
-        afterTheFirstWrite();
-        node.otherStatus = status(2, 1);
-        node.membersAnswer = new CompletableFuture<>();
-        node.elect(OTHER);
-        CompletableFuture<Outcome> held = proposeNew(1);
-        propose(put(2));
-        pass(TIMEOUT);
-        assertEquals("NO_LEADER: the cluster's level was not raised in time", failure(held));
-        node.membersAnswer.complete(null);
-        pass(TIMEOUT);
-        assertEquals("[2]", batches());
-    }
-
-    @Test
-    void when_theRaiseFails_then_theWriteIsNotAppendedBeforeTheNext() {
-        node.otherStatus = status(2, 1);
-        node.elect(SELF);
-        proposeNew(1);
-        sent.remove(0).fail(FailureException.unavailable(Cause.OVERLOADED, "the leader's log queue is full"));
-        assertEquals("", batches());
+        lead();
         pass(WriteQueue.RETRY);
-        raise();
-        assertEquals("[-1] [1]", batches());
-    }
 
-    /** It could not read the message. */
-    @Test
-    void when_theLeaderIsTooOld_then_aFollowerDoesNotAskIt() {
-        node.elect(OTHER);
-        assertEquals(TOO_OLD, failure(proposeNew(1)));
-        node.otherStatus = status(2, 1);
-        proposeNew(2);
-        assertEquals("[2]", batches());
-    }
-
-    /** After a crash a store may begin before the entry that raised the level. */
-    @Test
-    void when_aFollowerIsBehind_then_anyMemberCanTellItTheLevel() {
-        node.elect(OTHER);
-        node.otherStatus = status(1, 2);
-        proposeNew(1);
+        commit(new Command.RaiseLevel(Level.FLOOR));
         assertEquals("[1]", batches());
     }
 
     @Test
-    void when_aFollowerHasAskedAndThenLeads_then_itRaisesTheLevelFirst() {
-        afterTheFirstWrite();
-        node.otherStatus = status(2, 1);
+    void when_aClusterIsNew_then_itsFirstWriteFindsItAtTheNewestLevel_andClosed() {
+        other = Statuses.reporting(Level.NEWEST, RootToken.PRESENT);
+        propose(put(1));
+        lead();
+        commit(new Command.RaiseLevel(Level.NEWEST));
+        pass(WriteQueue.RETRY);
+
+        commit(new Command.RequireTokens(TokenRequirement.STORED, true));
+        assertEquals("[1]", batches());
+    }
+
+    @Test
+    void when_theRaiseFails_then_writesWaitForTheNext() {
+        propose(put(1));
+        lead();
+        sent.remove(0).fail(FailureException.unavailable(Cause.OVERLOADED, "the leader's log queue is full"));
+        pass(WriteQueue.RETRY);
+        assertEquals("", batches());
+
+        level.check();
+        commit(new Command.RaiseLevel(Level.NEWEST));
+        pass(WriteQueue.RETRY);
+        assertEquals("[1]", batches());
+    }
+
+    @Test
+    void when_theLevelRisesAboveTheFloor_then_noWriteWaits() {
+        beginAt(Level.FLOOR);
+        lead();
+        sent.remove(0);
+        propose(put(1));
+        pass(WriteQueue.RETRY);
+        assertEquals("[1]", batches());
+    }
+
+    @Test
+    void when_aFollowerIsBelowTheFloor_then_itForwardsWritesOfTheFloorAtOnce() {
         node.elect(OTHER);
-        proposeNew(1);
-        node.elect(SELF);
-        sent.remove(0).fail(FailureException.noLeader("this node does not lead"));
-        pass(Duration.ZERO);
-        raise();
-        assertEquals("[-1] [1]", batches());
+        proposeAtLevel(Level.FLOOR);
+        assertEquals("[1]", batches());
+    }
+
+    @Test
+    void when_theClusterLacksTheLevelOfAWrite_then_itIsRefused() {
+        beginAt(Level.FLOOR);
+        node.elect(OTHER);
+        barrier.complete(null);
+
+        assertEquals(
+                "UPGRADE_ALL_MEMBERS: this needs level " + Level.NEWEST + ", and the cluster has " + Level.FLOOR
+                        + ": upgrade and start all members, without raft.hold_level; trivet status shows their levels",
+                failure(proposeAtLevel(Level.NEWEST)));
+        assertEquals("", batches());
+    }
+
+    @Test
+    void when_onlyAFollowerLacksTheLevel_then_theWriteIsSentOnceItHasCaughtUp() {
+        beginAt(Level.FLOOR);
+        node.elect(OTHER);
+        proposeAtLevel(Level.NEWEST);
+        assertEquals("", batches());
+
+        beginAt(Level.NEWEST);
+        barrier.complete(null);
+        assertEquals("[1]", batches());
+    }
+
+    @Test
+    void when_aNewClusterHasNoLevelYet_then_theClientIsToRetry() {
+        node.elect(OTHER);
+        barrier.complete(null);
+        assertEquals(
+                "NO_LEADER: the leader has not raised the cluster's level yet", failure(proposeAtLevel(Level.NEWEST)));
     }
 }

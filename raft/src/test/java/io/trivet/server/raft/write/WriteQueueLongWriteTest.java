@@ -22,7 +22,6 @@ class WriteQueueLongWriteTest extends WriteQueueFixture {
 
     @BeforeEach
     void outrunTheDisk() {
-        afterTheFirstWrite();
         node.elect(SELF);
         for (int i = 1; i <= 12; i++) {
             writes.add(propose(put(i, 1 << 20)));

@@ -30,7 +30,6 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
 
     @BeforeEach
     void write() {
-        afterTheFirstWrite();
         node.apply(List.of(new Write(new Command.RaiseLevel(new Command.RenewLease(7).level()))));
     }
 

@@ -6,10 +6,8 @@ import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
-import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
@@ -19,12 +17,10 @@ import java.util.concurrent.CompletableFuture;
 /** The writes of etcd's API, which has neither idempotency keys nor locks that guard a write. Thread-safe. */
 final class EtcdWrites {
     private final ClientWrites writes;
-    private final ClusterService cluster;
     private final RangeDeletions deletions;
 
-    EtcdWrites(ClientWrites writes, ClusterService cluster, Scheduler scheduler) {
+    EtcdWrites(ClientWrites writes, Scheduler scheduler) {
         this.writes = writes;
-        this.cluster = cluster;
         this.deletions = new RangeDeletions(this::inTurn, scheduler);
     }
 
@@ -51,9 +47,7 @@ final class EtcdWrites {
         if (!transaction.isWrite()) {
             return writes.transact(request, transaction.inProtobuf(), consistency);
         }
-        // Below this level not all members understand a transaction's response format, and the limit for responses is
-        // lower.
-        Command.Transaction whole = cluster.hasLevel(Level.PROTOBUF_RESPONSES) ? transaction.inProtobuf() : transaction;
+        Command.Transaction whole = transaction.inProtobuf();
         Command.Transaction withoutElse = whole.withoutElse();
         boolean readsOtherwise = whole.otherwise().stream().noneMatch(Operation::isWrite);
         CompletableFuture<Outcome> first =

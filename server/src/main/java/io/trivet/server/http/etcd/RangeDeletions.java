@@ -91,7 +91,7 @@ final class RangeDeletions {
         String why = Threads.unwrap(failure).getMessage();
         if (cause == Failure.Cause.OUT_OF_SPACE) {
             return refusal(Code.RESOURCE_EXHAUSTED, why + ", and a member's disk is too full for that; " + IN_PARTS);
-        } else if (cause == Failure.Cause.UPGRADE_ALL_MEMBERS || cause == Failure.Cause.MEMBER_UNREACHABLE) {
+        } else if (cause == Failure.Cause.UPGRADE_ALL_MEMBERS) {
             return refusal(
                     Code.FAILED_PRECONDITION,
                     "the range has more than 100,000 records or 64 MiB, and " + why + "; or " + IN_PARTS);

@@ -421,7 +421,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
 
     private void tick() {
         for (WatchEvents events : watches.values()) {
-            if (events.wantsProgress() || service.mustSendProgress(events.lastSent())) {
+            if (events.wantsProgress()) {
                 quiet.add(events);
             }
             events.beginInterval();

@@ -98,18 +98,14 @@ final class WatchEvents {
         return awaitsMemory;
     }
 
-    /** The last revision that the client was sent. */
-    long lastSent() {
-        return lastSent;
-    }
-
     /**
      * The next message; null when there is nothing yet.
      *
      * @param ready as in {@link Watch#poll}
      * @throws FailureException when the watch has failed
      */
-    @Nullable WatchResponse next(Runnable ready) {
+    @Nullable
+    WatchResponse next(Runnable ready) {
         List<Event> events = new ArrayList<>();
         int bytes = 0;
         long revision = 0;

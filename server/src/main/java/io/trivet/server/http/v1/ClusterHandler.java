@@ -12,7 +12,6 @@ import io.trivet.server.http.monitor.IntegrityJson;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
-import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.RootToken;
@@ -109,9 +108,8 @@ public final class ClusterHandler {
             node.put("loaded_bytes", status.loading().loadedBytes())
                     .put("total_bytes", status.loading().totalBytes());
         }
-        Integrity integrity = status.integrity();
-        if (integrity != null) {
-            IntegrityJson.write(integrity, node);
+        if (status.role() != Role.UNREACHABLE || status.isCorrupt()) {
+            IntegrityJson.write(status.integrity(), node);
         }
     }
 

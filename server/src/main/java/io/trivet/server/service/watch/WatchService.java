@@ -9,7 +9,6 @@ import io.trivet.server.metrics.Metrics;
 import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.statemachine.Store;
-import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +32,6 @@ public final class WatchService implements AutoCloseable {
     private final Store store;
     private final WatchQuota quota;
     private final Throttle warnings;
-    private final long maxUnreported;
     private final Duration leaderTimeout;
     private final StoreReads reads;
     private final LiveChanges live;
@@ -60,16 +58,12 @@ public final class WatchService implements AutoCloseable {
      */
     private record Terms(Watcher watcher, @Nullable Duration leaderTimeout) {}
 
-    /**
-     * @param retained the minimum number of revisions that are retained
-     * @param leaderTimeout how long this node may be without a leader before the watches of {@link #open} fail
-     */
+    /** @param leaderTimeout how long this node may be without a leader before the watches of {@link #open} fail */
     public WatchService(
             Scheduler scheduler,
             KeyValueService keys,
             Store store,
             WatchQuota quota,
-            long retained,
             Duration leaderTimeout,
             Metrics metrics) {
         this.scheduler = scheduler;
@@ -77,7 +71,6 @@ public final class WatchService implements AutoCloseable {
         this.store = store;
         this.quota = quota;
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
-        this.maxUnreported = retained / 4;
         this.leaderTimeout = leaderTimeout;
         long bytes = Math.min(MAX_CHANGE_BYTES, keys.memory().budget().changeBytes());
         this.reads = new StoreReads(scheduler, keys, store, bytes / 3);
@@ -149,16 +142,6 @@ public final class WatchService implements AutoCloseable {
     /** Runs a task once {@link #position} has reached the changes that watches have received so far. */
     public void whenInStep(Runnable task) {
         live.afterwards(task);
-    }
-
-    /**
-     * Whether an idle watch must send its progress unrequested. That is so only until the cluster's level lets it
-     * resume at a compacted revision; see {@link Resumptions}.
-     *
-     * @param lastSent the last revision sent to the client
-     */
-    public boolean mustSendProgress(long lastSent) {
-        return store.level() < Level.AUTOMATIC_COMPACTION && position() - lastSent > maxUnreported;
     }
 
     private Watch begin(WatchRequest request, long newest, Terms terms) {

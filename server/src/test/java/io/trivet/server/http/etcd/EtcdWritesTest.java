@@ -37,7 +37,7 @@ class EtcdWritesTest {
                     .withTimeout(Duration.ofSeconds(1));
 
             CompletableFuture<Long> watchBegins = CompletableFuture.supplyAsync(store::revision, tasks::add);
-            CompletableFuture<Outcome> put = new EtcdWrites(new ClientWrites(keys, null), null, clock)
+            CompletableFuture<Outcome> put = new EtcdWrites(new ClientWrites(keys, null), clock)
                     .write(request, new Command.Put(new byte[] {'k'}, new byte[0], "", Condition.ALWAYS));
             while (!tasks.isEmpty()) {
                 tasks.remove().run();

@@ -71,7 +71,6 @@ class LongEntryWatchTest {
                 log.service(scheduler, 100),
                 store,
                 new WatchQuota(1, 1, new Quota(Long.MAX_VALUE)),
-                1_000,
                 LEADER_TIMEOUT,
                 new Metrics());
         WatchRequest request =

@@ -2,7 +2,6 @@ package io.trivet.server.service.watch;
 
 import static io.trivet.testing.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -42,7 +41,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -135,23 +133,8 @@ class WatchServiceTest {
                 keys,
                 store,
                 new WatchQuota(100, 100, new Quota(Long.MAX_VALUE)),
-                1_000,
                 Duration.ofDays(1),
                 metrics);
-    }
-
-    @Test
-    void when_theLevelLetsQuietWatchesResume_then_theyNeedNoProgressAnyMore() throws Exception {
-        log.apply(List.of(new Command.RaiseLevel(Level.AUTOMATIC_COMPACTION - 1)));
-        try (Watch watch = open(WatchedKeys.of(KeyRange.ALL), Long.MAX_VALUE)) {
-            watch.poll(() -> {});
-            watch.poll(() -> {});
-            log.apply(Collections.nCopies(300, new Command.Put(new byte[1], new byte[0], "", Condition.ALWAYS)));
-            Poll.until(() -> service.mustSendProgress(1));
-
-            log.apply(List.of(new Command.RaiseLevel(Level.AUTOMATIC_COMPACTION)));
-            assertFalse(service.mustSendProgress(1));
-        }
     }
 
     @AfterEach

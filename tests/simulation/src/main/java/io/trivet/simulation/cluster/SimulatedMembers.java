@@ -7,6 +7,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.identity.IdentityCheck;
+import io.trivet.server.raft.membership.ClusterLevel;
 import io.trivet.server.raft.membership.Electorate;
 import io.trivet.server.raft.membership.LeaderAccess;
 import io.trivet.server.raft.membership.LeaderDrain;
@@ -15,6 +16,7 @@ import io.trivet.server.raft.membership.MemberSource;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.MemberStatus;
@@ -43,7 +45,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The production code with which one process changes the members, and distinguishes their instances. */
-public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Peers {
+public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Peers, ClusterLevel.Probe {
     private static final Duration INTERVAL = Duration.ofMillis(200);
     private static final Duration STATUS_INTERVAL = Duration.ofMillis(500);
 
@@ -76,8 +78,8 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
                 new LeaderDrain(scheduler),
                 log.proposer(),
                 thread);
-        changes = new MemberChanges(members, log.level(), log.leadership(), voters, this, thread);
-        rejoins = new Rejoins(scheduler, config, members, log.leadership(), log.level(), changes, this, id -> {
+        changes = new MemberChanges(members, log.level(), voters, this, thread);
+        rejoins = new Rejoins(scheduler, config, members, log.leadership(), changes, this, id -> {
             machine.trace("lets " + id + " rejoin");
             return true;
         });
@@ -144,7 +146,7 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
                 Map.of(),
                 "",
                 Duration.ZERO,
-                null,
+                new Integrity(Integrity.Check.NONE, false, null),
                 new MemberStatus.Candidacy(0, unreachable, "", other.isCutOff()),
                 false,
                 MemberStatus.UNKNOWN_SPACE,

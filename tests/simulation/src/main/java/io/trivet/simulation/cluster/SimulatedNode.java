@@ -70,7 +70,6 @@ public record SimulatedNode(
                 keys,
                 store,
                 new WatchQuota(LIMIT, LIMIT, new Quota(Long.MAX_VALUE)),
-                RETENTION.revisions(),
                 Duration.ofSeconds(11),
                 METRICS);
         return new SimulatedNode(scheduler, store, client, keys, lists, waits, locks, leases, watches);

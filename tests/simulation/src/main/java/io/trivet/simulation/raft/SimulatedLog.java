@@ -16,6 +16,7 @@ import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.write.ClusterClock;
+import io.trivet.server.raft.write.LevelGate;
 import io.trivet.server.raft.write.QueueMetrics;
 import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.simulation.engine.Network;
@@ -63,6 +64,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     private final SimulatedSender sender;
     private final ClusterLevel level;
     private final WriteQueue writes;
+    private final LevelGate gate;
 
     private final List<Waiter> waiters = new ArrayList<>();
     private @Nullable Long confirmedAt;
@@ -98,13 +100,14 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                 scheduler,
                 timer,
                 sender,
-                leadership,
-                level,
+                level::mayAppend,
                 METRICS,
                 MAX_WRITES,
                 Integer.MAX_VALUE,
                 RaftMember.ELECTION_TIMEOUT);
+        this.gate = new LevelGate(store, deadline -> readBarrier(deadline, Runnable::run));
         leadership.onSuccession(writes::leaderChanged);
+        leadership.onSuccession(() -> timer.execute(() -> level.check().thenRun(writes::leaderChanged)));
     }
 
     /** Starts taking part in the cluster. */
@@ -140,7 +143,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
 
     @Override
     public CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
-        return writes.propose(write, outcomeBytes, deadline, thread);
+        return gate.pass(write.level(), deadline, () -> writes.propose(write, outcomeBytes, deadline, thread));
     }
 
     @Override
