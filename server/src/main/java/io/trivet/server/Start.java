@@ -17,6 +17,7 @@ import io.trivet.server.raft.Admission;
 import io.trivet.server.raft.LocalNode;
 import io.trivet.server.raft.OfflineLog;
 import io.trivet.server.raft.RaftService;
+import io.trivet.server.raft.RaftStart;
 import io.trivet.server.raft.RepairMetrics;
 import io.trivet.server.raft.RestoredStart;
 import io.trivet.server.raft.SelfRepair;
@@ -161,10 +162,8 @@ final class Start {
     private ClusterService run(Local local, Recovered recovered, Admission admitted) throws IOException {
         RaftService raft;
         try {
-            raft = new RaftService(
+            raft = RaftStart.run(
                     local.node(), admitted, () -> ConfiguredFiles.obstacle(config), local.listeners()::recordRejoin);
-            raft.checkBelonging();
-            raft.takePart(raft.guards());
         } catch (RuntimeException e) { // JRaft throws many kinds, and each means that its files cannot be used
             throw refusal(e);
         }

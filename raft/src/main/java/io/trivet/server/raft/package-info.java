@@ -1,6 +1,6 @@
 /**
  * The replicated log. {@link io.trivet.server.raft.SelfRepair}, {@link io.trivet.server.raft.Admission} and
- * {@link io.trivet.server.raft.RaftService} are phases of a node's start, and open the packages below:
+ * {@link io.trivet.server.raft.RaftStart} are phases of a node's start, and open the packages below:
  *
  * <ol>
  *   <li>{@code jraft}, the adapter,
