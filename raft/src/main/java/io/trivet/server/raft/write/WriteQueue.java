@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that this node has to get into the leader's log. {@link #sendReady} sends them in batches to whichever
- * node leads, when the {@link Window} allows it.
+ * The writes that this node has to get into the leader's log. {@link #sendReady} sends them from the {@link Backlog} to
+ * whichever node leads, in batches, when the {@link Window} allows it.
  *
  * <p>No write is ever appended twice. A batch goes back to the head of the queue only if it never reached the leader,
  * or the leader has refused it because the leadership is changing. Any other failure goes to the clients. A leader's
@@ -50,32 +50,16 @@ public final class WriteQueue {
     /** How often a renewal that is past its deadline checks whether it still has a leader. */
     static final Duration RENEWAL_CHECK = Duration.ofMillis(100);
 
-    private static final long SMALL_BYTES = 1 << 10;
-
-    /** Roughly how many bytes of large writes may be queued ahead of a small one, such as a lease renewal. */
-    private static final long LARGE_BYTES_AHEAD = 1 << 20;
-
     private final Scheduler scheduler;
     private final TimerThread timer;
     private final WriteSender sender;
     private final BooleanSupplier mayAppend;
     private final QueueMetrics metrics;
-    private final int maxWrites;
+    private final Backlog backlog;
     private final long maxBytes;
     private final Duration leaderTimeout;
 
-    private final Batch waiting = new Batch();
-
-    /** Large writes that are not admitted to {@link #waiting} yet. */
-    private final Batch deferred = new Batch();
-
     private Window window = new Window(null, false);
-
-    /**
-     * The number of writes that are queued or in flight. One in flight counts until it completes, even past its
-     * deadline.
-     */
-    private int held;
 
     /** When a batch last got its outcomes, by {@link Scheduler#nanoTime}. */
     private long movedAt;
@@ -104,7 +88,7 @@ public final class WriteQueue {
         this.sender = sender;
         this.mayAppend = mayAppend;
         this.metrics = metrics;
-        this.maxWrites = maxWrites;
+        this.backlog = new Backlog(maxWrites, maxBytes);
         this.maxBytes = maxBytes;
         this.movedAt = scheduler.nanoTime();
         this.leaderTimeout = electionTimeout.multipliedBy(ELECTIONS);
@@ -145,12 +129,10 @@ public final class WriteQueue {
             if (refusal != null) {
                 return CompletableFuture.failedFuture(refusal);
             }
-            held += write.writes.size();
-            (write.mayBeOvertaken() ? deferred : waiting).addLast(write);
-            admitDeferred();
+            backlog.add(write);
             waitForLeader(write, window.closedBy);
             retryLater();
-            sends = maySend() && (!isSendScheduled || waiting.isFull());
+            sends = maySend() && (!isSendScheduled || backlog.waiting().isFull());
             isSendScheduled |= sends;
         }
         expireAt(deadline, write);
@@ -161,16 +143,13 @@ public final class WriteQueue {
         return write.outcomes;
     }
 
-    /**
-     * Why a write is refused without being queued; null if it is accepted. An empty queue accepts even a message above
-     * the limit.
-     */
+    /** Why a write is refused without being queued; null if it is accepted. */
     private @Nullable FailureException whyNotAdded(PendingWrite write) {
         if (write.isForwarded && !window.isLocal) {
             return notLeading();
         } else if (isStopping) {
             return FailureException.stopping();
-        } else if (held == 0 || (held + write.writes.size() <= maxWrites && hasMemoryFor(write))) {
+        } else if (backlog.hasRoomFor(write)) {
             return null;
         }
         return window.closedBy != null ? window.closedBy : overloaded();
@@ -178,23 +157,6 @@ public final class WriteQueue {
 
     private static FailureException overloaded() {
         return FailureException.unavailable(Cause.OVERLOADED, "too many writes are under way on this node");
-    }
-
-    private void admitDeferred() {
-        while (!deferred.isEmpty() && waiting.largeWeight() < LARGE_BYTES_AHEAD) {
-            PendingWrite next = deferred.first();
-            deferred.remove(next);
-            waiting.addLast(next);
-        }
-    }
-
-    /**
-     * Small writes are limited only by their number. Local clients leave headroom for the other members' windows, and
-     * for this node's own commands.
-     */
-    private boolean hasMemoryFor(PendingWrite write) {
-        long max = maxBytes + (write.hasLocalValues() ? 0 : 4 * Window.BYTES_IN_FLIGHT);
-        return write.bytes <= SMALL_BYTES * write.writes.size() || waiting.bytes() + deferred.bytes() < max;
     }
 
     /**
@@ -244,8 +206,7 @@ public final class WriteQueue {
         }
         window = new Window(leader, sender.self().equals(leader));
         giveUp(write -> write.isForwarded || write.isLate, notLeading());
-        waiting.forEach(this::missLeader);
-        deferred.forEach(this::missLeader);
+        backlog.forEach(this::missLeader);
     }
 
     private void missLeader(PendingWrite write) {
@@ -255,7 +216,7 @@ public final class WriteQueue {
     }
 
     private boolean maySend() {
-        return window.isOpenFor(waiting) && !isJustElected();
+        return window.isOpenFor(backlog.waiting()) && !isJustElected();
     }
 
     private boolean isJustElected() {
@@ -264,18 +225,11 @@ public final class WriteQueue {
 
     /** Removes the next batch from the queue. It is empty if the writes have to wait. */
     private Batch takeBatch() {
-        Batch batch = new Batch();
-        if (!maySend()) {
-            return batch;
-        }
-        while (!waiting.isEmpty() && batch.hasRoomFor(waiting.first())) {
-            PendingWrite next = waiting.first();
-            waiting.remove(next);
-            admitDeferred();
-            next.postpone(movedAt);
-            next.sentTo = window;
-            batch.addLast(next);
-        }
+        Batch batch = maySend() ? backlog.take() : new Batch();
+        batch.forEach(write -> {
+            write.postpone(movedAt);
+            write.sentTo = window;
+        });
         if (!batch.isEmpty()) {
             window.sent(batch);
         }
@@ -298,8 +252,8 @@ public final class WriteQueue {
         boolean lingers;
         synchronized (this) {
             movedAt = scheduler.nanoTime();
-            batch.forEach(this::release);
-            lingers = to.completed(batch, waiting);
+            batch.forEach(backlog::release);
+            lingers = to.completed(batch, backlog.waiting());
         }
         if (!lingers) {
             next.run();
@@ -338,18 +292,14 @@ public final class WriteQueue {
             write.sentTo = null;
             waitForLeader(write, refusal);
             if (!write.hasLeaderWaitExpired() && !write.isLate && !isStopping) {
-                waiting.addFirst(write);
+                backlog.putBack(write);
                 retryLater();
                 from.closedBy = refusal;
                 return true;
             }
         }
-        release(write);
+        backlog.release(write);
         return false;
-    }
-
-    private void release(PendingWrite write) {
-        held -= write.writes.size();
     }
 
     private static boolean isForLeaderChange(FailureException failure) {
@@ -369,7 +319,7 @@ public final class WriteQueue {
     }
 
     private void retryLater() {
-        if (!isRetryScheduled && !waiting.isEmpty()) {
+        if (!isRetryScheduled && !backlog.waiting().isEmpty()) {
             isRetryScheduled = true;
             timer.after(RETRY.toNanos(), this::retry);
         }
@@ -445,12 +395,10 @@ public final class WriteQueue {
             refusal = write.sentTo != null
                     ? null
                     : isJustElected() ? FailureException.noLeader("this node does not lead yet") : write.refusal;
-            if (deferred.remove(write)) {
-                release(write);
+            if (backlog.removeDeferred(write)) {
                 refusal = Objects.requireNonNullElseGet(refusal, WriteQueue::overloaded);
-            } else if (refusal != null && waiting.remove(write)) {
-                release(write);
-                admitDeferred();
+            } else if (refusal != null) {
+                backlog.removeWaiting(write);
             }
         }
         write.outcomes.completeExceptionally(refusal != null ? refusal : PendingWrite.timedOut());
@@ -462,19 +410,11 @@ public final class WriteQueue {
      * @param failure used for the writes that have no refusal of their own
      */
     private void giveUp(Predicate<PendingWrite> which, FailureException failure) {
-        List<PendingWrite> removedWrites = remove(which);
+        List<PendingWrite> removedWrites = backlog.removeIf(which);
         if (!removedWrites.isEmpty()) {
             timer.execute(() -> removedWrites.forEach(
                     write -> write.outcomes.completeExceptionally(Objects.requireNonNullElse(write.refusal, failure))));
         }
-    }
-
-    private List<PendingWrite> remove(Predicate<PendingWrite> which) {
-        List<PendingWrite> removed = waiting.removeIf(which);
-        removed.addAll(deferred.removeIf(which));
-        removed.forEach(this::release);
-        admitDeferred();
-        return removed;
     }
 
     private static FailureException notLeading() {
@@ -486,7 +426,7 @@ public final class WriteQueue {
         List<PendingWrite> removedWrites;
         synchronized (this) {
             isStopping = true;
-            removedWrites = remove(write -> true);
+            removedWrites = backlog.removeIf(write -> true);
         }
         removedWrites.forEach(write -> write.outcomes.completeExceptionally(FailureException.stopping()));
     }
