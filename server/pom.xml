@@ -277,12 +277,12 @@
                 <class>io.trivet.server.raft.read.ReadIndexes</class>
                 <class>io.trivet.server.raft.membership.Electorate</class>
                 <class>io.trivet.server.folder.IdentityRules</class>
-                <class>io.trivet.server.raft.membership.JoinRules</class>
+                <class>io.trivet.server.raft.join.JoinRules</class>
                 <class>io.trivet.server.raft.belonging.BelongingRules</class>
                 <class>io.trivet.server.raft.rejoin.Rejoins</class>
                 <class>io.trivet.server.raft.membership.MemberChanges</class>
                 <class>io.trivet.server.raft.membership.VoterReconciler</class>
-                <class>io.trivet.server.raft.membership.LeaderAccess</class>
+                <class>io.trivet.server.raft.admin.LeaderAccess</class>
                 <class>io.trivet.server.raft.jraft.DivergenceCheck</class>
                 <class>io.trivet.server.raft.takeover.TakeoverPlan</class>
                 <class>io.trivet.server.raft.repair.RepairRules</class>
@@ -309,9 +309,9 @@
                 <test>io.trivet.server.raft.node.*Test</test>
                 <test>io.trivet.server.raft.read.ConfirmationsTest</test>
                 <test>io.trivet.server.raft.read.LeaderRoundTest</test>
-                <test>io.trivet.server.raft.membership.JoinRulesTest</test>
+                <test>io.trivet.server.raft.join.JoinRulesTest</test>
                 <test>io.trivet.server.raft.membership.MemberChangesTest</test>
-                <test>io.trivet.server.raft.membership.LeaderAccessTest</test>
+                <test>io.trivet.server.raft.admin.LeaderAccessTest</test>
                 <test>io.trivet.server.raft.membership.VoterReconcilerTest</test>
                 <test>io.trivet.server.raft.belonging.BelongingRulesTest</test>
                 <test>io.trivet.server.raft.rejoin.RejoinsTest</test>

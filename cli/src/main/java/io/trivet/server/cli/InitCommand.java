@@ -17,7 +17,7 @@ import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
 import io.trivet.server.http.v1.InitHandler;
-import io.trivet.server.raft.membership.FormingOrder;
+import io.trivet.server.raft.join.FormingOrder;
 import io.trivet.server.text.Text;
 import java.io.IOException;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.trivet.server.cli.options.PollTimeout;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
-import io.trivet.server.raft.membership.LeaderPlacement;
+import io.trivet.server.raft.leader.LeaderPlacement;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

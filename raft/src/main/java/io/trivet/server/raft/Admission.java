@@ -4,7 +4,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.IdentityRules;
-import io.trivet.server.raft.membership.ClusterJoin;
+import io.trivet.server.raft.join.ClusterJoin;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.peer.PeerRequest;

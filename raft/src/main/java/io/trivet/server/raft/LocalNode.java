@@ -6,7 +6,7 @@ import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.membership.FormingOrder;
+import io.trivet.server.raft.join.FormingOrder;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.transport.IoThreads;

@@ -4,11 +4,11 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.Question;
+import io.trivet.server.raft.status.RaftContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

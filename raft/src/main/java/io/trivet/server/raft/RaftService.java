@@ -2,11 +2,11 @@ package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.raft.admin.ClusterAdmin;
 import io.trivet.server.raft.election.Contact;
 import io.trivet.server.raft.election.Elections;
-import io.trivet.server.raft.membership.ClusterAdmin;
-import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.read.LogPages;
+import io.trivet.server.raft.status.RaftContext;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.server.raft.takeover.Takeovers;
@@ -64,7 +64,7 @@ public record RaftService(
         return storage.health().hang();
     }
 
-    /** Reports a corrupt file of the store. See {@link DiskMonitor} for when the node exits. */
+    /** Reports a corrupt file of the store. See {@code DiskMonitor} for when the node exits. */
     public void reportCorruption(CorruptException found) {
         storage.health().reportCorruption(found);
     }

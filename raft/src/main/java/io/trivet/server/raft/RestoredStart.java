@@ -8,7 +8,7 @@ import io.trivet.server.folder.DataDirectory;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.raft.membership.ClusterJoin;
+import io.trivet.server.raft.join.ClusterJoin;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.snapshot.StoredSnapshot;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.concurrent.TimedRequest.Wait;
+import io.trivet.server.raft.level.LevelGate;
 import io.trivet.server.raft.storage.PlayedLog;
-import io.trivet.server.raft.write.LevelGate;
 import io.trivet.server.raft.write.TestQueue;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -21,7 +21,7 @@ import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.http.v1.InitHandler;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.membership.FormingOrder;
+import io.trivet.server.raft.join.FormingOrder;
 import io.trivet.server.service.ClusterService.Health;
 import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;

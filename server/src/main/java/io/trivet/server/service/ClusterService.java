@@ -9,7 +9,7 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.Incarnation;
 import io.trivet.server.raft.ReplicatedLog;
-import io.trivet.server.raft.membership.ClusterAdmin;
+import io.trivet.server.raft.admin.ClusterAdmin;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.takeover.Takeovers;

@@ -11,7 +11,7 @@ import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.http.v1.InitHandler;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.membership.FormingOrder;
+import io.trivet.server.raft.join.FormingOrder;
 import io.trivet.server.service.KeyValueService;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -3,7 +3,7 @@ package io.trivet.server.raft.check;
 import com.google.common.collect.Comparators;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.raft.membership.Proposer;
+import io.trivet.server.raft.leader.Proposer;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;

@@ -2,12 +2,12 @@ package io.trivet.server.raft.election;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.raft.membership.RaftContext;
 import io.trivet.server.raft.node.Voter;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Question;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.read.AppliedProgress;
+import io.trivet.server.raft.status.RaftContext;
 import io.trivet.statemachine.command.Member;
 import java.time.Duration;
 import java.util.List;

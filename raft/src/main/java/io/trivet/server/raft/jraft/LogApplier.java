@@ -12,7 +12,7 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.snapshot.Snapshots;
 import io.trivet.server.raft.storage.FatalErrorHandler;

@@ -6,6 +6,7 @@ import io.trivet.server.config.Settings;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.ReplicatedLog;
+import io.trivet.server.raft.level.ClusterLevel;
 import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.statemachine.command.Member;

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.membership;
 
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.status.ClusterProbe;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 

@@ -3,6 +3,7 @@ package io.trivet.server.raft.membership;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.folder.Incarnation;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -91,11 +92,11 @@ public final class Members implements Leadership.NodeIds {
     }
 
     /** All members, with their addresses. */
-    List<NodeConfig.Member> list() {
+    public List<NodeConfig.Member> list() {
         return addressed().members;
     }
 
-    NodeConfig.@Nullable Member find(@Nullable String id) {
+    public NodeConfig.@Nullable Member find(@Nullable String id) {
         return list().stream()
                 .filter(member -> member.id().equals(id))
                 .findFirst()
@@ -130,7 +131,7 @@ public final class Members implements Leadership.NodeIds {
     }
 
     /** Whether a member never votes. */
-    boolean isObserver(String id) {
+    public boolean isObserver(String id) {
         Member member = current().member(id);
         return member != null && member.observer();
     }
@@ -157,12 +158,12 @@ public final class Members implements Leadership.NodeIds {
         return Address.parse(member.raft());
     }
 
-    static NodeConfig.Member addressed(Member member) {
+    public static NodeConfig.Member addressed(Member member) {
         return new NodeConfig.Member(member.id(), Address.parse(member.raft()), Address.parse(member.http()));
     }
 
     /** A member from a configuration file; its data directory is not known yet. */
-    static Member unjoined(NodeConfig.Member member) {
+    public static Member unjoined(NodeConfig.Member member) {
         return new Member(
                 member.id(), "", member.raft().toString(), member.http().toString());
     }

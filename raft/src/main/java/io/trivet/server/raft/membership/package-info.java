@@ -1,4 +1,4 @@
-/** The members of the cluster, and its leader. */
+/** The list of members, its changes, and the voters that follow from it. */
 @NullMarked
 package io.trivet.server.raft.membership;
 

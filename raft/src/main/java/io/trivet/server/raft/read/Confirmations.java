@@ -1,8 +1,8 @@
 package io.trivet.server.raft.read;
 
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.membership.Electorate;
-import io.trivet.server.raft.membership.Leadership;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;

@@ -2,7 +2,7 @@ package io.trivet.server.raft.read;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.raft.membership.CachedRaftState;
+import io.trivet.server.raft.leader.CachedRaftState;
 import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.time.Duration;

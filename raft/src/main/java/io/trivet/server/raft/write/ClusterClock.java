@@ -3,7 +3,7 @@ package io.trivet.server.raft.write;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Proposal;

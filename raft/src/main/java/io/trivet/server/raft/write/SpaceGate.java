@@ -1,6 +1,6 @@
 package io.trivet.server.raft.write;
 
-import io.trivet.server.raft.membership.ClusterSpace;
+import io.trivet.server.raft.status.ClusterSpace;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.IdempotencyKey;

@@ -4,7 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.raft.membership.Proposer;
+import io.trivet.server.raft.leader.Proposer;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
@@ -24,7 +24,8 @@ public interface WriteSender extends Proposer {
     Address self();
 
     /** The leader, as far as this node knows; null when it knows none. */
-    @Nullable Address leader();
+    @Nullable
+    Address leader();
 
     /**
      * Appends writes to this node's log, as one entry. Completes when they are applied or this node stops leading.

@@ -26,7 +26,7 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.snapshot.Snapshots;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;

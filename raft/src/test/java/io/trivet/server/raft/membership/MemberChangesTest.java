@@ -11,6 +11,7 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.Settings;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;

@@ -12,6 +12,10 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.Incarnation;
 import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.raft.leader.LeaderDrain;
+import io.trivet.server.raft.leader.Leadership;
+import io.trivet.server.raft.leader.Proposer;
+import io.trivet.server.raft.level.ClusterLevel;
 import io.trivet.server.raft.node.PlayedNode;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.MemberStatus;
@@ -139,7 +143,7 @@ public final class PlayedMembers implements MemberSource, ClusterLevel.Probe, Au
         return Deadline.after(Duration.ofSeconds(4), clock);
     }
 
-    Outcome apply(Command command) {
+    public Outcome apply(Command command) {
         byte[] bytes = ProposalCodec.encode(new Proposal(0, List.of(new Write(command))), store.level());
         return store.apply(List.of(new Entry(store.appliedIndex() + 1, 1, ByteBuffer.wrap(bytes))))
                 .get(0)

@@ -11,6 +11,8 @@ import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.leader.LeaderDrain;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.node.PlayedNode;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;

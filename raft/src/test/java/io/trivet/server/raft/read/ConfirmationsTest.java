@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;
 import io.trivet.server.raft.read.Confirmations.Tally;

@@ -9,7 +9,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
-import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;

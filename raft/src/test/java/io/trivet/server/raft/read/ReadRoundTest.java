@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.raft.membership.CachedRaftState;
+import io.trivet.server.raft.leader.CachedRaftState;
 import io.trivet.server.raft.node.PlayedNode;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.time.Duration;

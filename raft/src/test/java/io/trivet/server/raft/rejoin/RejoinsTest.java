@@ -12,7 +12,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.PlayedMembers;
 import io.trivet.server.raft.peer.Newcomer;

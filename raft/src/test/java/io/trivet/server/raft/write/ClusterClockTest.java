@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.SystemScheduler;
-import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.raft.membership.ClusterSpace;
-import io.trivet.server.raft.membership.OwnCondition;
+import io.trivet.server.raft.status.ClusterSpace;
+import io.trivet.server.raft.status.OwnCondition;
 import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Comparison;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.SystemScheduler;
-import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Entry;

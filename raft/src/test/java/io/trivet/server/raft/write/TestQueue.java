@@ -4,7 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.membership.Leadership;
+import io.trivet.server.raft.leader.Leadership;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;

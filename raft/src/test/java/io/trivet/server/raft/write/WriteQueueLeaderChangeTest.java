@@ -13,7 +13,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.raft.membership.CachedRaftState;
+import io.trivet.server.raft.leader.CachedRaftState;
 import io.trivet.server.raft.write.TestQueue.Sent;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Write;
