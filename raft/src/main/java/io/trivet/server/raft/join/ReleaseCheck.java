@@ -67,7 +67,7 @@ public record ReleaseCheck(Scheduler scheduler, String self, PeerTransport trans
                 self + " cannot run beside a release before " + Level.FLOOR_RELEASE + ", as on "
                         + String.join(" and ", old)
                         + ". Either stop all nodes, and then start this release on each. Or, to keep serving,"
-                        + " upgrade all nodes one release at a time up to " + Level.FLOOR_RELEASE
+                        + " upgrade all nodes to " + Level.FLOOR_RELEASE
                         + " first; this node's data still suits"
                         + " its old release (" + Installation.file("docs/upgrade.md") + ")");
     }

@@ -41,7 +41,7 @@ class ReleaseCheckTest {
 
         String message = assertInstanceOf(Refusal.class, failure.getCause()).getMessage();
         assertTrue(message.startsWith("n1 cannot run beside a release before 0.9.0, as on n3. "), message);
-        assertTrue(message.contains("stop all nodes") && message.contains("one release at a time"), message);
+        assertTrue(message.contains("stop all nodes") && message.contains("to 0.9.0 first"), message);
     }
 
     @Test

@@ -420,7 +420,7 @@ public final class ErrorResponses {
             case TRANSFER_FAILED ->
                 new Problem(503, "transfer_failed", "The leadership stayed where it was", failure.detail());
             case UPGRADE_ALL_MEMBERS ->
-                new Problem(501, "upgrade_all_members", "A member is too old for this", failure.detail());
+                new Problem(501, "upgrade_all_members", "The cluster's level is too low for this", failure.detail());
             case MEMBER_UNREACHABLE ->
                 new Problem(503, "member_unreachable", "A member does not answer", failure.detail());
             case OUT_OF_SPACE -> new Problem(507, "out_of_space", "There is no space for more data", failure.detail());
