@@ -108,8 +108,8 @@ class HttpContractTest {
             quoteCharacter = '`',
             delimiter = '|',
             value = {
-                "/set|{\"ttl\":\"1s\"}|the field \"ttl\" is not known here; expected {\"key\":\"…\",\"value\":\"…\"}",
-                "/set|key=a&value=b|form data, not JSON; expected {\"key\":\"…\",\"value\":\"…\"}",
+                "/set|{\"ttl\":\"1s\"}|ttl is not known here; expected {\"key\":\"…\",\"value\":\"…\"}",
+                "/set|key=a&value=b|or 'false'); expected {\"key\":\"…\",\"value\":\"…\"}",
                 "/v1/cluster/leader|{\"to\":\"\\ud800\"}|half of a surrogate pair, which is no character; expected {\"to\":\"…\"}",
                 "/v1/cluster/members|{\"id\":4}|id must be text in double quotes",
                 "/v1/cluster/members|{\"id\":\"n9\",\"http\":\"h:1\"}|raft is missing",

@@ -5,7 +5,7 @@ import io.trivet.server.http.message.EntityTags;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.Json;
-import io.trivet.server.http.message.JsonFields;
+import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Lifetimes;
 import io.trivet.server.http.message.ReadConditions;
 import io.trivet.server.http.message.Request;
@@ -65,10 +65,10 @@ final class JsonKvHandler {
     }
 
     CompletableFuture<Response> set(Request request) {
-        JsonFields fields = JsonFields.parse(request.body(), "key", "value");
-        byte[] key = request.checkedKey(fields.utf8("key"));
+        JsonObject fields = JsonObject.parseTexts(request.body(), "key", "value");
+        byte[] key = request.checkedKey(fields.requiredBytes("key"));
         request.setSubjects(() -> List.of(Subject.ofKey(key)));
-        byte[] value = request.checkedValue(fields.utf8("value"));
+        byte[] value = request.checkedValue(fields.requiredBytes("value"));
         Command put = new Command.Put(key, value, CONTENT_TYPE, Condition.ALWAYS, Lifetimes.of(request));
         return writes.write(request, put)
                 .thenApply(outcome -> Response.json(

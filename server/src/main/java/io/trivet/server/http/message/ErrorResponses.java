@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.outcome.Outcome;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,12 @@ public final class ErrorResponses {
 
     public static ProblemException badRequest(String code, String detail) {
         return exception(400, code, "The request is malformed", detail);
+    }
+
+    /** The beginning of a text that a client has chosen, in whole characters, for quoting in a response. */
+    static String excerpt(String text, int maxLength) {
+        String start = text.length() > maxLength ? text.substring(0, maxLength) + "…" : text;
+        return new String(start.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
     public static ProblemException emptyKey(String detail) {

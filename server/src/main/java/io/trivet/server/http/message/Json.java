@@ -13,7 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the API's JSON; {@link JsonReader} reads it. */
+/** Writes the API's JSON; {@link JsonObject} reads it. */
 public final class Json {
     public static final String MEDIA_TYPE = "application/json";
 

@@ -1,13 +1,28 @@
 package io.trivet.server.http.message;
 
+import java.io.ByteArrayInputStream;
+import com.fasterxml.jackson.core.ErrorReportConfiguration;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.base.Utf8;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -18,12 +33,14 @@ import org.jspecify.annotations.Nullable;
  * A JSON object in a body, with its path in that body, which every error message names. Every accessor may throw a 400.
  */
 public final class JsonObject {
-    /** The time to convert a number grows with the square of its length. */
-    private static final int MAX_DIGITS = 1000;
+    /** Keeps the tree small where only a few texts are expected, as in a body of {@code /set}, which may have megabytes. */
+    private static final long MAX_TOKENS_OF_TEXTS = 10_000;
 
-    private static final JsonMapper MAPPER = JsonMapper.builder(JsonReader.parsers(MAX_DIGITS))
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
+    private static final JsonMapper ANY = mapper(Long.MAX_VALUE);
+    private static final JsonMapper TEXTS = mapper(MAX_TOKENS_OF_TEXTS);
+
+    private static final int MAX_NAME_SHOWN = 20;
+    private static final int MAX_MESSAGE_SHOWN = 200;
 
     /** The fields that hold bytes, keyed by the name of their base64 form. */
     private static final Map<String, String> BY_BASE64_NAME = Stream.of("key", "value", "prefix", "start", "end")
@@ -32,14 +49,69 @@ public final class JsonObject {
     private final String path;
     private final JsonNode fields;
 
-    private JsonObject(String path, JsonNode fields) {
+    /** The end of each error message. */
+    private final String expected;
+
+    private JsonObject(String path, JsonNode fields, String expected) {
         this.path = path;
         this.fields = fields;
+        this.expected = expected;
+    }
+
+    /** Jackson's limits on depth, names and numbers apply. The limit on a body's size bounds its strings. */
+    private static JsonMapper mapper(long maxTokens) {
+        return new JsonMapper(JsonFactory.builder()
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxStringLength(Integer.MAX_VALUE)
+                        .maxTokenCount(maxTokens)
+                        .build())
+                .errorReportConfiguration(ErrorReportConfiguration.builder()
+                        .maxErrorTokenLength(0) // a word that has lost its quotes may be a secret
+                        .build())
+                .build());
     }
 
     public static JsonObject parse(byte[] body) {
-        JsonNode fields = JsonReader.read(body, MAPPER.getFactory(), MAPPER::readTree, JsonObject::malformed);
-        return new JsonObject("", fields);
+        return parse(body, ANY, "");
+    }
+
+    /** Reads an object with no other fields than these texts. Each error message shows that object. */
+    public static JsonObject parseTexts(byte[] body, String... names) {
+        JsonObject json = parse(body, TEXTS, "; expected {\"" + String.join("\":\"…\",\"", names) + "\":\"…\"}");
+        for (Map.Entry<String, JsonNode> field : json.fields.properties()) {
+            if (!Arrays.asList(names).contains(field.getKey())) {
+                throw json.wrong(ErrorResponses.excerpt(field.getKey(), MAX_NAME_SHOWN), "is not known here");
+            }
+        }
+        return json;
+    }
+
+    private static JsonObject parse(byte[] body, JsonMapper mapper, String expected) {
+        try (JsonParser json = mapper.createParser(new ByteArrayInputStream(body))) {
+            if (json.getInputSource() instanceof InputStreamReader utf16) { // it would replace half a surrogate pair
+                Charset.forName(utf16.getEncoding()).newDecoder().decode(ByteBuffer.wrap(body));
+            }
+            return new JsonObject("", tree(json, expected), expected);
+        } catch (IOException e) {
+            throw malformed("the body is not valid Unicode; send it in UTF-8" + expected);
+        }
+    }
+
+    private static JsonNode tree(JsonParser json, String expected) throws IOException {
+        String mistake;
+        try {
+            JsonNode value = json.readValueAsTree();
+            if (value != null && value.isObject() && json.nextToken() == null) {
+                return value;
+            }
+            mistake = "the body must be one JSON object";
+        } catch (JsonProcessingException e) {
+            JsonLocation at = Objects.requireNonNullElse(e.getLocation(), json.currentLocation());
+            mistake = "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": "
+                    + ErrorResponses.excerpt(e.getOriginalMessage(), MAX_MESSAGE_SHOWN);
+        }
+        throw malformed(mistake + expected);
     }
 
     private static ProblemException malformed(String detail) {
@@ -49,7 +121,7 @@ public final class JsonObject {
     /** Creates the error for a field, with its path, for example {@code then[2].value}. */
     public ProblemException wrong(String name, String what) {
         String at = path.isEmpty() ? name : name.isEmpty() ? path : path + "." + name;
-        return malformed(at + " " + what);
+        return malformed(at + " " + what + expected);
     }
 
     /** @throws ProblemException when there is a field other than these and their base64 forms */
@@ -62,7 +134,9 @@ public final class JsonObject {
                         .map(plain -> plain + "_base64")
                         .filter(BY_BASE64_NAME::containsKey)
                         .forEach(known::add);
-                throw wrong(JsonMistakes.excerpt(name), "is not known here; known are " + String.join(", ", known));
+                throw wrong(
+                        ErrorResponses.excerpt(name, MAX_NAME_SHOWN),
+                        "is not known here; known are " + String.join(", ", known));
             }
         }
     }
@@ -83,7 +157,7 @@ public final class JsonObject {
             if (!item.isObject()) {
                 throw wrong(at, "must be an object");
             }
-            objects.add(new JsonObject(at, item));
+            objects.add(new JsonObject(at, item, expected));
         }
         return objects;
     }
@@ -91,7 +165,7 @@ public final class JsonObject {
     @Nullable JsonObject object(String name) {
         JsonNode object = fields.get(name);
         return object != null && object.isObject()
-                ? new JsonObject(path.isEmpty() ? name : path + "." + name, object)
+                ? new JsonObject(path.isEmpty() ? name : path + "." + name, object, expected)
                 : null;
     }
 
@@ -102,7 +176,12 @@ public final class JsonObject {
         } else if (!text.isTextual()) {
             throw wrong(name, "must be text in double quotes");
         }
-        return text.textValue();
+        try {
+            int unused = Utf8.encodedLength(text.textValue()); // throws where getBytes would write a question mark
+            return text.textValue();
+        } catch (IllegalArgumentException e) {
+            throw wrong(name, "holds half of a surrogate pair, which is no character");
+        }
     }
 
     public List<String> requiredTexts(String name) {
@@ -132,10 +211,10 @@ public final class JsonObject {
                 throw wrong(name + "_base64", "is not base64");
             }
         }
-        return text == null ? null : JsonReader.utf8(text, what -> wrong(name, what));
+        return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    byte[] requiredBytes(String name) {
+    public byte[] requiredBytes(String name) {
         return required(name, bytes(name));
     }
 

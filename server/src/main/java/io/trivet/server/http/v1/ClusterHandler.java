@@ -3,7 +3,6 @@ package io.trivet.server.http.v1;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.http.message.Json;
-import io.trivet.server.http.message.JsonFields;
 import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
@@ -163,7 +162,7 @@ public final class ClusterHandler {
     }
 
     public CompletableFuture<Response> transfer(Request request) {
-        String to = JsonFields.parse(request.body(), "to").text("to");
+        String to = JsonObject.parseTexts(request.body(), "to").requiredText("to");
         request.setSubjects(() -> List.of(Subject.ofMember(to)));
         return cluster.transferLeadership(to, request.authorization().token(), request.timeout())
                 .thenApply(done -> Response.json(Json.object().put("leader", to)));

@@ -8,7 +8,7 @@ import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.Json;
-import io.trivet.server.http.message.JsonFields;
+import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Lifetimes;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.server.http.message.Request;
@@ -53,7 +53,7 @@ public final class LeaseHandler {
     }
 
     public CompletableFuture<Response> grant(Request request) {
-        String ttl = JsonFields.parse(request.body(), "ttl").text("ttl");
+        String ttl = JsonObject.parseTexts(request.body(), "ttl").requiredText("ttl");
         Command grant = new Command.GrantLease(Lifetimes.ttlMillis("ttl", ttl), ttl);
         return write(request, grant, (outcome, headers) -> {
             Outcome.Leased leased = (Outcome.Leased) outcome;

@@ -3,7 +3,7 @@ package io.trivet.server.http.v1;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
-import io.trivet.server.http.message.JsonFields;
+import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Lifetimes;
 import io.trivet.server.http.message.LockJson;
 import io.trivet.server.http.message.Request;
@@ -100,7 +100,7 @@ public final class LockHandler {
         byte[] key = request.key();
         String ttl = request.body().length == 0
                 ? ""
-                : JsonFields.parse(request.body(), "ttl").text("ttl");
+                : JsonObject.parseTexts(request.body(), "ttl").requiredText("ttl");
         long millis = ttl.isEmpty() ? 0 : Lifetimes.ttlMillis("ttl", ttl);
         Command renew = new Command.RenewLock(key, request.fencingToken(), millis, ttl);
         return renewLock(request, renew, key).thenApply(result -> {
