@@ -21,7 +21,7 @@ export function editor({ key, folder, current, done, cancel }) {
   const value = valueField(base, text, typed => drafts.set(key, { base, text: typed }))
   const name = element('input', { id: 'name', required: true, spellcheck: 'false', autocomplete: 'off', oninput: () => trouble.replaceChildren() })
   name.value = toText(folder) ?? ''
-  const ttl = element('input', { id: 'ttl', placeholder: 'never, or 30s, 10m, 24h', pattern: '[0-9]+(ms|s|m|h)', autocomplete: 'off' })
+  const ttl = element('input', { id: 'ttl', placeholder: 'never, or 30s, 1h30m, 7d', autocomplete: 'off' })
   const save = element('button', { class: 'primary' }, 'Save')
   const trouble = element('div')
 

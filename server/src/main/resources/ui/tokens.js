@@ -44,7 +44,7 @@ export function tokensView() {
     const access = element('select', { id: 'token-access', onchange: () => (prefix.disabled = !isOfKeys(access.value)) },
       ACCESS.map(word => element('option', null, word)))
     const prefix = element('input', { id: 'token-prefix', placeholder: 'all keys', spellcheck: 'false', autocomplete: 'off' })
-    const ttl = element('input', { id: 'token-ttl', placeholder: 'never, or 24h, 720h', pattern: '[0-9]+(ms|s|m|h)', autocomplete: 'off' })
+    const ttl = element('input', { id: 'token-ttl', placeholder: 'never, or 24h, 90d', autocomplete: 'off' })
     const submit = async event => {
       event.preventDefault()
       const entry = isOfKeys(access.value) ? { access: access.value, prefix: prefix.value } : { access: access.value }

@@ -106,6 +106,20 @@ class HttpExpiryTest {
     }
 
     @Test
+    void when_aDurationIsWrittenAsInAFlag_then_itMeansTheSame() throws Exception {
+        assertEquals(
+                201,
+                send("PUT", "/v1/kv/$a?timeout=0.5m", "x", "Kv-Ttl", "1h30m").statusCode());
+        requireLeft(header(send("GET", "/v1/kv/$a", ""), "Kv-Ttl"), 5_400_000);
+        JsonNode lease = json(200, "GET", "/v1/leases/" + grant("90d"), "");
+        assertEquals("90d", lease.path("ttl").textValue());
+        requireLeft(lease.path("remaining").textValue(), 90 * 86_400_000L);
+        assertEquals(400, send("PUT", "/v1/kv/$a", "x", "Kv-Ttl", "6M").statusCode());
+        JsonNode refused = json(400, "POST", "/v1/leases", "{'ttl':'" + "1s".repeat(400) + "'}");
+        assertTrue(refused.path("detail").textValue().length() < 200, refused::toString);
+    }
+
+    @Test
     void when_aRecordIsWrittenAgain_then_onlyKeepKeepsItsTime() throws Exception {
         String lease = grant("1h");
         json(

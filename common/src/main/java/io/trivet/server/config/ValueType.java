@@ -9,12 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,7 +48,8 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     @FunctionalInterface
     public interface Parser<T> {
         /** The value, or null when the text is not allowed. */
-        @Nullable T parse(String text);
+        @Nullable
+        T parse(String text);
     }
 
     ValueType(String expected, Parser<T> parser, UnaryOperator<String> advice) {
@@ -240,7 +239,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
         return duration(min, max, Quantity.DURATION);
     }
 
-    /** A {@link #duration} for flags that used to be a number of seconds: without a unit it still is one. */
+    /** A {@link #duration} in which a number without a unit means seconds. */
     public static ValueType<Duration> seconds(String min, String max) {
         return duration(min, max, Quantity.SECONDS);
     }
@@ -272,21 +271,16 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     }
 
     private static long value(Quantity quantity, String text) {
-        return quantity.meanings(text).keySet().iterator().next();
+        return Objects.requireNonNull(quantity.parse(text), text);
     }
 
     private static ValueType<Long> quantity(String expected, Quantity quantity, long min, long max) {
-        Predicate<Long> allowed = value -> value >= min && value <= max;
         return new ValueType<>(
                 expected,
                 text -> {
-                    Set<Long> meanings = quantity.meanings(text).keySet();
-                    return meanings.size() == 1 && meanings.stream().allMatch(allowed) ? value(quantity, text) : null;
+                    Long value = quantity.parse(text.strip());
+                    return value != null && value >= min && value <= max ? value : null;
                 },
-                text -> {
-                    Map<Long, String> meanings = quantity.meanings(text);
-                    meanings.keySet().removeIf(allowed.negate());
-                    return meanings.isEmpty() ? "" : "write " + String.join(" or ", meanings.values());
-                });
+                text -> quantity.advice(text.strip()));
     }
 }

@@ -74,7 +74,7 @@ class ConfigReportTest {
                   line 10  members[3]: must be a member with id, raft and http, but is "node4"
                   line 12  raft.election_timout: no such key; did you mean raft.election_timeout?
                   line 13  raft.snapshot_interval: must be a duration from 1s to 24h, but is "10"; \
-                write 10s
+                write it like 250ms, 90s or 1h30m
                   line 15  http.io_threads: must be an integer from 1 to 64 or auto, but is "many"
                   line 16  http.idle_timeout: must be a duration from 100ms to 24h, but is a list
                   line 17  http.io_threads: is there twice; the first is in line 15

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sizes, durations and numbers as people type them. */
 class QuantityTest {
@@ -25,16 +26,12 @@ class QuantityTest {
                 "1MB|1000000",
                 "1mb|1000000",
                 "1.5GiB|1610612736",
-                "1,5 GiB|1610612736",
+                "1.048576e+06|1048576",
                 "0.125MiB|131072",
                 "1_000_000|1000000",
-                "1 000 000|1000000",
-                "1.000.000 B|1000000",
                 " 5 bytes |5",
                 "1\u00a0MiB|1048576",
                 "1\u202fMiB|1048576",
-                "\uff11\uff2d\uff42|1000000",
-                "\u0661 KiB|1024",
                 "1.3KiB|1331",
                 "0.001TB|1000000000"
             })
@@ -52,12 +49,14 @@ class QuantityTest {
                 "2min|120000",
                 "1d|86400000",
                 "1.5h|5400000",
-                "0,5s|500",
+                "1.250s|1250",
+                "010s|10000",
+                "1h0m0s|3600000",
+                "0.1w|60480000",
                 "1h30m|5400000",
                 "1h 30min|5400000",
                 "5S|5000",
-                "1M|60000",
-                "90 000 ms|90000",
+                "90_000 ms|90000",
                 "500 msec|500"
             })
     void when_durationHasOneMeaning_then_itIsRead(String text, long millis) {
@@ -68,54 +67,41 @@ class QuantityTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
-            value = {"1_000|1000", "1 000 000|1000000", "1,000,000|1000000", "1e+06|1000000", "08|8"})
+            value = {"1_000|1000", "1e+06|1000000", "08|8"})
     void when_numberHasOneMeaning_then_itIsRead(String text, long number) {
         assertEquals(number, COUNT.parse(text));
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "1M|write 1MiB or 1MB",
-                "64k|write 64KiB or 64KB",
-                "1.500MiB|write 1572864 or 1500MiB",
-                "3G|",
-                "1.000.5|",
-                "x|",
-                "-1|",
-                "1 Mbit|",
-                "3GB|",
-                "0x10|",
-                "1e99|"
+    @ValueSource(
+            strings = {
+                "", "1M", "64k", "3G", "1.000", "1.000B", "1.000.5", "1,5GiB", "x", "-1", "1 Mbit", "0x10", "1e99"
             })
-    void when_sizeIsRefused_then_adviceSaysHowToWriteIt(String text, String advice) {
+    void when_textIsNoSize_then_adviceSaysHowToWriteOne(String text) {
         assertNull(SIZE.parse(text));
-        assertEquals(advice == null ? "" : advice, SIZE.advice().apply(text));
+        assertEquals("write it like 512, 64KiB or 1GB", SIZE.advice().apply(text));
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "10|write 10s or 10ms",
-                "1:30|",
-                "1.250s|write 1250ms or 1250s",
-                "100000|write 100000ms",
-                "2 weeks|"
+    @ValueSource(
+            strings = {"", "10", "1h30", "1:30", "1M", "1,5h", "1.000ms", "90 000 ms", "-1s", "s", "2 months", "1s\n1s"
             })
-    void when_durationIsRefused_then_adviceSaysHowToWriteIt(String text, String advice) {
+    void when_textIsNoDuration_then_adviceSaysHowToWriteOne(String text) {
         assertNull(DURATION.parse(text));
-        assertEquals(advice == null ? "" : advice, DURATION.advice().apply(text));
+        assertEquals("write it like 250ms, 90s or 1h30m", DURATION.advice().apply(text));
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {"1.000|write 1 or 1000", "0755|write 755 or 493", "1.5|", "-1|"})
-    void when_numberIsRefused_then_adviceSaysHowToWriteIt(String text, String advice) {
+    @ValueSource(strings = {"1.000", "1,000", "1 000", "1.5", "-1", "1s", "\u0661"})
+    void when_textIsNoInteger_then_itIsRefused(String text) {
         assertNull(COUNT.parse(text));
-        assertEquals(advice == null ? "" : advice, COUNT.advice().apply(text));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "25h", "2 weeks", "9e+99w", "18446744073709551617ms"})
+    void when_durationIsOutOfRange_then_itIsRefusedWithoutAdvice(String text) {
+        assertNull(DURATION.parse(text));
+        assertEquals("", DURATION.advice().apply(text));
     }
 
     @ParameterizedTest

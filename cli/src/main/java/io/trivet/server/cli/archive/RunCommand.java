@@ -108,10 +108,7 @@ final class RunCommand extends ClusterCommand {
         return keep.strip().equalsIgnoreCase("forever") ? null : duration(keep, "--keep must be forever, or");
     }
 
-    /**
-     * Parses a long duration. It avoids the usual advice to write a bare number as seconds, because days are meant
-     * here. It rejects 6m, which may mean months.
-     */
+    /** Parses a long duration. It rejects 6m, which may mean months here, and would delete the archive's past. */
     private Duration duration(String text, String demand) {
         Duration duration = ValueType.duration("1s", "36500d").parse(text);
         if (duration == null || text.matches("(?i)[\\d\\s]+m\\s*")) {

@@ -1,5 +1,7 @@
 package io.trivet.server.cli.archive;
 
+import io.trivet.server.config.Quantity;
+import io.trivet.server.text.Durations;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,19 +47,11 @@ final class Times {
 
     private static final Pattern UNDATED = pattern("(?:(?<day>today|yesterday) )?" + CLOCK + ZONE);
     private static final Pattern EPOCH = pattern("@(\\d{1,11})(?:[.,](\\d+))?");
-    private static final Pattern AMOUNT = pattern("(\\d{1,9}) ?([a-z]+) ?");
-    private static final Pattern AGO = pattern("((?:\\d{1,9} ?[a-z]+ ?){1,6}) ago");
+    private static final Pattern AGO = pattern("(\\d.*) ago");
 
     /** An offset may have a name after it, as Go and Java print it. */
     private static final Pattern OFFSET =
             pattern("(?:utc|gmt)? ?([+-])(\\d\\d?)(?::?(\\d\\d))?(?: [a-z]{3,5}| ?\\(.*\\)|\\[.*\\])?");
-
-    private static final Map<String, ChronoUnit> UNITS = Map.of(
-            "s|secs?|seconds?", ChronoUnit.SECONDS,
-            "m|mins?|minutes?", ChronoUnit.MINUTES,
-            "h|hrs?|hours?", ChronoUnit.HOURS,
-            "d|days?", ChronoUnit.DAYS,
-            "w|weeks?", ChronoUnit.WEEKS);
 
     /** The abbreviations that mean the same offset worldwide. CST, IST, BST and PST do not. */
     private static final Map<String, Integer> HOURS_EAST = Map.ofEntries(
@@ -150,18 +144,12 @@ final class Times {
         return "is no time; write one " + TimeConverter.EXAMPLES;
     }
 
-    private static Duration duration(String amounts) {
-        Duration sum = Duration.ZERO;
-        for (Matcher amount = AMOUNT.matcher(amounts); amount.find(); ) {
-            String word = amount.group(2);
-            ChronoUnit unit = UNITS.entrySet().stream()
-                    .filter(names -> word.toLowerCase(Locale.ROOT).matches(names.getKey()))
-                    .findAny()
-                    .orElseThrow(() -> new DateTimeException("the units are s, m, h, d and w, not " + word))
-                    .getValue();
-            sum = sum.plus(unit.getDuration().multipliedBy(Long.parseLong(amount.group(1))));
+    private static Duration duration(String text) {
+        Duration duration = Quantity.duration(text);
+        if (duration == null) {
+            throw new DateTimeException("the units are ms, s, m, h, d and w, as in '1h30m ago'");
         }
-        return sum;
+        return duration;
     }
 
     private static LocalDate date(Matcher form) {
@@ -241,15 +229,7 @@ final class Times {
 
     /** Formats how long ago a time was, such as {@code 3m 20s ago}. */
     static String age(Instant time, Instant now) {
-        Duration age = Duration.between(time, now).abs();
-        String amount;
-        if (age.toDays() > 0) {
-            amount = age.toDays() + "d " + age.toHoursPart() + "h";
-        } else if (age.toHours() > 0) {
-            amount = age.toHours() + "h " + age.toMinutesPart() + "m";
-        } else {
-            amount = (age.toMinutes() > 0 ? age.toMinutes() + "m " : "") + age.toSecondsPart() + "s";
-        }
-        return amount + (time.isAfter(now) ? " ahead of this machine's clock" : " ago");
+        return Durations.format(Duration.between(time, now).abs())
+                + (time.isAfter(now) ? " ahead of this machine's clock" : " ago");
     }
 }

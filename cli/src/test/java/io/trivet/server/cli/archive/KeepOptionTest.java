@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Durations of {@code archive run}, where a unit that is too small deletes the archive's history, or burdens the nodes. */
 class KeepOptionTest {
     @ParameterizedTest
-    @ValueSource(strings = {"7", "6m", "6M", " 6 M ", "1w"})
+    @ValueSource(strings = {"7", "6m", "6M", " 6 M ", "1y"})
     void when_theUnitIsUnclear_then_itIsRefused_andDaysAreSuggested(String keep) {
         String noUrl = ""; // ends the command also if it accepts the duration
         String message = trivet("archive", "run", noUrl, "--unencrypted", "--keep", keep)

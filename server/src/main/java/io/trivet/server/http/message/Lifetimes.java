@@ -48,7 +48,7 @@ public final class Lifetimes {
 
     /** @param name the name of the field or header, for the error message */
     public static long ttlMillis(String name, String text) {
-        return Durations.parse(name, text, MIN_TTL, MAX_TTL).toMillis();
+        return Request.duration(name, text, MIN_TTL, MAX_TTL).toMillis();
     }
 
     /** @throws ProblemException 404 if the text is not an id, as there is no such lease */

@@ -4,11 +4,13 @@ import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.config.NodeConfig.Limits;
+import io.trivet.server.config.Quantity;
 import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.server.service.WaitingClient;
+import io.trivet.server.text.Durations;
 import io.trivet.statemachine.command.Command;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpServerConnection;
@@ -30,6 +32,7 @@ public final class Request {
 
     private static final AttachmentKey<Boolean> ONLY_READS = AttachmentKey.create(Boolean.class);
     private static final int REVISION_DIGITS = 20;
+    private static final int MAX_SHOWN = 60;
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
     private static final Duration MAX_WAIT = Duration.ofSeconds(60);
     private static final Duration MAX_STALE = Duration.ofDays(1);
@@ -236,7 +239,7 @@ public final class Request {
 
     /** Parses the parameter {@code timeout}. */
     public static Duration timeout(String text, Limits limits) {
-        return Durations.parse("timeout", text, MIN_TIMEOUT, limits.maxTimeout());
+        return duration("timeout", text, MIN_TIMEOUT, limits.maxTimeout());
     }
 
     /** How long a long poll may wait for a change; null if the client did not ask to wait. */
@@ -255,7 +258,23 @@ public final class Request {
     }
 
     static Duration parsedWait(String text) {
-        return Durations.parse("wait", text, Duration.ZERO, MAX_WAIT);
+        return duration("wait", text, Duration.ZERO, MAX_WAIT);
+    }
+
+    /**
+     * Parses a duration of a parameter, header or field.
+     *
+     * @throws ProblemException 400 when the text is not a duration, or is outside the range
+     */
+    public static Duration duration(String name, String text, Duration min, Duration max) {
+        Duration duration = Quantity.duration(text);
+        if (duration == null || duration.compareTo(min) < 0 || duration.compareTo(max) > 0) {
+            throw ErrorResponses.badRequest(
+                    "invalid_parameter",
+                    name + " must be a duration such as 1500ms or 1m30s, from " + Durations.format(min) + " to "
+                            + Durations.format(max) + ", but is '" + ErrorResponses.excerpt(text, MAX_SHOWN) + "'");
+        }
+        return duration;
     }
 
     /** The fencing token of a lock. */
@@ -339,7 +358,7 @@ public final class Request {
         }
         return new ReadOptions(
                 consistency,
-                maxStale == null ? null : Durations.parse("max_stale", maxStale, Duration.ZERO, MAX_STALE),
+                maxStale == null ? null : duration("max_stale", maxStale, Duration.ZERO, MAX_STALE),
                 minRevision(),
                 revision("revision", parameters.text("revision")),
                 timeout(),

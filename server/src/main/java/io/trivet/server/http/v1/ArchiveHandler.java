@@ -1,7 +1,6 @@
 package io.trivet.server.http.v1;
 
 import io.trivet.server.http.access.Services;
-import io.trivet.server.http.message.Durations;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Request;
@@ -64,7 +63,10 @@ public final class ArchiveHandler {
         }
         request.expectLongRunning();
         return services.archive()
-                .report(incarnation, timeline, age == null ? null : Durations.parse("age", age, Duration.ZERO, MAX_AGE))
+                .report(
+                        incarnation,
+                        timeline,
+                        age == null ? null : Request.duration("age", age, Duration.ZERO, MAX_AGE))
                 .thenApply(done -> Response.empty(204, Map.of()));
     }
 
