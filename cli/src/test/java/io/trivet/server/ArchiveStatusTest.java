@@ -39,7 +39,7 @@ class ArchiveStatusTest {
             assertTrue(run("status", endpoint).contains("\narchive: not complete"));
             client.reportArchive(old.incarnation(), "test/abc-7", Duration.ofHours(3), TIMEOUT);
             String status = run("status", endpoint);
-            assertTrue(status.matches("(?s).*\narchive: complete up to [0-9-]+T[0-9:]+Z \\(3 h ago\\)\n.*"), status);
+            assertTrue(status.matches("(?s).*\narchive: complete up to [0-9-]+T[0-9:]+Z \\(3h ago\\)\n.*"), status);
             assertTrue(status.contains("\ntimeline: test/abc-7\n"), status);
 
             node.abandon();
@@ -66,7 +66,7 @@ class ArchiveStatusTest {
                     assertThrows(TrivetException.class, () -> client.log(before, false, TIMEOUT))
                             .code());
             client.reportArchive(old.incarnation(), Duration.ZERO, TIMEOUT);
-            assertTrue(run("status", endpoint).contains("\narchive: not complete for 3 h\n"));
+            assertTrue(run("status", endpoint).contains("\narchive: not complete for 3h\n"));
         }
     }
 

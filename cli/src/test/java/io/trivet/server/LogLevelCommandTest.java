@@ -24,7 +24,8 @@ class LogLevelCommandTest {
             String configured = run(0, "log-level", endpoint);
             assertTrue(configured.startsWith("solo\n  OFF   com.alipay\n"), configured);
             String changed = run(0, "log-level", "DEBUG", "--logger", "com.alipay", "--for", "5m", endpoint);
-            assertTrue(changed.matches("(?s)solo\n  DEBUG com.alipay, OFF again in (2[0-9][0-9]|300) s\n.*"), changed);
+            assertTrue(
+                    changed.matches("(?s)solo\n  DEBUG com.alipay, OFF again in ([34]m( [0-9]+s)?|5m)\n.*"), changed);
             String refused = run(9, "log-level", "LOUD", endpoint);
             assertTrue(refused.contains("a log level is one of "), refused);
             String withoutLevel = run(2, "log-level", "--logger", "com.alipay", endpoint);

@@ -268,7 +268,7 @@ class MemberCommandTest {
                         .toList());
         assertTrue(table.contains("\nnode1 leads for now: node2 has a slow disk\n"), table);
         assertEquals(
-                "node1 leads already\nnode1 ignores higher priorities for 10 minutes\n",
+                "node1 leads already\nnode1 ignores higher priorities for 10m\n",
                 trivet("leader", "node1", "--endpoint", node).out());
         assertTrue(held.get());
 
@@ -302,7 +302,7 @@ class MemberCommandTest {
                     {"id":"node2","leader_priority":0}]}""".formatted(made == 0 ? "node1" : "node2"));
         });
         assertEquals(
-                "node2 leads now, and node1 follows\nnode2 ignores higher priorities for 10 minutes\n",
+                "node2 leads now, and node1 follows\nnode2 ignores higher priorities for 10m\n",
                 trivet("leader", "node2", "--endpoint", node).out());
         assertEquals(2, transfers.get());
     }

@@ -51,7 +51,7 @@ class TakeoverCommandTest {
     void when_theLostAreTyped_then_itTakesOver_andWaitsUntilTheClusterServes() {
         Run ended = run("c, a  b\r\nyes\r\n", "takeover --endpoint " + node(PLAN, DECIDED));
         assertEquals(new Run(0, """
-                Newest data:        e, revision 4711, last known to be up to date 12.4 s before
+                Newest data:        e, revision 4711, last known to be up to date 12.4s before
                 New cluster:        d, e
                 Left out:           a, b, c
                 Writes that only the lost members have will be missing.
@@ -94,7 +94,7 @@ class TakeoverCommandTest {
                 problem(503, "starting"),
                 DECIDED);
         Run ended = run("", "takeover --yes --lost a,b,c --endpoint " + node).succeeds();
-        assertTrue(ended.out().startsWith("Waiting for up to 45 s: it says not_settled\nNewest data:"), ended.out());
+        assertTrue(ended.out().startsWith("Waiting for up to 45s: it says not_settled\nNewest data:"), ended.out());
         assertEquals(List.of("POST", "POST", "POST", "POST", "POST"), methods);
     }
 

@@ -189,7 +189,7 @@ class RepairTest {
         assertTrue(status(0)
                 .path("alerts")
                 .findValuesAsText("summary")
-                .contains("n2 found damage (log), and repaired it 0 min ago"));
+                .contains("n2 found damage (log), and repaired it 0s ago"));
         assertTrue(cluster.ask(2, "GET", "/metrics", "")
                 .text()
                 .contains("trivet_repair_last_timestamp_seconds{damage=\"log\"} 1"));

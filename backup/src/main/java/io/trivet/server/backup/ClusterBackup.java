@@ -3,11 +3,11 @@ package io.trivet.server.backup;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.server.backup.Target.Saved;
+import io.trivet.server.text.Durations;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -88,9 +88,8 @@ public record ClusterBackup(
 
     private void warnOfAge(URI node, Optional<Duration> age) {
         if (age.isPresent()) {
-            double seconds = age.get().toMillis() / 1000.0;
-            warnings.accept(String.format(
-                    Locale.ROOT, "the backup of %s may lack the writes of the last %.1f s", node, seconds));
+            warnings.accept(
+                    "the backup of " + node + " may lack the writes of the last " + Durations.format(age.get()));
         } else {
             warnings.accept(node + " has had no leader since its start, so its backup may lack any number of writes;"
                     + " compare its revision with that of the others");

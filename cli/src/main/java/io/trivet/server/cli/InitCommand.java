@@ -18,6 +18,7 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
 import io.trivet.server.http.v1.InitHandler;
 import io.trivet.server.raft.join.FormingOrder;
+import io.trivet.server.text.Durations;
 import io.trivet.server.text.Text;
 import java.io.IOException;
 import java.time.Duration;
@@ -79,9 +80,9 @@ final class InitCommand extends ClusterCommand {
                 if (result.status() != 202 && (!result.isTemporary() || result.cause() instanceof SSLException)) {
                     throw new ClusterException(obstacle);
                 } else if (!timeout.pause()) {
-                    throw new ClusterException("no cluster has formed in " + wait.toSeconds() + " s: " + obstacle
+                    throw new ClusterException("no cluster has formed in " + Durations.format(wait) + ": " + obstacle
                             + (wasPending
-                                    ? ". The order holds for another " + FormingOrder.LIFETIME.toSeconds() + " s"
+                                    ? ". The order holds for another " + Durations.format(FormingOrder.LIFETIME)
                                     : ""));
                 } else if (!obstacle.equals(reported) && !quiet.pause()) {
                     reported = obstacle;

@@ -11,6 +11,7 @@ import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
 import io.trivet.server.raft.leader.LeaderPlacement;
+import io.trivet.server.text.Durations;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,7 +38,7 @@ final class LeaderCommand extends ClusterCommand {
                     transfer(client, node); // starts or renews the hold, whatever the previous leader did
                 }
                 if (differ) {
-                    print(node + " ignores higher priorities for " + LeaderPlacement.HOLD.toMinutes() + " minutes");
+                    print(node + " ignores higher priorities for " + Durations.format(LeaderPlacement.HOLD));
                 }
             } else if (leader != null) {
                 print(leader);

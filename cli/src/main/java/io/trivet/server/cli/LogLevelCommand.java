@@ -6,6 +6,7 @@ import io.trivet.client.admin.LogLevels.Logger;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.config.ConfigException;
+import io.trivet.server.text.Durations;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -71,7 +72,7 @@ final class LogLevelCommand extends ClusterCommand {
                     "  %-5s %s%s%n",
                     each.level(),
                     each.name(),
-                    remaining == null ? "" : ", " + each.configured() + " again in " + remaining.toSeconds() + " s");
+                    remaining == null ? "" : ", " + each.configured() + " again in " + Durations.format(remaining));
         }
     }
 }

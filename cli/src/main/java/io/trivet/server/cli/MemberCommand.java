@@ -15,6 +15,7 @@ import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
+import io.trivet.server.text.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -144,8 +145,10 @@ final class MemberCommand extends CommandGroup {
             @Mixin Endpoints endpoints,
             @Mixin WaitOption waiting,
             @Parameters(paramLabel = "ID", description = "the name of the node") String id,
-            @Option(names = "--raft", paramLabel = "HOST:PORT", description = "a new raft address") @Nullable String raft,
-            @Option(names = "--http", paramLabel = "HOST:PORT", description = "a new http address") @Nullable String http)
+            @Option(names = "--raft", paramLabel = "HOST:PORT", description = "a new raft address") @Nullable
+                    String raft,
+            @Option(names = "--http", paramLabel = "HOST:PORT", description = "a new http address") @Nullable
+                    String http)
             throws ClusterException, ConfigException, InterruptedException {
         try (TrivetClient client = endpoints.connect()) {
             Optional<Member> member = member(client, id);
@@ -238,7 +241,7 @@ final class MemberCommand extends CommandGroup {
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
         if (!time.isZero()) {
-            throw new ClusterException(id + " has not caught up after " + time.toSeconds() + " s"
+            throw new ClusterException(id + " has not caught up after " + Durations.format(time)
                     + (given == null ? " without progress" : "") + ": it " + shown);
         }
     }

@@ -15,6 +15,7 @@ import io.trivet.server.client.MemberProgress;
 import io.trivet.server.client.RepairText;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
+import io.trivet.server.text.Durations;
 import io.trivet.server.text.Text;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
@@ -142,10 +143,7 @@ final class StatusCommand extends ClusterCommand {
     }
 
     private static String describe(ClusterStatus.Archive archive) {
-        Duration age = archive.age();
-        String time = age.toHours() >= 2
-                ? age.toHours() + " h"
-                : age.toMinutes() >= 2 ? age.toMinutes() + " min" : age.toSeconds() + " s";
+        String time = Durations.format(archive.age());
         Instant complete = archive.complete();
         return complete == null
                 ? "not complete for " + time

@@ -1,6 +1,7 @@
 package io.trivet.server.client;
 
 import io.trivet.client.admin.Integrity;
+import io.trivet.server.text.Durations;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
@@ -10,13 +11,8 @@ public final class RepairText {
 
     /** Returns a phrase that follows the member's name. */
     public static String of(Integrity.Repair repair) {
-        long seconds = Math.max(
-                0,
-                Duration.between(repair.found(), repair.repaired())
-                        .plusMillis(500)
-                        .toSeconds());
-        return "found damage at " + repair.found().truncatedTo(ChronoUnit.SECONDS) + ", and repaired it in " + seconds
-                + " s: it "
+        return "found damage at " + repair.found().truncatedTo(ChronoUnit.SECONDS) + ", and repaired it in "
+                + Durations.format(Duration.between(repair.found(), repair.repaired())) + ": it "
                 + repair.action() + ". The damage: " + repair.detail()
                 + (repair.aside().isEmpty()
                         ? ""

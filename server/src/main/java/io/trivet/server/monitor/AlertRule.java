@@ -1,6 +1,7 @@
 package io.trivet.server.monitor;
 
 import io.trivet.server.monitor.Quantity.Sample;
+import io.trivet.server.text.Durations;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
@@ -52,18 +53,12 @@ record AlertRule(
             case "$labels.listener" -> label(sample, "listener");
             case "$labels.damage" -> label(sample, "damage");
             case "$value | humanize1024" -> String.format(Locale.ROOT, "%.0f Mi", sample.value() / (1 << 20));
-            case "$value | humanizeDuration" -> time(Duration.ofSeconds((long) Math.max(0, sample.value())));
+            case "$value | humanizeDuration" -> Durations.format(Duration.ofMinutes((long) sample.value() / 60));
             default -> throw new IllegalArgumentException("unknown placeholder " + placeholder);
         };
     }
 
     private static String label(Sample sample, String name) {
         return Objects.requireNonNull(sample.labels().get(name), name);
-    }
-
-    private static String time(Duration left) {
-        return left.toHours() >= 48
-                ? left.plusHours(12).toDays() + " days"
-                : left.toMinutes() >= 120 ? left.toHours() + " hours" : left.toMinutes() + " min";
     }
 }

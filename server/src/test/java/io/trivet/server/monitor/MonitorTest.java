@@ -271,7 +271,7 @@ class MonitorTest {
         scheduler.advance(ofSeconds(70));
         assertEquals(Set.of("TrivetArchiveBehind"), firing());
         assertEquals(
-                "The archive may lack the writes of the last 6 min",
+                "The archive may lack the writes of the last 6m",
                 alert("TrivetArchiveBehind").summary());
 
         epoch = epoch.plus(ofMinutes(70));
@@ -420,7 +420,7 @@ class MonitorTest {
                 AlertRules.ALL.stream().map(AlertRule::name).collect(Collectors.toCollection(TreeSet::new)), firing());
         assertTrue(alerts().stream()
                 .map(Alert::summary)
-                .anyMatch("The raft certificate chain of b expires in 4 days"::equals));
+                .anyMatch(summary -> summary.startsWith("The raft certificate chain of b expires in 3d ")));
         assertEquals(
                 "b has 1024 MiB free for its data",
                 alert("TrivetDiskNearlyFull").summary());

@@ -8,6 +8,7 @@ import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.cli.options.PollTimeout;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.text.Durations;
 import io.trivet.server.text.Text;
 import io.trivet.statemachine.command.Level;
 import java.net.URI;
@@ -58,10 +59,7 @@ final class MemberSync {
     record Limit(Duration time, boolean isExtended, int failedTransfers) {
 
         String passed() {
-            long seconds = time.toSeconds();
-            return isExtended
-                    ? "no progress for " + (seconds > 60 ? seconds / 60 + " minutes" : seconds + " s")
-                    : "timed out";
+            return isExtended ? "no progress for " + Durations.format(time) : "timed out";
         }
     }
 

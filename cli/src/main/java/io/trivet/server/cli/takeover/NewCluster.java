@@ -11,6 +11,7 @@ import io.trivet.server.cli.options.PollTimeout;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.Installation;
+import io.trivet.server.text.Durations;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +46,7 @@ final class NewCluster {
         while (!serves(fetchStatus())) {
             if (!timeout.pause()) {
                 throw new ClusterException("the takeover is decided, but the cluster does not serve after "
-                        + SERVES.toSeconds() + " s: " + advice());
+                        + Durations.format(SERVES) + ": " + advice());
             }
         }
         timeout = new PollTimeout(ALL_VOTE);

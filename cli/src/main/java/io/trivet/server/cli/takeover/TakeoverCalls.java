@@ -10,6 +10,7 @@ import io.trivet.server.cli.options.PollTimeout;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.Installation;
+import io.trivet.server.text.Durations;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -103,7 +104,7 @@ final class TakeoverCalls {
                     throw refusal(e);
                 } else if (!hasWaited) {
                     hasWaited = true;
-                    out.accept("Waiting for up to " + RETRY_TIMEOUT.toSeconds() + " s: " + ClientFailure.detail(e));
+                    out.accept("Waiting for up to " + Durations.format(RETRY_TIMEOUT) + ": " + ClientFailure.detail(e));
                 }
             }
         }

@@ -4,13 +4,13 @@ import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Takeover;
 import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.Installation;
+import io.trivet.server.text.Durations;
 import io.trivet.server.text.Text;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** The texts that the tools print about a takeover. */
 public final class TakeoverText {
@@ -29,7 +29,9 @@ public final class TakeoverText {
         Duration age = takeover.age();
         List<String> lines = new ArrayList<>(List.of(
                 "Newest data:        " + takeover.newest() + ", revision " + takeover.revision() + ", "
-                        + (age == null ? "of unknown age" : "last known to be up to date " + age(age) + " before"),
+                        + (age == null
+                                ? "of unknown age"
+                                : "last known to be up to date " + Durations.format(age) + " before"),
                 "New cluster:        " + Names.show(takeover.members()),
                 "Left out:           " + Names.show(takeover.lost())));
         takeover.lost().stream()
@@ -48,13 +50,6 @@ public final class TakeoverText {
     private static String at(Takeover takeover) {
         Instant time = takeover.time();
         return time == null ? "" : " at " + time.truncatedTo(ChronoUnit.SECONDS);
-    }
-
-    private static String age(Duration age) {
-        if (age.toMinutes() < 2) {
-            return String.format(Locale.ROOT, "%.1f s", age.toMillis() / 1000.0);
-        }
-        return age.toHours() < 2 ? age.toMinutes() + " minutes" : age.toHours() + " hours";
     }
 
     /** @param members the members of the new cluster, which is serving */
