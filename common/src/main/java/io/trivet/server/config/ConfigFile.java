@@ -1,14 +1,8 @@
 package io.trivet.server.config;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -38,7 +32,6 @@ import org.yaml.snakeyaml.reader.ReaderException;
 
 /** Reads the values from one YAML file, and reports everything that does not match {@link Settings}. */
 final class ConfigFile {
-    private static final int MAX_BYTES = 1 << 20;
     private static final String MEMBERS = "members";
     private static final String AUTH = "auth";
 
@@ -77,7 +70,7 @@ final class ConfigFile {
      */
     boolean read() {
         try {
-            String text = text(file);
+            String text = WIDE_SPACE.matcher(TextFile.read(file)).replaceAll(" ");
             refuseTags(text);
             return document(text);
         } catch (NoSuchFileException e) {
@@ -129,45 +122,6 @@ final class ConfigFile {
                                 + " auth.root_token_file");
             }
         }
-    }
-
-    private static String text(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new IOException("it is longer than 1MiB");
-            }
-            return WIDE_SPACE.matcher(decoded(bytes)).replaceAll(" ");
-        }
-    }
-
-    /** Decodes UTF-8, or UTF-16 if the first bytes indicate it. */
-    private static String decoded(byte[] bytes) throws IOException {
-        ByteBuffer buffer = ByteBuffer.wrap(bytes);
-        try {
-            return encoding(bytes).newDecoder().decode(buffer).toString();
-        } catch (CharacterCodingException e) {
-            long line = 1
-                    + new String(bytes, 0, buffer.position(), StandardCharsets.ISO_8859_1)
-                            .chars()
-                            .filter(c -> c == '\n')
-                            .count();
-            throw new IOException("line " + line + " is not UTF-8 text; save the file as UTF-8", e);
-        }
-    }
-
-    /**
-     * Detects the encoding, by a byte order mark or a zero byte: a configuration begins with ASCII, which has one in
-     * UTF-16.
-     */
-    private static Charset encoding(byte[] bytes) {
-        int first = bytes.length < 2 ? -1 : (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
-        if (first == 0xFEFF || first == 0xFFFE) {
-            return StandardCharsets.UTF_16;
-        } else if (first > 0 && (first & 0xFF) == 0) {
-            return StandardCharsets.UTF_16LE;
-        }
-        return first > 0 && first <= 0xFF ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
     }
 
     /** @return whether the document has any content */

@@ -43,7 +43,8 @@ record PemFile(Path path, String text) {
             if (bytes.length > MAX_BYTES) {
                 throw new IOException("it is longer than 4 MiB");
             }
-            return new PemFile(path, decoded(bytes));
+            // The blocks are ASCII, which UTF-16 pads with zeros. The text around them may be in any encoding.
+            return new PemFile(path, new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", ""));
         } catch (NoSuchFileException e) {
             throw new TlsException("there is no file " + path, e);
         } catch (AccessDeniedException e) {
@@ -51,13 +52,6 @@ record PemFile(Path path, String text) {
         } catch (IOException e) {
             throw new TlsException(path + " cannot be read: " + e.getMessage(), e);
         }
-    }
-
-    /** The blocks are ASCII, whatever the text around them is. PowerShell writes UTF-16. */
-    private static String decoded(byte[] bytes) {
-        int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
-        boolean isWide = mark == 0xFEFF || mark == 0xFFFE;
-        return new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1);
     }
 
     /** Every certificate, in the order of the file; at least one. */

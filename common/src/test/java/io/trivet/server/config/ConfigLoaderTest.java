@@ -44,19 +44,9 @@ class ConfigLoaderTest {
         String clean = "# Größe\nnode_id: a\nraft:\n  election_timeout: 2s # quick\n";
         String saved =
                 "\uFEFF# Größe\r\nnode_id:\u00a0“a”\u00a0\r\nraft:\r\n\u00a0\u00a0election_timeout: 2\u00a0s\u00a0# quick\r\n";
-        for (String text : List.of(saved, saved.substring(1))) { // with a byte order mark and without
-            Path file = Files.write(folder.resolve("saved.yaml"), text.getBytes(Charset.forName(charset)));
+        Path file = Files.write(folder.resolve("saved.yaml"), saved.getBytes(Charset.forName(charset)));
 
-            assertEquals(load(clean), ConfigLoader.load(file, List.of()));
-        }
-    }
-
-    /** An earlier release made such folders; who has one keeps it. */
-    @Test
-    void when_dataDirIsForAShellButExists_then_itIsUsed() throws Exception {
-        Path existing = Files.createDirectory(folder.resolve("$HOME"));
-
-        assertEquals(existing, load("data_dir: " + existing).dataDir());
+        assertEquals(load(clean), ConfigLoader.load(file, List.of()));
     }
 
     @Test

@@ -2,13 +2,11 @@ package io.trivet.server.archive.age;
 
 import com.exceptionfactory.jagged.RecipientStanzaReader;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
+import io.trivet.server.config.TextFile;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.ReadableByteChannel;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -20,7 +18,7 @@ import java.util.Locale;
 public final class Identities {
     public static final Identities NONE = new Identities(List.of());
 
-    private static final int MAX_BYTES = 1 << 20;
+    private static final String DECRYPT_FIRST = "; if a passphrase protects it, give <(age -d FILE) instead";
 
     private final List<RecipientStanzaReader> keys;
 
@@ -50,30 +48,18 @@ public final class Identities {
         return new Identities(List.copyOf(keys));
     }
 
-    /** Reads from a channel, because the streams of some JDKs seek, which fails for a pipe. */
     private static String text(Path file, InputStream standardInput, String subject) {
-        ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES + 1);
-        try (ReadableByteChannel in =
-                file.toString().equals("-") ? Channels.newChannel(standardInput) : Files.newByteChannel(file)) {
-            while (in.read(bytes) >= 0) {
-                if (!bytes.hasRemaining()) {
-                    throw new IllegalArgumentException(subject + " is larger than 1 MiB, so it is not from age-keygen");
-                }
-            }
+        try {
+            return file.toString().equals("-") ? TextFile.read(standardInput) : TextFile.read(file);
         } catch (IOException e) {
-            throw new IllegalArgumentException("cannot read " + subject + ": " + Disk.reason(e), e);
+            String advice = e.getCause() instanceof CharacterCodingException ? DECRYPT_FIRST : "";
+            throw new IllegalArgumentException("cannot read " + subject + ": " + Disk.reason(e) + advice, e);
         }
-        int byteOrderMark = bytes.getChar(0); // PowerShell writes UTF-16
-        boolean isWide = byteOrderMark == 0xFEFF || byteOrderMark == 0xFFFE;
-        return (isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                .decode(bytes.flip())
-                .toString();
     }
 
     private static List<RecipientStanzaReader> parse(String text, String subject) {
         if (text.startsWith("age-encryption.org/") || text.contains("BEGIN AGE ENCRYPTED FILE")) {
-            throw new IllegalArgumentException(
-                    subject + " is encrypted; if a passphrase protects it, give <(age -d FILE) instead");
+            throw new IllegalArgumentException(subject + " is encrypted" + DECRYPT_FIRST);
         }
         List<RecipientStanzaReader> keys = new ArrayList<>();
         List<String> lines = text.lines().toList();

@@ -16,9 +16,9 @@ final class KeyText {
 
     private KeyText() {}
 
-    /** Removes byte order marks, and surrounding whitespace and quotes. */
+    /** Removes the quotes and invisible characters around a key. */
     static String clean(String text) {
-        return text.replace("\uFEFF", "").replaceAll("^[\\h\\v\"']+|[\\h\\v\"']+$", "");
+        return text.replaceAll("^[\\h\\v\\p{Cf}\"']+|[\\h\\v\\p{Cf}\"']+$", "");
     }
 
     /** Whether a text contains a private key, in which case no message may quote it. */

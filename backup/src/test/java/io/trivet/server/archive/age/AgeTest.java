@@ -254,7 +254,8 @@ class AgeTest {
         assertRefused("post-quantum", () -> identities("AGE-SECRET-KEY-PQ-1QQQQ"));
         assertRefused("passphrase", () -> identities("age-encryption.org/v1\n-> scrypt"));
         assertRefused("passphrase", () -> identities("-----BEGIN AGE ENCRYPTED FILE-----\n"));
-        assertRefused("larger than 1 MiB", () -> read(Path.of("/dev/zero")));
+        assertRefused("passphrase", () -> read(Files.write(folder.resolve("key.age"), encrypt(100, key.recipient))));
+        assertRefused("longer than 1MiB", () -> read(Path.of("/dev/zero")));
         assertRefused("no such file", () -> read(folder.resolve("missing")));
         assertRefused("cannot read", () -> read(folder));
         assertRefused("is a private key", () -> read(Path.of(key.secret)));

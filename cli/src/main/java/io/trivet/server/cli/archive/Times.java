@@ -103,7 +103,7 @@ final class Times {
     }
 
     private static String tidied(String typed) {
-        return typed.replaceAll("[\\s\\h\\uFEFF]+", " ").replace('\u2212', '-').strip();
+        return typed.replaceAll("[\\s\\h\\p{Cf}]+", " ").replace('\u2212', '-').strip();
     }
 
     private static Instant read(String text, Instant now) {

@@ -2,14 +2,12 @@ package io.trivet.server.cli.migrate;
 
 import io.trivet.etcd.AuthenticateRequest;
 import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.config.TextFile;
 import io.trivet.server.migrate.Peer;
 import io.trivet.server.text.NodeUrl;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +18,6 @@ import picocli.CommandLine.Spec;
 
 /** How to reach etcd. Missing options are taken from etcdctl's environment variables. */
 final class SourceOptions {
-    private static final int MAX_PASSWORD_BYTES = 4096;
-
     @Option(
             names = "--from",
             paramLabel = "URL",
@@ -129,11 +125,8 @@ final class SourceOptions {
 
     /** Reads the file's first line, untrimmed: spaces may be part of a password. */
     private String read(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_PASSWORD_BYTES);
-            boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE && (bytes[0] ^ bytes[1]) == 1;
-            String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-            return text.replaceFirst("^\uFEFF", "").lines().findFirst().orElse("");
+        try {
+            return TextFile.read(file).lines().findFirst().orElse("");
         } catch (IOException e) {
             throw wrong("cannot read the password in " + file + ": " + Disk.reason(e));
         }

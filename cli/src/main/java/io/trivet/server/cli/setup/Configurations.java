@@ -4,8 +4,8 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
+import io.trivet.server.config.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -65,7 +65,7 @@ final class Configurations {
     /** The text of an existing file with other members. All else in it stays, as the operator may have added settings. */
     static String withMembers(Path file, List<Member> members) throws SetupException, ConfigException, IOException {
         List<Member> listed = ConfigLoader.members(file);
-        String text = Files.readString(file);
+        String text = TextFile.read(file);
         if (!listed.equals(members) && !text.contains(list(listed))) {
             throw new SetupException(file + " has a list of members in another format; replace it with:\n"
                     + list(members).stripTrailing());

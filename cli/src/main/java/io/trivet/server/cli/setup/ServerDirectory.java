@@ -4,6 +4,7 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Member;
+import io.trivet.server.config.TextFile;
 import io.trivet.server.tls.CertificateAuthority;
 import io.trivet.server.tls.TlsException;
 import io.trivet.server.tls.TlsFiles;
@@ -72,7 +73,7 @@ record ServerDirectory(OperatorDirectory operator, Member member, Path path, Str
             Disk.sync(path);
         }
         SetupFiles.addToken(path, operator.token());
-        SetupFiles.writePublic(path.resolve(SetupFiles.CA), Files.readString(operator.ca()));
+        SetupFiles.writePublic(path.resolve(SetupFiles.CA), TextFile.read(operator.ca()));
         try (InputStream script = Objects.requireNonNull(ServerDirectory.class.getResourceAsStream(SCRIPT))) {
             SetupFiles.writePublic(path.resolve(SCRIPT), new String(script.readAllBytes(), StandardCharsets.UTF_8));
         }

@@ -17,6 +17,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -148,9 +150,10 @@ class EndpointsTest {
         assertThrows(ParameterException.class, command.endpoints::tls);
     }
 
-    @Test
-    void when_aFileHasTheToken_then_itIsShownToTheNodes() throws Exception {
-        Path file = Files.writeString(folder.resolve("token"), "\uFEFFsecret\r\n");
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void when_aFileHasTheToken_then_itIsShownToTheNodes(Charset charset) throws Exception {
+        Path file = Files.writeString(folder.resolve("token"), "\uFEFFsecret\r\n", charset);
         Asking command = new Asking("");
         new CommandLine(command).parseArgs("--token-file", file.toString());
         assertEquals("secret", command.endpoints.token());
