@@ -1,15 +1,12 @@
 package io.trivet.server.cli.process;
 
 import java.io.File;
-import java.io.IOException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.ParameterException;
@@ -18,7 +15,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /**
  * Rejects text that the JVM has altered. It decodes arguments, variables and file names in the locale's charset, and
- * replaces invalid bytes with U+FFFD, so a command would use a different key, value or file.
+ * replaces invalid bytes with U+FFFD, so a command would use a different key, value or file. An intended U+FFFD looks the same.
  */
 public final class Decoding {
     /** The way on where the locale's charset is in the way. */
@@ -51,7 +48,7 @@ public final class Decoding {
         CommandLine command = commands.get(commands.size() - 1);
         List<String> arguments = parsed.expandedArgs();
         for (int i = 0; i < arguments.size(); i++) {
-            if (isChanged(arguments.get(i), "cmdline")) { // not quoted, as it may be a secret
+            if (isChanged(arguments.get(i))) { // not quoted, as it may be a secret
                 String advice = command.getCommandName().equals("put") ? "; pass a binary value as - or @FILE" : "";
                 throw new ParameterException(command, invalid("argument " + (i + 1)) + advice);
             }
@@ -63,7 +60,7 @@ public final class Decoding {
         }
         for (Map.Entry<String, List<String>> option : VARIABLES.entrySet()) {
             for (String variable : option.getValue()) {
-                if (isChanged(variable + "=" + System.getenv(variable), "environ")
+                if (isChanged(System.getenv(variable))
                         && command.getCommandSpec().optionsMap().containsKey(option.getKey())
                         && !command.getParseResult().hasMatchedOption(option.getKey())) {
                     throw new ParameterException(command, invalid("the variable " + variable));
@@ -90,38 +87,22 @@ public final class Decoding {
      */
     public static Path path(String name) {
         String directory = System.getProperty("user.dir");
-        if (!name.startsWith("/") && directory.indexOf(REPLACEMENT) >= 0 && !new File(directory).isDirectory()) {
+        if (!name.startsWith("/") && isChanged(directory) && !new File(directory).isDirectory()) {
             throw new TypeConversionException(invalid("the name of the working directory"));
         }
         return Path.of(name);
     }
 
     private static String invalid(String what) {
-        return what + " is not valid " + charset() + ", the charset of the locale; convert it, or set LC_ALL";
+        return what + " is not valid " + charset()
+                + ", the charset of the locale, or has U+FFFD; convert it, or set LC_ALL";
     }
 
     static Charset charset() {
         return Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
     }
 
-    /**
-     * Whether decoding has altered a text. A U+FFFD may also be intended. Only Linux exposes the original bytes, in the
-     * given file of {@code /proc/self}.
-     */
-    private static boolean isChanged(String text, String file) {
-        if (text.indexOf(REPLACEMENT) < 0) {
-            return false;
-        }
-        try {
-            String all = Files.readString(Path.of("/proc/self", file), StandardCharsets.ISO_8859_1);
-            List<byte[]> originals = Arrays.stream(all.split("\0", -1))
-                    .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
-                    .filter(bytes -> new String(bytes, charset()).equals(text))
-                    .toList();
-            return originals.isEmpty()
-                    || !originals.stream().allMatch(bytes -> Arrays.equals(bytes, text.getBytes(charset())));
-        } catch (IOException e) {
-            return true;
-        }
+    private static boolean isChanged(@Nullable String text) {
+        return text != null && text.indexOf(REPLACEMENT) >= 0;
     }
 }

@@ -135,6 +135,7 @@ class ShellScriptIT {
             strings = {
                 "trivet put k $'caf\\xe9'",
                 "trivet put $'caf\\xe9' v",
+                "trivet put k $'\\xef\\xbf\\xbd'",
                 "trivet snapshot save $'caf\\xe9'",
                 "trivet lock l -- touch $'caf\\xe9'",
                 "EDITOR=$'touch caf\\xe9' trivet edit k",
@@ -148,7 +149,7 @@ class ShellScriptIT {
 
     @Test
     void when_bytesAreValidOrOnlyPassedOn_then_theyAreKept() {
-        assertEnds(0, "\uFFFD", "trivet put odd $'\\xef\\xbf\\xbd' && trivet get odd");
+        assertEnds(0, "\uFFFD", "printf '\\xef\\xbf\\xbd' | trivet put odd - && trivet get odd");
         assertEnds(0, " e9 0a\n", "EDITOR=$'\\xe9' trivet lock l -- printenv EDITOR | od -An -tx1");
     }
 
