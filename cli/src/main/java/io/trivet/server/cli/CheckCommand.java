@@ -28,7 +28,6 @@ import picocli.CommandLine.Command;
         })
 final class CheckCommand extends ClusterCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
     @Override
     protected void run() throws ClusterException, ConfigException, InterruptedException {
@@ -51,19 +50,16 @@ final class CheckCommand extends ClusterCommand {
 
     private void follow(TrivetClient client, Map<String, CheckedMember> members) throws InterruptedException {
         long begun = System.nanoTime();
-        Duration shownAt = Duration.ZERO;
+        ProgressLine progress = new ProgressLine(err());
         while (members.values().stream().anyMatch(member -> member.result() == null)) {
             Thread.sleep(POLL_INTERVAL.toMillis());
             Map<String, Member> now =
                     client.status().members().stream().collect(Collectors.toMap(Member::id, member -> member));
             Duration elapsed = Duration.ofNanos(System.nanoTime() - begun);
             members.forEach((id, member) -> member.update(now.get(id), elapsed));
-            if (ProgressLine.IS_SEEN && elapsed.minus(shownAt).compareTo(PROGRESS_INTERVAL) >= 0) {
-                shownAt = elapsed;
-                err().println(members.entrySet().stream()
-                        .map(member -> member.getKey() + " " + member.getValue().progress())
-                        .collect(Collectors.joining(", ", "checking: ", "")));
-            }
+            progress.show(members.entrySet().stream()
+                    .map(member -> member.getKey() + " " + member.getValue().progress())
+                    .collect(Collectors.joining(", ", "checking: ", "")));
         }
     }
 

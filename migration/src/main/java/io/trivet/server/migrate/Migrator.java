@@ -1,5 +1,6 @@
 package io.trivet.server.migrate;
 
+import java.util.function.Predicate;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.MigrationStatus;
@@ -32,12 +33,15 @@ public final class Migrator implements AutoCloseable {
         void require() throws CallException, InterruptedException;
     }
 
-    /** @param lines receives progress and results */
-    public Migrator(Peer cluster, Consumer<String> lines, Consumer<String> warnings) {
+    /**
+     * @param lines receives results
+     * @param progress is offered a line at each step, and returns whether it has shown it
+     */
+    public Migrator(Peer cluster, Consumer<String> lines, Consumer<String> warnings, Predicate<String> progress) {
         this.cluster = cluster;
         this.toCluster = new Connection(cluster);
         this.target = new Target(toCluster);
-        this.screen = new Screen(lines, warnings);
+        this.screen = new Screen(lines, warnings, progress);
     }
 
     /** Deletes the copy, and opens the cluster for writes. */

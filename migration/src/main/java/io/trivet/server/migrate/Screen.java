@@ -1,25 +1,25 @@
 package io.trivet.server.migrate;
 
+import java.util.function.Predicate;
 import io.trivet.server.text.Sizes;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** What the operator sees: progress, results and warnings. */
 final class Screen {
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private final Consumer<String> lines;
     private final Consumer<String> warnings;
-    private long dueAt = System.nanoTime() + PERIOD_NANOS;
+    private final Predicate<String> progress;
     private String lastProgress = "";
     private String lastWarning = "";
     private long copiedBytes;
     private long keysLeft;
     private boolean hasCaughtUp;
 
-    Screen(Consumer<String> lines, Consumer<String> warnings) {
+    Screen(Consumer<String> lines, Consumer<String> warnings, Predicate<String> progress) {
         this.lines = lines;
         this.warnings = warnings;
+        this.progress = progress;
     }
 
     void say(String line) {
@@ -58,15 +58,12 @@ final class Screen {
         if (revision >= newest && !hasCaughtUp) {
             hasCaughtUp = true;
             say("all records are copied. Stop the programs that write to etcd, then run this command with --finish");
-            dueAt = System.nanoTime();
         }
         progress("following: revision " + revision + ", lag " + Math.max(0, newest - revision) + " revisions");
     }
 
     private void progress(String line) {
-        if (System.nanoTime() - dueAt >= 0 && !line.equals(lastProgress)) {
-            say(line);
-            dueAt = System.nanoTime() + PERIOD_NANOS;
+        if (!line.equals(lastProgress) && progress.test(line)) {
             lastProgress = line;
             lastWarning = "";
         }

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  */
 final class ReplaySpeed {
     /** A line of progress. The last one of a pass has its duration. */
-    private static final Pattern PASS = Pattern.compile("(?m)^(\\w+) .*/s, ([0-9.]+) s$");
+    private static final Pattern PASS = Pattern.compile("(?m)^(\\w+) .*/s, (.+)$");
 
     private final Archive archive;
     private final long keys;
@@ -83,7 +83,7 @@ final class ReplaySpeed {
                 took.toMillis() / 1e3);
         Map<String, String> passes = new LinkedHashMap<>();
         PASS.matcher(tool.messages()).results().forEach(line -> passes.put(line.group(1), line.group(2)));
-        out.println("  seconds of its passes: " + passes);
+        out.println("  its passes: " + passes);
         Unchecked.run(() -> Files.delete(file));
         return took;
     }

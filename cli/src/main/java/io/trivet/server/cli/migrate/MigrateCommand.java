@@ -5,6 +5,7 @@ import io.netty.util.internal.logging.JdkLoggerFactory;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.migrate.CallException;
@@ -84,7 +85,7 @@ public final class MigrateCommand extends ClusterCommand {
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         LIBRARIES.forEach(logger -> logger.setLevel(Level.OFF));
         Peer cluster = new Peer(Peer.TRIVET, endpoints.all(), endpoints.tls(), endpoints.token(), null);
-        try (Migrator migrator = new Migrator(cluster, this::print, this::warn);
+        try (Migrator migrator = new Migrator(cluster, this::print, this::warn, new ProgressLine(this::print)::show);
                 TrivetClient client = endpoints.connect()) {
             if (aborts) {
                 migrator.abort();

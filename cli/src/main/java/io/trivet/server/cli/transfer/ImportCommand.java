@@ -5,6 +5,7 @@ import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.server.backup.FileKind;
 import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.records.RecordCommand;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.cli.transfer.ImportReport.Outcome;
@@ -95,34 +96,37 @@ public final class ImportCommand extends RecordCommand {
 
     @Override
     protected ExitCode run(TrivetClient client) throws IOException {
-        Progress progress = new Progress(err(), terminal.isInteractive());
-        ImportReport report = new ImportReport(terminal, isDryRun, isJson, progress);
+        ProgressLine progress = new ProgressLine(err());
+        ImportReport report = new ImportReport(terminal, isDryRun, isJson);
         try (ImportInput input = open()) {
-            read(input.first(), (record, source) -> progress.show(++total, 0));
+            read(input.first(), (record, source) -> {
+                total++;
+                progress.show("checked " + total + " records");
+            });
             write(input.again(), client, report, progress);
-        } catch (BadFileException e) {
-            progress.clear(); // a file may have been overwritten since its check
+        } catch (BadFileException e) { // a file may have been overwritten since its check
             warn(e.getMessage() + (report.hasWritten() ? ". Until then: " + report.summary() : ". Nothing is written"));
             return ExitCode.BACKUP;
         } catch (TrivetException e) {
-            progress.clear();
             if (report.hasWritten()) {
                 warn("the import is not complete: " + report.summary() + ". Run it again to go on");
             }
             throw e;
         }
-        progress.clear();
         return finish(report);
     }
 
-    private void write(InputStream checked, TrivetClient client, ImportReport report, Progress progress)
+    private void write(InputStream checked, TrivetClient client, ImportReport report, ProgressLine progress)
             throws IOException, BadFileException {
-        Importer importer = new Importer(client, onlyAbsent, isDryRun, report, (record, refusal) -> {
-            progress.clear();
-            name(record, "it is refused: " + refusal.getMessage());
-        });
+        Importer importer = new Importer(
+                client,
+                onlyAbsent,
+                isDryRun,
+                report,
+                (record, refusal) -> name(record, "it is refused: " + refusal.getMessage()));
         read(checked, (record, source) -> {
-            progress.show(++done, total);
+            done++;
+            progress.show("at record " + done + " of " + total);
             marksLocks |= record.isLock();
             if (record.hasOwner() || (skipsTtl && record.ttl() != null)) {
                 report.add(record, Outcome.LEFT_OUT);
@@ -131,7 +135,6 @@ public final class ImportCommand extends RecordCommand {
             withTtl += record.ttl() != null ? 1 : 0;
             flagged += record.hasFlags() ? 1 : 0;
             if (isDryRun && record.value().length > USUAL_VALUE_BYTES) {
-                progress.clear();
                 name(record, "its value has more than 1.5 MiB, which nodes refuse unless limits.max_value allows it");
             }
             importer.add(record);

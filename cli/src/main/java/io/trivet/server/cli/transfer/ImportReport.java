@@ -41,15 +41,13 @@ final class ImportReport {
     private final Terminal terminal;
     private final boolean isDryRun;
     private final boolean isJson;
-    private final Progress progress;
     private final Multiset<Outcome> counts = EnumMultiset.create(Outcome.class);
     private boolean hasKeys;
 
-    ImportReport(Terminal terminal, boolean isDryRun, boolean isJson, Progress progress) {
+    ImportReport(Terminal terminal, boolean isDryRun, boolean isJson) {
         this.terminal = terminal;
         this.isDryRun = isDryRun;
         this.isJson = isJson;
-        this.progress = progress;
     }
 
     void add(FileRecord record, Outcome outcome) throws IOException {
@@ -57,7 +55,6 @@ final class ImportReport {
         if (!isDryRun || outcome == Outcome.SAME) {
             return;
         }
-        progress.clear();
         if (isJson) {
             ObjectNode json = JsonNodeFactory.instance.objectNode().put("outcome", outcome.json());
             RecordJson.put(json, "key", Keys.bytes(record.key()));
@@ -66,7 +63,7 @@ final class ImportReport {
             terminal.println(outcome.text + "\t" + Text.line(record.key()));
         }
         hasKeys = true;
-        if (terminal.isInteractive()) { // before the progress is shown again
+        if (terminal.isInteractive()) { // so that no line of progress lands within it
             terminal.out().flush();
         }
     }
