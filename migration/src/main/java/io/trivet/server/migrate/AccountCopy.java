@@ -109,17 +109,17 @@ final class AccountCopy {
     }
 
     /** Reports what was copied, and what was not. */
-    void report(Screen screen) {
+    void report(MigrationReport report) {
         if (temporary == null) {
-            screen.say(
+            report.say(
                     "users and roles do not come along, as --skip-users is given; unless tokens are on, every client may do everything");
         } else if (accounts.getUsersCount() + accounts.getRolesCount() > 0) {
-            screen.say("users: " + accounts.getUsersCount() + ", roles: " + accounts.getRolesCount()
+            report.say("users: " + accounts.getUsersCount() + ", roles: " + accounts.getRolesCount()
                     + (accounts.getEnabled() ? "; authentication is on, as in etcd" : ""));
         }
-        AccountWarnings.of(accounts).forEach(screen::warn);
+        AccountWarnings.of(accounts).forEach(report::warn);
         if (accounts.getEnabled() && waitingTokens > 0) {
-            screen.warn("the cluster's own tokens count from now on, " + waitingTokens
+            report.warn("the cluster's own tokens count from now on, " + waitingTokens
                     + " of them; GET /v1/auth/tokens lists them");
         }
     }

@@ -16,7 +16,7 @@ final class Comparison {
     private final Witness witness;
     private final Reads cluster;
     private final Mirror mirror;
-    private final Screen screen;
+    private final MigrationReport report;
 
     /** The first key that has not been compared; null once all have. */
     private @Nullable ByteString next = ByteString.EMPTY;
@@ -27,12 +27,12 @@ final class Comparison {
     private boolean isWitnessed = true;
     private boolean hasDiffered;
 
-    Comparison(Reads etcd, Witness witness, Reads cluster, Mirror mirror, Screen screen) {
+    Comparison(Reads etcd, Witness witness, Reads cluster, Mirror mirror, MigrationReport report) {
         this.etcd = etcd;
         this.witness = witness;
         this.cluster = cluster;
         this.mirror = mirror;
-        this.screen = screen;
+        this.report = report;
     }
 
     /**
@@ -52,7 +52,7 @@ final class Comparison {
         if (next == null) {
             return true;
         }
-        screen.expect(etcd.count(next));
+        report.expect(etcd.count(next));
         try {
             requireSameRevision();
             while (next != null) {
@@ -65,7 +65,7 @@ final class Comparison {
             witness.close();
             throw e;
         }
-        screen.say("all records equal etcd's at revision " + revision + (isWitnessed ? ", on two members" : ""));
+        report.say("all records equal etcd's at revision " + revision + (isWitnessed ? ", on two members" : ""));
         return true;
     }
 
@@ -103,7 +103,7 @@ final class Comparison {
         }
         if (page.records().isEmpty()) {
             next = end;
-            screen.comparing(page);
+            report.comparing(page);
             return true;
         }
         String difference = RecordLimits.name(page.records().get(0)) + " differs from etcd's at revision " + revision;

@@ -16,21 +16,28 @@ final class Finish {
     private final Target target;
     private final Mirror mirror;
     private final LeaseCopy leases;
-    private final Screen screen;
+    private final MigrationReport report;
     private final Quiet quiet;
     private final Comparison comparison;
     private final Retries retries;
     private boolean isSent;
 
-    Finish(Reads etcd, Target target, Mirror mirror, LeaseCopy leases, Screen screen, Quiet quiet, Witness witness) {
+    Finish(
+            Reads etcd,
+            Target target,
+            Mirror mirror,
+            LeaseCopy leases,
+            MigrationReport report,
+            Quiet quiet,
+            Witness witness) {
         this.etcd = etcd;
         this.target = target;
         this.mirror = mirror;
         this.leases = leases;
-        this.screen = screen;
+        this.report = report;
         this.quiet = quiet;
-        this.comparison = new Comparison(etcd, witness, target.reads(), mirror, screen);
-        this.retries = new Retries(screen, Duration.ofSeconds(30));
+        this.comparison = new Comparison(etcd, witness, target.reads(), mirror, report);
+        this.retries = new Retries(report, Duration.ofSeconds(30));
     }
 
     /** Whether the final step was sent, so that the cluster may be open even if no response has confirmed it. */
@@ -48,7 +55,7 @@ final class Finish {
             try {
                 catchUp();
                 if (comparison.run(quiet) && open(accounts)) {
-                    accounts.report(screen);
+                    accounts.report(report);
                     return mirror.revision();
                 }
             } catch (CallException e) {
@@ -58,7 +65,7 @@ final class Finish {
                 if (!isSent || e.finishedAt == 0) {
                     throw e;
                 }
-                accounts.report(screen);
+                accounts.report(report);
                 return e.finishedAt;
             }
         }

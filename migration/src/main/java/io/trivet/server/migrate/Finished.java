@@ -9,11 +9,11 @@ import io.trivet.server.migration.RecordLimits;
 /** Reports on a migration that was already finished. Clients may be using the cluster by now, so nothing is changed. */
 final class Finished {
     private final MigrationStatus cluster;
-    private final Screen screen;
+    private final MigrationReport report;
 
-    Finished(MigrationStatus cluster, Screen screen) {
+    Finished(MigrationStatus cluster, MigrationReport report) {
         this.cluster = cluster;
-        this.screen = screen;
+        this.report = report;
     }
 
     static boolean is(MigrationStatus cluster) {
@@ -28,7 +28,7 @@ final class Finished {
     /** Reports when etcd is unreachable. That is not a failure, because etcd is stopped after a migration. */
     void reportWithoutEtcd(CallException absence) {
         say();
-        screen.warn("later writes to etcd are not checked, as " + absence.getMessage());
+        report.warn("later writes to etcd are not checked, as " + absence.getMessage());
     }
 
     /**
@@ -44,7 +44,7 @@ final class Finished {
             if (etcd.has(cluster.getFinishedAt())) {
                 requireOnlyExpiries(etcd, newest);
             }
-            screen.warn("etcd has deleted records since, up to revision " + newest
+            report.warn("etcd has deleted records since, up to revision " + newest
                     + ", as it does when leases expire; the cluster has not followed that");
         }
         say();
@@ -81,7 +81,7 @@ final class Finished {
     }
 
     private void say() {
-        screen.say("finished already, at revision " + cluster.getFinishedAt()
+        report.say("finished already, at revision " + cluster.getFinishedAt()
                 + ": the cluster takes writes, and nothing is changed");
     }
 

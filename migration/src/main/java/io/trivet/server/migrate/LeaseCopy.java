@@ -32,15 +32,15 @@ final class LeaseCopy {
 
     private final Reads etcd;
     private final Target target;
-    private final Screen screen;
+    private final MigrationReport report;
     private final Set<Long> copied = new HashSet<>();
     private long dueAt = System.nanoTime();
     private boolean hasWarned;
 
-    LeaseCopy(Reads etcd, Target target, Screen screen) {
+    LeaseCopy(Reads etcd, Target target, MigrationReport report) {
         this.etcd = etcd;
         this.target = target;
-        this.screen = screen;
+        this.report = report;
     }
 
     /** Copies the leases of these records that have not been copied yet. */
@@ -64,7 +64,7 @@ final class LeaseCopy {
         List<Long> theirs = etcd.leases();
         List<Long> negative = theirs.stream().filter(id -> id < 0).toList();
         if (!negative.isEmpty() && !hasWarned) {
-            screen.warn("not copied: leases with a negative id, such as " + negative.get(0) + "; etcd has "
+            report.warn("not copied: leases with a negative id, such as " + negative.get(0) + "; etcd has "
                     + negative.size());
             hasWarned = true;
         }

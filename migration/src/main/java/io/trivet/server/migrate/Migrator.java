@@ -1,6 +1,5 @@
 package io.trivet.server.migrate;
 
-import java.util.function.Predicate;
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.MigrationStatus;
@@ -9,6 +8,7 @@ import io.trivet.statemachine.storage.Migration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Runs, finishes or aborts a migration into one cluster. Not thread-safe; its calls block. */
@@ -18,7 +18,7 @@ public final class Migrator implements AutoCloseable {
     private final Peer cluster;
     private final Connection toCluster;
     private final Target target;
-    private final Screen screen;
+    private final MigrationReport report;
 
     /**
      * The options for finishing a migration.
@@ -41,13 +41,13 @@ public final class Migrator implements AutoCloseable {
         this.cluster = cluster;
         this.toCluster = new Connection(cluster);
         this.target = new Target(toCluster);
-        this.screen = new Screen(lines, warnings, progress);
+        this.report = new MigrationReport(lines, warnings, progress);
     }
 
     /** Deletes the copy, and opens the cluster for writes. */
     public void abort() throws CallException, InterruptedException {
         if (!target.status().hasSource()) {
-            screen.say("there is no migration, and nothing is changed");
+            report.say("there is no migration, and nothing is changed");
             return;
         }
         do {
@@ -56,7 +56,7 @@ public final class Migrator implements AutoCloseable {
         if (target.status().getFinishedAt() > 0) {
             throw CallException.refused("another command has finished the migration, and nothing is deleted");
         }
-        screen.say("the copy is deleted, and the cluster takes writes");
+        report.say("the copy is deleted, and the cluster takes writes");
     }
 
     /**
@@ -74,9 +74,9 @@ public final class Migrator implements AutoCloseable {
             if (!skipsV2) {
                 V2Keys.requireNone(etcd.node(), from.tls());
             }
-            LeaseCopy leases = new LeaseCopy(etcd, target, screen);
-            try (Mirror mirror = new Mirror(etcd, target, leases, screen);
-                    Witness witness = new Witness(from, etcd, screen)) {
+            LeaseCopy leases = new LeaseCopy(etcd, target, report);
+            try (Mirror mirror = new Mirror(etcd, target, leases, report);
+                    Witness witness = new Witness(from, etcd, report)) {
                 mirror.check();
                 etcd.requireIntact();
                 if (cutover != null) {
@@ -89,7 +89,7 @@ public final class Migrator implements AutoCloseable {
                 if (e.finishedAt == 0) {
                     throw CallException.refused("another command has aborted the migration");
                 }
-                screen.say("another command has finished the migration");
+                report.say("another command has finished the migration");
             }
         }
     }
@@ -106,7 +106,7 @@ public final class Migrator implements AutoCloseable {
         } catch (CallException e) {
             status = statusAsUserOf(from, e);
         }
-        Finished finished = new Finished(status, screen);
+        Finished finished = new Finished(status, report);
         long keys;
         try {
             keys = etcd.count(ByteString.EMPTY);
@@ -152,7 +152,7 @@ public final class Migrator implements AutoCloseable {
 
     private void follow(Reads etcd, Mirror mirror, LeaseCopy leases)
             throws CallException, MigrationOverException, InterruptedException {
-        Retries retries = new Retries(screen, null);
+        Retries retries = new Retries(report, null);
         long checkedAt = System.nanoTime();
         while (true) {
             try {
@@ -163,7 +163,7 @@ public final class Migrator implements AutoCloseable {
                 mirror.step();
                 if (mirror.revision() > 0) {
                     leases.copyAllIfDue();
-                    screen.following(mirror.revision(), etcd.newest());
+                    report.following(mirror.revision(), etcd.newest());
                 }
             } catch (CallException e) {
                 if (e.kind() == CallException.Kind.NEEDS_TOKEN) {
@@ -178,7 +178,7 @@ public final class Migrator implements AutoCloseable {
     private void finish(Reads etcd, Mirror mirror, LeaseCopy leases, Witness witness, Cutover cutover)
             throws CallException, MigrationOverException, InterruptedException {
         try (Quiet quiet = new Quiet(etcd, cutover.quietTime(), target.status())) {
-            Finish finish = new Finish(etcd, target, mirror, leases, screen, quiet, witness);
+            Finish finish = new Finish(etcd, target, mirror, leases, report, quiet, witness);
             long revision;
             try {
                 revision = finish.run(new AccountCopy(etcd, cutover.temporary()));
@@ -194,7 +194,7 @@ public final class Migrator implements AutoCloseable {
             } catch (CallException e) {
                 throw CallException.refused("the migration is finished, but " + e.getMessage());
             }
-            screen.say("finished: the cluster takes writes, from revision " + (revision + 1) + " on");
+            report.say("finished: the cluster takes writes, from revision " + (revision + 1) + " on");
             String write = quiet.firstWrite();
             if (write != null) {
                 throw CallException.refused(

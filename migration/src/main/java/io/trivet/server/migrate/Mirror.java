@@ -34,7 +34,7 @@ final class Mirror implements AutoCloseable {
     private final Reads etcd;
     private final Target target;
     private final Steps steps;
-    private final Screen screen;
+    private final MigrationReport report;
     private final Changes changes;
     private boolean hasBegun;
 
@@ -51,11 +51,11 @@ final class Mirror implements AutoCloseable {
         }
     }
 
-    Mirror(Reads etcd, Target target, LeaseCopy leases, Screen screen) {
+    Mirror(Reads etcd, Target target, LeaseCopy leases, MigrationReport report) {
         this.etcd = etcd;
         this.target = target;
         this.steps = new Steps(etcd, target, leases);
-        this.screen = screen;
+        this.report = report;
         this.changes = new Changes(etcd);
     }
 
@@ -138,13 +138,13 @@ final class Mirror implements AutoCloseable {
         long own = status.getPosition().getRevision();
         if (status.hasSource() && (changes.hasAfter(own) || etcd.has(own))) {
             if (status.getPosition().hasNextKey() && !changes.hasAfter(own)) {
-                screen.expect(etcd.count(status.getPosition().getNextKey()));
+                report.expect(etcd.count(status.getPosition().getNextKey()));
             }
             steps.setPosition(status.getPosition());
             changes.keepAfter(own); // the next step may come after a comparison, when etcd is far ahead
             return;
         } else if (status.hasSource()) {
-            screen.say("etcd has compacted revision " + own + ": copying what differs");
+            report.say("etcd has compacted revision " + own + ": copying what differs");
         }
         long latest = etcd.newest();
         long revision = Math.max(Math.max(1, own), latest - LAG_REVISIONS);
@@ -159,7 +159,7 @@ final class Mirror implements AutoCloseable {
      * again.
      */
     void copyAgain(String reason) throws CallException, MigrationOverException, InterruptedException {
-        screen.say(reason + ": copying what differs");
+        report.say(reason + ": copying what differs");
         resetPosition();
         check();
         begin(etcd.newest());
@@ -195,12 +195,12 @@ final class Mirror implements AutoCloseable {
     private void begin(long revision) throws CallException, InterruptedException {
         changes.beginAfter(
                 revision); // before a busy etcd is far ahead; the watch then gets all revisions despite compaction
-        screen.expect(etcd.count(ByteString.EMPTY));
+        report.expect(etcd.count(ByteString.EMPTY));
         hasEmptiedLeases = false;
         boolean isDone =
                 steps.send(MigrationRequest.newBuilder().setBegin(revision), List.of(), at(revision, ByteString.EMPTY));
         if (isDone && !hasBegun) {
-            screen.say("the cluster takes no writes until the migration is finished");
+            report.say("the cluster takes no writes until the migration is finished");
             hasBegun = true;
         }
     }
@@ -224,7 +224,7 @@ final class Mirror implements AutoCloseable {
             return;
         }
         steps.requireFit(page.records());
-        screen.copying(page);
+        report.copying(page);
         if (page.next() != null) {
             steps.sendCopy(from, at(from.getRevision(), page.next()), page.records());
         } else if (page.records().isEmpty() || steps.sendCopy(from, from, page.records())) {
@@ -262,7 +262,7 @@ final class Mirror implements AutoCloseable {
             recall(here.getRevision());
         }
         if (revision() > 0) {
-            screen.say("not copied: etcd's history up to revision " + revision() + ", and any keys of the v2 API");
+            report.say("not copied: etcd's history up to revision " + revision() + ", and any keys of the v2 API");
         }
     }
 

@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 final class Retries {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
-    private final Screen screen;
+    private final MigrationReport report;
     private final @Nullable Duration timeout;
     private boolean isFailing;
     private long failingSince;
 
     /** @param timeout how long to keep retrying without a success; null for no limit */
-    Retries(Screen screen, @Nullable Duration timeout) {
-        this.screen = screen;
+    Retries(MigrationReport report, @Nullable Duration timeout) {
+        this.report = report;
         this.timeout = timeout;
     }
 
@@ -29,7 +29,7 @@ final class Retries {
         if (failure.isFinal() || (timeout != null && System.nanoTime() - failingSince > timeout.toNanos())) {
             throw failure;
         }
-        screen.warn(failure.getMessage() + "; trying again");
+        report.warn(failure.getMessage() + "; trying again");
         Thread.sleep(PAUSE.toMillis());
     }
 }

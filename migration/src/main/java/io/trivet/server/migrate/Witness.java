@@ -18,15 +18,15 @@ final class Witness implements AutoCloseable {
 
     private final Peer peer;
     private final Reads etcd;
-    private final Screen screen;
+    private final MigrationReport report;
     private @Nullable Connection connection;
     private @Nullable Reads reads;
     private boolean hasGivenUp;
 
-    Witness(Peer peer, Reads etcd, Screen screen) {
+    Witness(Peer peer, Reads etcd, MigrationReport report) {
         this.peer = peer;
         this.etcd = etcd;
-        this.screen = screen;
+        this.report = report;
     }
 
     /**
@@ -52,7 +52,7 @@ final class Witness implements AutoCloseable {
         }
         hasGivenUp = true;
         if (!others.isEmpty()) {
-            screen.warn("no second member of etcd responds" + Text.line(reasons.toString())
+            report.warn("no second member of etcd responds" + Text.line(reasons.toString())
                     + ", so a corrupt member would go unnoticed; name all members with --from");
         }
         return null;

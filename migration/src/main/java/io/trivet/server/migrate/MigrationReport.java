@@ -1,12 +1,11 @@
 package io.trivet.server.migrate;
 
-import java.util.function.Predicate;
 import io.trivet.server.text.Sizes;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
-/** What the operator sees: progress, results and warnings. */
-final class Screen {
+/** Reports a migration's progress, results and warnings to the operator. */
+final class MigrationReport {
     private final Consumer<String> lines;
     private final Consumer<String> warnings;
     private final Predicate<String> progress;
@@ -16,7 +15,7 @@ final class Screen {
     private long keysLeft;
     private boolean hasCaughtUp;
 
-    Screen(Consumer<String> lines, Consumer<String> warnings, Predicate<String> progress) {
+    MigrationReport(Consumer<String> lines, Consumer<String> warnings, Predicate<String> progress) {
         this.lines = lines;
         this.warnings = warnings;
         this.progress = progress;
