@@ -37,6 +37,10 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
     <!-- For systemd's notifications. The JDK has no Unix datagram sockets. -->
     <dependency>
       <groupId>net.java.dev.jna</groupId>

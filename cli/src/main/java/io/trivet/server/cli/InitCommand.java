@@ -10,6 +10,7 @@ import io.trivet.client.http.CallResult;
 import io.trivet.client.http.Transport;
 import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.cli.options.ClusterCommand;
+import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.options.PollTimeout;
 import io.trivet.server.client.ClusterException;
@@ -36,10 +37,9 @@ import picocli.CommandLine.Option;
         })
 final class InitCommand extends ClusterCommand {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
 
     /** Each order is a line in the audit log. */
-    private static final Duration PAUSE = Duration.ofMillis(400);
+    private static final Duration PAUSE = Duration.ofMillis(500);
 
     /** Members that run form their cluster within this time. Only longer waits are explained. */
     private static final Duration QUIET = Duration.ofSeconds(3);
@@ -79,16 +79,15 @@ final class InitCommand extends ClusterCommand {
                 String obstacle = Text.line(obstacle(result));
                 if (result.status() != 202 && (!result.isTemporary() || result.cause() instanceof SSLException)) {
                     throw new ClusterException(obstacle);
-                } else if (!timeout.pause()) {
+                } else if (!timeout.pause(PAUSE)) {
                     throw new ClusterException("no cluster has formed in " + Durations.format(wait) + ": " + obstacle
                             + (wasPending
                                     ? ". The order holds for another " + Durations.format(FormingOrder.LIFETIME)
                                     : ""));
-                } else if (!obstacle.equals(reported) && !quiet.pause()) {
+                } else if (!obstacle.equals(reported) && quiet.hasPassed()) {
                     reported = obstacle;
                     warn(obstacle);
                 }
-                Thread.sleep(PAUSE.toMillis());
             }
         }
     }
@@ -109,7 +108,7 @@ final class InitCommand extends ClusterCommand {
 
     /** Returns the leader once all members serve, so that the next command finds the cluster whole. */
     private String awaitLeader(String cluster) throws ClusterException, ConfigException, InterruptedException {
-        PollTimeout timeout = new PollTimeout(ELECTION_TIMEOUT);
+        PollTimeout timeout = new PollTimeout(Endpoints.ELECTION);
         try (TrivetClient client = endpoints.connect()) {
             do {
                 String leader = leaderOfAll(client);

@@ -26,9 +26,7 @@ import io.trivet.server.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -73,14 +71,18 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
         NodeSummary summary = new NodeSummary(config, nodeConfig);
         if (check) {
             Exposure.check(nodeConfig);
-            Map<String, CertificateExpiry> expiries = new LinkedHashMap<>();
-            checkTls(expiries, "http.tls", nodeConfig.http().tls());
-            checkTls(expiries, "raft.tls", nodeConfig.raft().tls());
+            TlsFiles http = checkTls("http.tls", nodeConfig.http().tls());
+            TlsFiles raft = checkTls("raft.tls", nodeConfig.raft().tls());
             ConfiguredFiles.checkForNode(nodeConfig);
             ServiceMounts.requireMounted("data_dir", nodeConfig.dataDir());
             summary.print(out(), ConfigLoader.changes(config, overrides));
-            expiries.forEach(this::printExpiry);
-            warnIfForAnotherHost(nodeConfig);
+            if (http != null) {
+                printExpiry("http.tls", http.firstToExpire());
+                warnIfForAnotherHost(http, nodeConfig);
+            }
+            if (raft != null) {
+                printExpiry("raft.tls", raft.firstToExpire());
+            }
             return ExitCode.OK.code();
         }
         return run(nodeConfig, summary, !requiresMembers || ConfigLoader.listsMembers(config, overrides));
@@ -95,20 +97,14 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
         }
     }
 
-    private static void checkTls(Map<String, CertificateExpiry> expiries, String section, NodeConfig.@Nullable Tls tls)
-            throws TlsException {
-        if (tls != null) {
-            expiries.put(section, TlsFiles.check(section, tls));
-        }
+    private static @Nullable TlsFiles checkTls(String section, NodeConfig.@Nullable Tls tls) throws TlsException {
+        return tls == null ? null : TlsFiles.check(section, tls);
     }
 
     /** No refusal, as clients may reach the node only through another name. */
-    private void warnIfForAnotherHost(NodeConfig node) {
-        NodeConfig.Tls tls = node.http().tls();
+    private void warnIfForAnotherHost(TlsFiles http, NodeConfig node) {
         try {
-            if (tls != null) {
-                TlsFiles.checkValidFor(tls, node.self().http());
-            }
+            http.requireValidFor(node.self().http());
         } catch (TlsException e) {
             warn("clients will refuse this node at its address in members: " + e.getMessage());
         }

@@ -120,6 +120,10 @@ public record NodeConfig(
 
         /** Whether its host is an IP address, and not a name. */
         public boolean isLiteral() {
+            return isLiteral(host);
+        }
+
+        public static boolean isLiteral(String host) {
             return LITERAL.matcher(host).matches();
         }
 

@@ -48,8 +48,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     @FunctionalInterface
     public interface Parser<T> {
         /** The value, or null when the text is not allowed. */
-        @Nullable
-        T parse(String text);
+        @Nullable T parse(String text);
     }
 
     ValueType(String expected, Parser<T> parser, UnaryOperator<String> advice) {

@@ -1,6 +1,7 @@
 package io.trivet.server.tls;
 
 import io.trivet.server.config.Installation;
+import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -24,7 +25,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 import org.wildfly.security.asn1.DERDecoder;
 import org.wildfly.security.x500.GeneralName;
@@ -49,7 +49,6 @@ public final class CertificateAuthority {
     public static final int DEFAULT_DAYS = 825;
 
     private static final List<String> THIS_MACHINE = List.of("localhost", "127.0.0.1", "::1");
-    private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
     static final String FOR_SERVERS = "1.3.6.1.5.5.7.3.1";
     static final String FOR_CLIENTS = "1.3.6.1.5.5.7.3.2";
 
@@ -200,7 +199,7 @@ public final class CertificateAuthority {
     }
 
     private static GeneralName generalName(String host) {
-        return ADDRESS.matcher(host).matches() ? new GeneralName.IPAddress(host) : new GeneralName.DNSName(host);
+        return Address.isLiteral(host) ? new GeneralName.IPAddress(host) : new GeneralName.DNSName(host);
     }
 
     private static KeyPair newKeys() throws GeneralSecurityException {

@@ -92,14 +92,13 @@ public final class TlsFiles {
      * may be alone.
      *
      * @param section the section of the configuration, for messages
-     * @return the earliest expiry that the files show
      * @throws TlsException when peers cannot accept it, or the files are unusable
      */
-    public static CertificateExpiry check(String section, NodeConfig.Tls config) throws TlsException {
+    public static TlsFiles check(String section, NodeConfig.Tls config) throws TlsException {
         TlsFiles files = new TlsFiles(section, config, InstantSource.system());
         try {
             files.requireAcceptable();
-            return files.needed.first();
+            return files;
         } catch (TlsException e) {
             throw in(section, e);
         }
@@ -113,12 +112,8 @@ public final class TlsFiles {
         files.requireValidFor(member.raft());
     }
 
-    /** @throws TlsException unless the certificate in the files of {@code http.tls} is valid for clients that connect to an address */
-    public static void checkValidFor(NodeConfig.Tls config, NodeConfig.Address address) throws TlsException {
-        new TlsFiles("http.tls", config, InstantSource.system()).requireValidFor(address);
-    }
-
-    private void requireValidFor(NodeConfig.Address address) throws TlsException {
+    /** @throws TlsException unless the certificate is valid for clients that connect to an address */
+    public void requireValidFor(NodeConfig.Address address) throws TlsException {
         Check forHost = material -> {
             CertificateNames names = CertificateNames.of(material.ownCertificate());
             if (!names.covers(address)) {
@@ -235,6 +230,11 @@ public final class TlsFiles {
             isReported = true;
             LOG.warn("{} keeps the certificate that it has: {}", section, e.getMessage());
         }
+    }
+
+    /** The certificate that expires first. Not to be called beside {@link #refresh}. */
+    public CertificateExpiry firstToExpire() {
+        return needed.first();
     }
 
     /** The earliest expiry of the certificates that connections need. */

@@ -94,7 +94,7 @@ class NeededCertificatesTest {
     void when_aCertificateHasSeveralIssuers_then_theFirstValidChainIsSent(String chain) throws Exception {
         assertEquals(
                 now.plusDays(9).toInstant(),
-                TlsFiles.check("raft.tls", write(chain, "ca/ca/20")).time());
+                TlsFiles.check("raft.tls", write(chain, "ca/ca/20")).expiry());
     }
 
     @Test

@@ -36,7 +36,8 @@ public final class Endpoints {
     private static final String VARIABLE = "TRIVET_ENDPOINT";
     private static final String DEFAULT = "127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003,127.0.0.1:8080";
 
-    private static final Duration ELECTION = Duration.ofSeconds(30);
+    /** A timeout that allows for an election. */
+    public static final Duration ELECTION = Duration.ofSeconds(30);
 
     /**
      * The connect timeout for a single node: a JVM's first handshake may take this long on a busy machine. With several

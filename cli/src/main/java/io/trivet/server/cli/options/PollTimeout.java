@@ -14,10 +14,19 @@ public final class PollTimeout {
 
     /** Sleeps until the next poll. Returns false immediately if the timeout has passed. */
     public boolean pause() throws InterruptedException {
-        if (System.nanoTime() - deadline >= 0) {
+        return pause(POLL_INTERVAL);
+    }
+
+    /** Like {@link #pause()}, for a loop with its own interval. */
+    public boolean pause(Duration interval) throws InterruptedException {
+        if (hasPassed()) {
             return false;
         }
-        Thread.sleep(POLL_INTERVAL.toMillis());
+        Thread.sleep(interval.toMillis());
         return true;
+    }
+
+    public boolean hasPassed() {
+        return System.nanoTime() - deadline >= 0;
     }
 }

@@ -5,12 +5,14 @@ import io.trivet.statemachine.disk.Disk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.apache.commons.io.input.TeeInputStream;
+import org.apache.commons.io.output.ProxyOutputStream;
 
 /**
  * The input of an import, which is read twice: to check it, and to write its records. A pipe is copied to a temporary file while it
@@ -42,7 +44,13 @@ final class ImportInput implements Closeable {
         } catch (IOException e) {
             throw notKept(directory, e);
         }
-        return new ImportInput(copy, new Copying(pipe, copy, directory));
+        OutputStream kept = new ProxyOutputStream(Channels.newOutputStream(copy)) {
+            @Override
+            protected void handleIOException(IOException e) throws IOException {
+                throw notKept(directory, e);
+            }
+        };
+        return new ImportInput(copy, new TeeInputStream(pipe, kept));
     }
 
     private static IOException notKept(Path directory, IOException cause) {
@@ -66,43 +74,6 @@ final class ImportInput implements Closeable {
     public void close() throws IOException {
         try (file) {
             first.close();
-        }
-    }
-
-    private static final class Copying extends InputStream {
-        private final InputStream pipe;
-        private final FileChannel copy;
-        private final Path directory;
-
-        Copying(InputStream pipe, FileChannel copy, Path directory) {
-            this.pipe = pipe;
-            this.copy = copy;
-            this.directory = directory;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-        }
-
-        @Override
-        public int read(byte[] bytes, int offset, int length) throws IOException {
-            int count = pipe.read(bytes, offset, length);
-            ByteBuffer rest = ByteBuffer.wrap(bytes, offset, Math.max(0, count));
-            try {
-                while (rest.hasRemaining()) {
-                    copy.write(rest);
-                }
-            } catch (IOException e) {
-                throw notKept(directory, e);
-            }
-            return count;
-        }
-
-        @Override
-        public void close() throws IOException {
-            pipe.close();
         }
     }
 }
