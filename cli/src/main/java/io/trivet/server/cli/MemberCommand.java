@@ -224,7 +224,7 @@ final class MemberCommand extends CommandGroup {
         long progress = 0;
         while (System.nanoTime() < end) {
             Optional<Member> member = member(client, id);
-            String now = member.map(MemberProgress::of).orElse("does not answer yet");
+            String now = member.map(MemberProgress::of).orElse("does not respond yet");
             long reached =
                     member.map(one -> one.loadedBytes() + one.appliedIndex()).orElse(progress);
             if (given == null && reached != progress) {

@@ -34,7 +34,7 @@ record NodeSummary(@Nullable Path file, NodeConfig config) {
         printRow(out, "configuration", source());
         printRow(out, "node", config.nodeId());
         printRow(out, "cluster", config.clusterId());
-        printRow(out, "data folder", dataDirectory());
+        printRow(out, "data directory", dataDirectory());
         printRow(out, "HTTP", http());
         printRow(out, "Raft", raft());
         String title = "members";

@@ -31,7 +31,7 @@ public final class MemberProgress {
             return "is loading its data, " + loaded(member);
         }
         return switch (member.role()) {
-            case "unreachable" -> "does not answer yet";
+            case "unreachable" -> "does not respond yet";
             case "observer" -> hasCaughtUp(member) ? OBSERVES : catchingUp(member.lag());
             case "learner" -> catchingUp(member.lag());
             default -> VOTES;

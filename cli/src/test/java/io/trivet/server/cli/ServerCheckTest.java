@@ -55,7 +55,7 @@ class ServerCheckTest {
                 configuration   %s
                 node            node2
                 cluster         orders
-                data folder     %s
+                data directory  %s
                 HTTP            0.0.0.0:8001 (for others 10.0.0.2:8001)
                 Raft            10.0.0.2:7001
                 members         node1, HTTP 10.0.0.1:8001, Raft 10.0.0.1:7001

@@ -86,7 +86,7 @@ public final class EtcdFile {
         this.file = file;
         this.bolt = new BoltReader(file, Set.of(RECORDS, LEASES, META, ALARMS, AUTH, USERS, ROLES));
         if (!hasDigest() && file.size() % SECTOR_BYTES != 0) {
-            throw new EtcdFileException("is cut short, or has bytes behind its end");
+            throw new EtcdFileException("is cut short, or has bytes after its end");
         } else if (!bolt.has(RECORDS) || !bolt.has(META)) {
             throw new EtcdFileException("is a file of bbolt, but has no data of etcd");
         }

@@ -182,7 +182,7 @@ public final class ErrorResponses {
                 new Problem(
                         413,
                         "answer_too_large",
-                        "The answer is too large",
+                        "The response is too large",
                         "a response has at most 8 MiB; read less at a time, such as with a list's limit");
             case NOT_A_NUMBER ->
                 new Problem(422, "not_a_number", "The value is no number", which + "adds to a value that is no number");
@@ -397,7 +397,7 @@ public final class ErrorResponses {
         } else if (failure instanceof Failure.Unknown unknown) {
             return new Problem(504, "outcome_unknown", "The outcome of the write is unknown", unknown.detail());
         } else if (failure instanceof Failure.Late late) {
-            return new Problem(504, "timeout", "The answer was not ready in time", late.detail());
+            return new Problem(504, "timeout", "The response was not ready in time", late.detail());
         } else if (failure instanceof Failure.Compacted compacted) {
             return new Problem(410, "compacted", "That past is compacted", compacted.detail());
         } else if (failure instanceof Failure.Conflict conflict) {
@@ -429,7 +429,7 @@ public final class ErrorResponses {
             case UPGRADE_ALL_MEMBERS ->
                 new Problem(501, "upgrade_all_members", "The cluster's level is too low for this", failure.detail());
             case MEMBER_UNREACHABLE ->
-                new Problem(503, "member_unreachable", "A member does not answer", failure.detail());
+                new Problem(503, "member_unreachable", "A member does not respond", failure.detail());
             case OUT_OF_SPACE -> new Problem(507, "out_of_space", "There is no space for more data", failure.detail());
             case MIGRATING -> new Problem(503, "migrating", "The cluster is being migrated", failure.detail());
             case TOO_STALE -> new Problem(503, "too_stale", "The node's data may be too old", failure.detail());
