@@ -24,6 +24,15 @@ final class Lookalikes {
 
     /** Whether a text of a token's characters is meant as the path of a file. */
     static boolean isPath(String token) {
-        return (token.contains("/") && !BASE64.matcher(token).matches()) || Files.isRegularFile(Path.of(token));
+        Path path = Path.of(token);
+        return (token.contains("/") && !BASE64.matcher(token).matches())
+                || Files.isRegularFile(path)
+                || beginsWithDirectory(path);
+    }
+
+    /** The file may be absent. Random bytes in base64 begin like {@code /run/} once in a billion times. */
+    private static boolean beginsWithDirectory(Path path) {
+        return path.getNameCount() > 1
+                && Files.isDirectory(path.isAbsolute() ? Path.of("/" + path.getName(0)) : path.getName(0));
     }
 }

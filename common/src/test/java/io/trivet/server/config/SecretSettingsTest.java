@@ -45,6 +45,9 @@ class SecretSettingsTest {
                 "__ROOT_TOKEN__",
                 "/etc/trivet/root-token",
                 "/run/secrets/token",
+                "/run/secrets/TrivetToken",
+                "/etc/Trivet/Token",
+                "src/secrets/Token",
                 "./token",
                 "~/Token",
                 "secrets/root_token"
