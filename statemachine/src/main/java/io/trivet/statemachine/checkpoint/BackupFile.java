@@ -1,6 +1,5 @@
 package io.trivet.statemachine.checkpoint;
 
-import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.CorruptException;
@@ -149,7 +148,7 @@ public record BackupFile(CheckpointManifest manifest, long bytes, String digest)
     }
 
     /**
-     * Writes the parts of a backup file into a new directory, which {@link Store#open} can then open, and compares every digest on the way.
+     * Writes the parts of a backup file into a new directory, which {@code Store.open} can then open, and compares every digest on the way.
      * Syncs nothing. A failure removes the directory; a crash leaves part of it.
      *
      * @param directory must not exist; its parent must

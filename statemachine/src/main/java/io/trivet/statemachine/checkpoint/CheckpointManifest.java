@@ -1,6 +1,5 @@
 package io.trivet.statemachine.checkpoint;
 
-import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
@@ -144,7 +143,7 @@ public record CheckpointManifest(
      * Reads every file of a checkpoint and writes the manifest beside them; all of it is on disk when this returns. The
      * store's description is read from the checkpoint itself. Nothing else in the directory changes. Any thread.
      *
-     * @param directory a directory that {@link Store#checkpoint} made
+     * @param directory a directory that {@code Store.checkpoint} made
      * @param software the version of this software
      * @param created the time, which is truncated to milliseconds
      * @throws IllegalArgumentException when the version is not one line

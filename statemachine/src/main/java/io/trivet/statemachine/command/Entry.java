@@ -1,6 +1,5 @@
 package io.trivet.statemachine.command;
 
-import io.trivet.statemachine.Store;
 import java.nio.ByteBuffer;
 
 /**
@@ -8,6 +7,6 @@ import java.nio.ByteBuffer;
  *
  * @param index the log index, above that of every entry applied before
  * @param term the term in which the entry was appended
- * @param data an encoded {@link Proposal}; its content stays unchanged during {@link Store#apply}
+ * @param data an encoded {@link Proposal}; its content stays unchanged during {@code Store.apply}
  */
 public record Entry(long index, long term, ByteBuffer data) {}

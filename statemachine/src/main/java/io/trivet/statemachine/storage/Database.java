@@ -1,7 +1,5 @@
 package io.trivet.statemachine.storage;
 
-import io.trivet.statemachine.Store;
-import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.cache.ValueCache;
 import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.NewerFormatException;
@@ -51,7 +49,7 @@ import org.rocksdb.WriteOptions;
  * leaves the state right after some earlier {@link #write}.
  *
  * <p>All methods may be called from any thread. But {@link #close} requires that no other call is in flight, and that
- * every {@link Batch}, {@link View} and {@link Cursor} is closed, except held views; {@link Store} ensures that.
+ * every {@link Batch}, {@link View} and {@link Cursor} is closed, except held views; {@code Store} ensures that.
  * Methods throw {@link StoreException} when RocksDB fails and after close.
  */
 public final class Database implements RowSource, AutoCloseable {
@@ -59,7 +57,7 @@ public final class Database implements RowSource, AutoCloseable {
         RocksDB.loadLibrary();
     }
 
-    /** A column family. {@link StoreView#digest} hashes them in this order. */
+    /** A column family. {@code StoreView.digest} hashes them in this order. */
     public enum Family {
         LATEST,
         HISTORY,

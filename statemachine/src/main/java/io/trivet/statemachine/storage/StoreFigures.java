@@ -1,9 +1,7 @@
 package io.trivet.statemachine.storage;
 
-import io.trivet.statemachine.Store;
-
 /**
- * The sizes of the files and buffers of a {@link Store}, over all its families.
+ * The sizes of the files and buffers of a {@code Store}, over all its families.
  *
  * @param memoryTableBytes bytes of changes in memory, those that are being flushed included
  * @param blockCacheBytes bytes of table blocks, indexes and filters in the cache
