@@ -15,15 +15,17 @@ import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.Expiry;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.LockService;
 import io.trivet.server.service.LogLevels;
 import io.trivet.server.service.LogService;
+import io.trivet.server.service.ReadService;
 import io.trivet.server.service.Retention;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.TokenService;
 import io.trivet.server.service.WaitService;
+import io.trivet.server.service.WriteService;
 import io.trivet.server.service.usage.UsageService;
 import io.trivet.server.service.watch.WatchQuota;
 import io.trivet.server.service.watch.WatchService;
@@ -78,7 +80,7 @@ final class Serving {
                 local.fatal().halt(message, cause);
             }
         };
-        KeyValueService keys = new KeyValueService(
+        StoreAccess access = new StoreAccess(
                 scheduler,
                 raft.log(),
                 store,
@@ -87,10 +89,12 @@ final class Serving {
                 listeners.memory,
                 whileServing,
                 metrics);
+        ReadService reads = new ReadService(access);
+        WriteService writes = new WriteService(access);
         // Closed after the drain, which waits for the lists that are being sent.
         ListService lists = local.opened(
-                new ListService(scheduler, keys, store, config.limits().maxLists()));
-        LogService log = local.opened(new LogService(scheduler, keys, raft.pages()));
+                new ListService(scheduler, access, store, config.limits().maxLists()));
+        LogService log = local.opened(new LogService(scheduler, access, raft.pages()));
         ArchiveMonitor archive = local.opened(new ArchiveMonitor(
                 scheduler,
                 InstantSource.system(),
@@ -115,23 +119,32 @@ final class Serving {
         local.memory().shortfall().ifPresent(local.memory().hasDefaultLimit() ? LOG::info : LOG::warn);
         retention.start();
         expiry.start();
-        WaitService waits = local.opened(
-                new WaitService(scheduler, keys, store, workers, config.limits().maxWaits(), metrics));
+        WaitService waits = local.opened(new WaitService(
+                scheduler, access, reads, store, workers, config.limits().maxWaits(), metrics));
         LockService locks = local.opened(new LockService(
-                scheduler, keys, raft.log(), store, workers, config.limits().maxWaits(), metrics));
-        WatchService watches = local.opened(startWatches(keys));
-        UsageService usage = local.opened(new UsageService(scheduler, keys, store, config));
+                scheduler,
+                access,
+                reads,
+                writes,
+                raft.log(),
+                store,
+                workers,
+                config.limits().maxWaits(),
+                metrics));
+        WatchService watches = local.opened(startWatches(access));
+        UsageService usage = local.opened(new UsageService(scheduler, access, store, config));
         local.opened(http::sendAway);
-        LeaseService leases = new LeaseService(keys, store, workers);
+        LeaseService leases = new LeaseService(access, store, workers);
         TokenService tokens = new TokenService(
-                keys,
+                access,
+                writes,
                 store,
                 config.auth().maxStale().plus(config.raft().freshnessProbeInterval()),
                 InstantSource.system());
         http.serve(
                 new Services(
-                        scheduler, keys, waits, lists, watches, leases, locks, cluster, backups, log, archive, tokens,
-                        usage, logLevels),
+                        scheduler, access, reads, writes, waits, lists, watches, leases, locks, cluster, backups, log,
+                        archive, tokens, usage, logLevels),
                 startMonitor(archive));
         ServingMonitor serving = local.opened(new ServingMonitor(scheduler, config.raft(), raft, http::serveGrpc));
         serving.start();
@@ -163,11 +176,11 @@ final class Serving {
         return new MonitorHandler(monitor, archive, config.nodeId(), historyThread);
     }
 
-    private WatchService startWatches(KeyValueService keys) {
+    private WatchService startWatches(StoreAccess access) {
         WatchQuota quota = new WatchQuota(
                 config.limits().maxWatches(), config.http().maxConnections(), listeners.memory.lasting());
         Duration leaderTimeout = config.raft().maxStalenessForWatches();
-        return new WatchService(scheduler, keys, store, quota, leaderTimeout, metrics);
+        return new WatchService(scheduler, access, store, quota, leaderTimeout, metrics);
     }
 
     private void warnIfRootTokenIsMissing() {

@@ -12,8 +12,8 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.Subject;
 import io.trivet.server.http.v1.KvHandler;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.KvRead;
+import io.trivet.server.service.ReadService;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.KeyRange;
@@ -29,11 +29,11 @@ import java.util.concurrent.CompletableFuture;
 final class JsonKvHandler {
     private static final String CONTENT_TYPE = "text/plain; charset=utf-8";
 
-    private final KeyValueService keys;
+    private final ReadService reads;
     private final ClientWrites writes;
 
-    JsonKvHandler(KeyValueService keys, ClientWrites writes) {
-        this.keys = keys;
+    JsonKvHandler(ReadService reads, ClientWrites writes) {
+        this.reads = reads;
         this.writes = writes;
     }
 
@@ -44,7 +44,7 @@ final class JsonKvHandler {
         }
         ReadConditions conditions = ReadConditions.lenient(request);
         request.authorization().require(Access.READ, KeyRange.ofKey(request.checkedKey(key)));
-        return keys.read(key, request.readOptions(), request.executor()).thenApply(read -> got(read, conditions));
+        return reads.read(key, request.readOptions(), request.executor()).thenApply(read -> got(read, conditions));
     }
 
     private static Response got(KvRead read, ReadConditions conditions) {

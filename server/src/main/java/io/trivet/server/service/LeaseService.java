@@ -15,13 +15,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads of leases. Writes of leases go through {@link KeyValueService}. Thread-safe; only {@link #next}
+ * Linearizable reads of leases. Writes of leases go through {@link WriteService}. Thread-safe; only {@link #next}
  * and {@link #keysAfter} may block.
  */
 public final class LeaseService {
     private static final int PAGE = 1_000;
 
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final Store store;
     private final Executor workers;
 
@@ -29,8 +29,8 @@ public final class LeaseService {
     public record LeaseKeys(Lease lease, List<byte[]> keys) {}
 
     /** @param workers read the store */
-    public LeaseService(KeyValueService keys, Store store, Executor workers) {
-        this.keys = keys;
+    public LeaseService(StoreAccess access, Store store, Executor workers) {
+        this.access = access;
         this.store = store;
         this.workers = workers;
     }
@@ -54,7 +54,7 @@ public final class LeaseService {
 
     /** Reads the ids of all leases, sorted. */
     public CompletableFuture<List<Long>> ids(ReadOptions options, Executor thread) {
-        return keys.whenFresh(options, thread, workers, () -> {
+        return access.whenFresh(options, thread, workers, () -> {
             List<Long> ids = new ArrayList<>();
             for (List<Lease> page = next(0); !page.isEmpty(); page = next(ids.get(ids.size() - 1))) {
                 page.forEach(lease -> ids.add(lease.id()));
@@ -70,11 +70,11 @@ public final class LeaseService {
 
     /** Checks a rule about leases. The rule may block. */
     public CompletableFuture<Boolean> check(Predicate<StoreView> rule, ReadOptions options, Executor thread) {
-        return keys.whenFresh(options, thread, workers, () -> keys.view(rule::test));
+        return access.whenFresh(options, thread, workers, () -> access.view(rule::test));
     }
 
     private <T> CompletableFuture<T> readLinearizably(Duration timeout, Executor thread, Function<StoreView, T> read) {
-        return keys.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> keys.view(read));
+        return access.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> access.view(read));
     }
 
     /** Whether these keys are the last page, because it is not full. */
@@ -84,12 +84,12 @@ public final class LeaseService {
 
     /** The page of a lease's keys after this key; empty after the last. Blocks. */
     public List<byte[]> keysAfter(long id, byte[] key) {
-        return keys.view(view -> view.keysOfLease(id, Arrays.copyOf(key, key.length + 1), PAGE));
+        return access.view(view -> view.keysOfLease(id, Arrays.copyOf(key, key.length + 1), PAGE));
     }
 
     /** Reads the first leases, in the order of their ids. */
     public CompletableFuture<List<Lease>> leases(Duration timeout, Executor thread) {
-        return keys.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> next(0));
+        return access.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> next(0));
     }
 
     /** The store's revision. */
@@ -99,6 +99,6 @@ public final class LeaseService {
 
     /** The page of leases after an id; empty after the last. Blocks. */
     public List<Lease> next(long afterId) {
-        return keys.view(view -> view.leases(afterId, PAGE));
+        return access.view(view -> view.leases(afterId, PAGE));
     }
 }

@@ -33,7 +33,7 @@ public final class ListService implements AutoCloseable {
     private static final int MAX_LOCK_LISTS = 16;
 
     private final Scheduler scheduler;
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final Store store;
     private final PageCounts pageCounts = new PageCounts();
     private final Sorts sorts;
@@ -47,12 +47,12 @@ public final class ListService implements AutoCloseable {
     private volatile boolean stopping;
 
     /** @param partThreads how many parts of long responses may be read at the same time */
-    public ListService(Scheduler scheduler, KeyValueService keys, Store store, int partThreads) {
+    public ListService(Scheduler scheduler, StoreAccess access, Store store, int partThreads) {
         this.scheduler = scheduler;
-        this.keys = keys;
+        this.access = access;
         this.store = store;
         this.pages = scheduler.pool("trivet-lists", PAGE_THREADS);
-        this.sorts = new Sorts(scheduler, keys.memory(), pages);
+        this.sorts = new Sorts(scheduler, access.memory(), pages);
         this.parts = scheduler.pool("trivet-parts", partThreads);
         this.locks = scheduler.pool("trivet-lock-lists", 1);
         store.listen(pageCounts);
@@ -61,7 +61,7 @@ public final class ListService implements AutoCloseable {
     /** Reads a page. */
     public CompletableFuture<KvList> list(ListRequest request, ReadOptions options, Executor thread) {
         Deadline deadline = options.deadline(scheduler).latest();
-        return keys.whenFresh(options, thread, pages, FlowLimits.READ_BYTES, () -> {
+        return access.whenFresh(options, thread, pages, FlowLimits.READ_BYTES, () -> {
             Duration staleness = staleness(options);
             ListResult.Page page = request.detail() == Detail.COUNT
                     ? count(request, deadline)
@@ -83,15 +83,15 @@ public final class ListService implements AutoCloseable {
     /** Lists locks. One list is read at a time, and a few wait for that; more are refused as overloaded. */
     public CompletableFuture<KvLocks> locks(LockQuery query, ReadOptions options, Executor thread) {
         if (!lockLists.tryAcquire()) {
-            return keys.counted(CompletableFuture.failedFuture(FailureException.unavailable(
+            return access.counted(CompletableFuture.failedFuture(FailureException.unavailable(
                     Cause.OVERLOADED, "too many lists of locks are under way on this node")));
         }
         Deadline deadline = options.deadline(scheduler).latest();
-        return keys.whenFresh(options, thread, locks, () -> {
+        return access.whenFresh(options, thread, locks, () -> {
                     checkDeadline(deadline);
-                    keys.requireNoMigration(options.consistency());
+                    access.requireNoMigration(options.consistency());
                     Duration staleness = staleness(options);
-                    return new KvLocks(keys.view(view -> view.locks(query)), staleness, keys.clusterMillis());
+                    return new KvLocks(access.view(view -> view.locks(query)), staleness, access.clusterMillis());
                 })
                 .whenComplete((read, failure) -> lockLists.release());
     }
@@ -101,7 +101,7 @@ public final class ListService implements AutoCloseable {
      * it is.
      */
     private @Nullable Duration staleness(ReadOptions options) {
-        return options.consistency() == Consistency.STALE ? keys.staleness() : null;
+        return options.consistency() == Consistency.STALE ? access.staleness() : null;
     }
 
     /**
@@ -114,7 +114,7 @@ public final class ListService implements AutoCloseable {
     /** Reads the records of a range that match a filter, as one result, at {@link ReadOptions#revision}. */
     public CompletableFuture<Selected> select(
             KeyRange range, RangeFilter filter, ReadOptions options, Executor thread) {
-        long largest = keys.memory().budget().largestResultBytes();
+        long largest = access.memory().budget().largestResultBytes();
         return read(range, filter, options, thread, reader -> {
             RangeReader.Part all = reader.next(largest);
             if (!all.isLast()) {
@@ -144,12 +144,12 @@ public final class ListService implements AutoCloseable {
                 throw e;
             }
         };
-        return keys.whenFresh(options, thread, pages, large -> sorts.read(large, deadline, read));
+        return access.whenFresh(options, thread, pages, large -> sorts.read(large, deadline, read));
     }
 
     /** Opens a view of the current store, for the pages of one list. The caller closes it. */
     public HeldView hold() {
-        return keys.fromStore(store::hold);
+        return access.fromStore(store::hold);
     }
 
     Deadline deadline(Duration timeout) {
@@ -173,7 +173,7 @@ public final class ListService implements AutoCloseable {
 
     /** The cluster's time, by which records expire. */
     public long clusterMillis() {
-        return keys.clusterMillis();
+        return access.clusterMillis();
     }
 
     /**
@@ -198,7 +198,7 @@ public final class ListService implements AutoCloseable {
         while (true) {
             checkDeadline(deadline);
             ListRequest now = next;
-            ListResult.Page page = found(keys.fromStore(() -> source.apply(now)));
+            ListResult.Page page = found(access.fromStore(() -> source.apply(now)));
             count += page.count();
             newest = newest == 0 ? page.newest() : newest; // from the first part, like the revision
             if (!page.entries().isEmpty() || page.rest() == null) {
@@ -211,7 +211,7 @@ public final class ListService implements AutoCloseable {
     /** See {@link HeldView#readValues}. */
     boolean readValues(HeldView view, List<HeldView.Gap> gaps, byte[] into) {
         checkDeadline(null);
-        return keys.fromStore(() -> view.readValues(gaps, into));
+        return access.fromStore(() -> view.readValues(gaps, into));
     }
 
     private void checkDeadline(@Nullable Deadline deadline) {

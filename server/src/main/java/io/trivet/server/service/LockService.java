@@ -44,7 +44,8 @@ public final class LockService implements AutoCloseable {
     private static final int MAX_TICKETS_BYTES = 256 << 10;
 
     private final Scheduler scheduler;
-    private final KeyValueService keys;
+    private final ReadService reads;
+    private final WriteService writes;
     private final ReplicatedLog log;
     private final KeyWaiters handovers;
     private final TimerThread timer;
@@ -72,19 +73,22 @@ public final class LockService implements AutoCloseable {
      */
     public LockService(
             Scheduler scheduler,
-            KeyValueService keys,
+            StoreAccess access,
+            ReadService reads,
+            WriteService writes,
             ReplicatedLog log,
             Store store,
             Executor executor,
             int maxWaits,
             Metrics metrics) {
         this.scheduler = scheduler;
-        this.keys = keys;
+        this.reads = reads;
+        this.writes = writes;
         this.timer = scheduler.timer("trivet-locks");
         this.keptAliveAt = scheduler.nanoTime();
         this.log = log;
         this.handovers = new KeyWaiters(executor, LockService::ticket);
-        this.waiting = new WaitingRequests<>(keys, timer, maxWaits, "too many requests wait for a lock on this node");
+        this.waiting = new WaitingRequests<>(access, timer, maxWaits, "too many requests wait for a lock on this node");
         metrics.gauge(
                 "trivet.locks.waiting", "Requests that wait for a lock at this node", waiting, WaitingRequests::count);
         store.listen(handovers);
@@ -120,7 +124,7 @@ public final class LockService implements AutoCloseable {
 
     /** Takes the lock only if it is free. Such a request does not wait, so it needs no memory for waiting. */
     private CompletableFuture<Outcome> lockIfFree(Request request, ReadOptions options, Executor thread) {
-        return keys.read(request.key(), options, thread)
+        return reads.read(request.key(), options, thread)
                 .thenComposeAsync(
                         lock -> lock.record() == null ? request.proposer().propose(false) : waiting.noMemory(), thread)
                 .thenCompose(outcome -> outcome instanceof Outcome.LockHeld
@@ -213,7 +217,7 @@ public final class LockService implements AutoCloseable {
             Request request, Outcome outcome, Duration timeout, WaitingClient client, Executor thread) {
         if (outcome instanceof Outcome.Locked locked && client.hasLeft() && !request.isRepeatable()) {
             Command unlock = unlock(request.key(), locked.fencingToken());
-            keys.write(new Write(unlock, TokenVersion.ROOT, null, null), timeout, thread);
+            writes.write(new Write(unlock, TokenVersion.ROOT, null, null), timeout, thread);
             return new Outcome.NotPossible(locked.revision(), Outcome.Reason.LOCK_LOST, 0);
         }
         return outcome;

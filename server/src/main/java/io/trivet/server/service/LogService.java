@@ -16,12 +16,12 @@ import java.util.function.Function;
 public final class LogService implements AutoCloseable {
     private static final int MAX_WAITING = 32;
 
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final LogPages pages;
     private final ExecutorService reader;
 
-    public LogService(Scheduler scheduler, KeyValueService keys, LogPages pages) {
-        this.keys = keys;
+    public LogService(Scheduler scheduler, StoreAccess access, LogPages pages) {
+        this.access = access;
         this.pages = pages;
         this.reader = scheduler.pool("trivet-log-pages", 1, MAX_WAITING);
     }
@@ -35,7 +35,7 @@ public final class LogService implements AutoCloseable {
      */
     public <T> CompletableFuture<T> read(
             OptionalLong after, ReadOptions options, Executor thread, Function<LogPage, T> response) {
-        return keys.whenFresh(options, thread, this::enqueue, () -> response.apply(pages.read(after)));
+        return access.whenFresh(options, thread, this::enqueue, () -> response.apply(pages.read(after)));
     }
 
     private void enqueue(Runnable read) {

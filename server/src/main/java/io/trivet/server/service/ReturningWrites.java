@@ -1,14 +1,11 @@
 package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.flow.FlowLimits;
-import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.flow.Pool;
-import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.RangeFilter;
@@ -19,7 +16,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 
 /**
  * Admits the writes that return records. Such a write cannot be refused once it is applied, so memory for its response
@@ -28,33 +24,18 @@ import java.util.function.ToLongFunction;
  * method blocks.
  */
 final class ReturningWrites {
-    private final Scheduler scheduler;
-    private final ReplicatedLog log;
-    private final ToLongFunction<Command.Transaction> store;
-    private final Executor workers;
-    private final LargeReads largeReads;
+    private final StoreAccess access;
     private final Pool responses;
     private final Semaphore unmeasured;
 
     /** Completes large results. An I/O thread would read no requests while it encoded one after another. */
     private final Executor largeResults;
 
-    /** @param store measures the response to a transaction that only reads */
-    ReturningWrites(
-            Scheduler scheduler,
-            ReplicatedLog log,
-            ToLongFunction<Command.Transaction> store,
-            Executor workers,
-            LargeReads largeReads,
-            NodeMemory memory) {
-        this.scheduler = scheduler;
-        this.log = log;
-        this.store = store;
-        this.workers = workers;
-        this.largeReads = largeReads;
-        this.responses = memory.responses();
+    ReturningWrites(StoreAccess access) {
+        this.access = access;
+        this.responses = access.memory().responses();
         this.unmeasured = new Semaphore((int) (responses.limit() / FlowLimits.RESULT_BYTES) + 1);
-        this.largeResults = scheduler.pool("trivet-large-results", 2);
+        this.largeResults = access.scheduler.pool("trivet-large-results", 2);
     }
 
     /** A request for a lock returns the holder's record, unless it waits. */
@@ -78,7 +59,7 @@ final class ReturningWrites {
             Command write,
             Supplier<Deadline> deadlines,
             Executor thread,
-            KeyValueService.ResponseMemory memory,
+            WriteService.ResponseMemory memory,
             Proposer proposal) {
         Deadline deadline = deadlines.get();
         if (!responses.hasWaiting() && responses.used() <= responses.limit() / 2 && unmeasured.tryAcquire()) {
@@ -89,7 +70,7 @@ final class ReturningWrites {
         return measure(write, deadline, thread)
                 .thenComposeAsync(
                         bytes -> bytes <= FlowLimits.REQUEST_BYTES
-                                ? proposal.propose(bytes, deadline.postponedTo(scheduler.nanoTime()))
+                                ? proposal.propose(bytes, deadline.postponedTo(access.scheduler.nanoTime()))
                                 : whenReserved(bytes, memory, () -> proposal.propose(bytes, deadlines.get())),
                         task -> Threads.execute(thread, task));
     }
@@ -98,8 +79,11 @@ final class ReturningWrites {
         Deadline latest = deadline.latest();
         CompletableFuture<Long> measured = whenCurrent(deadline, thread)
                 .thenComposeAsync(
-                        current -> largeReads.run(FlowLimits.READ_BYTES, latest, () -> store.applyAsLong(reads(write))),
-                        workers)
+                        current -> access.large.run(
+                                FlowLimits.READ_BYTES,
+                                latest,
+                                () -> access.view(view -> view.responseBytes(reads(write)))),
+                        access.workers)
                 .exceptionallyCompose(
                         failure -> CompletableFuture.failedFuture(deadline.hasPassed() ? late() : failure));
         return latest.bound(measured, ReturningWrites::late);
@@ -110,16 +94,17 @@ final class ReturningWrites {
      * is, so that the write can wait for the next leader.
      */
     private CompletableFuture<Void> whenCurrent(Deadline deadline, Executor thread) {
-        return log.isLeader()
+        return access.log.isLeader()
                 ? CompletableFuture.completedFuture(null)
-                : log.readBarrier(deadline, thread)
+                : access.log
+                        .readBarrier(deadline, thread)
                         .exceptionallyCompose(failure -> deadline.hasPassed()
                                 ? CompletableFuture.failedFuture(failure)
                                 : CompletableFuture.completedFuture(null));
     }
 
     private CompletableFuture<Outcome> whenReserved(
-            long bytes, KeyValueService.ResponseMemory memory, Supplier<CompletableFuture<Outcome>> propose) {
+            long bytes, WriteService.ResponseMemory memory, Supplier<CompletableFuture<Outcome>> propose) {
         return memory.reserve(bytes).thenCompose(isReserved -> {
             if (!isReserved) {
                 throw FailureException.unavailable(Cause.OVERLOADED, FailureException.UNREAD_RESPONSES);

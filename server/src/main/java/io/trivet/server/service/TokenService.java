@@ -14,11 +14,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * The cluster's tokens, users and roles. Their writes go through {@link KeyValueService}. Thread-safe; no method
+ * The cluster's tokens, users and roles. Their writes go through {@link WriteService}. Thread-safe; no method
  * blocks.
  */
 public final class TokenService {
-    private final KeyValueService keys;
+    private final StoreAccess access;
+    private final WriteService writes;
     private final Store store;
     private final Duration maxStale;
     private final InstantSource wallClock;
@@ -27,10 +28,12 @@ public final class TokenService {
      * @param maxStale how long the accounts count as confirmed after a read-index round
      * @param wallClock can end a token before the cluster's time does, but never later
      */
-    public TokenService(KeyValueService keys, Store store, Duration maxStale, InstantSource wallClock) {
+    public TokenService(
+            StoreAccess access, WriteService writes, Store store, Duration maxStale, InstantSource wallClock) {
         this.maxStale = maxStale;
         this.wallClock = wallClock;
-        this.keys = keys;
+        this.access = access;
+        this.writes = writes;
         this.store = store;
     }
 
@@ -41,19 +44,19 @@ public final class TokenService {
 
     /** Whether {@link #known} is recent enough. After a start it may have any age, until the cluster confirms it. */
     public boolean isConfirmed() {
-        Duration staleness = keys.staleness();
+        Duration staleness = access.staleness();
         return staleness != null && staleness.compareTo(maxStale) <= 0;
     }
 
     /** Reads all accounts linearizably. */
     public CompletableFuture<Accounts> latest(Duration timeout, Executor thread) {
         ReadOptions options = ReadOptions.linearizable(timeout);
-        return keys.whenFresh(options, thread, thread, store::accounts);
+        return access.whenFresh(options, thread, thread, store::accounts);
     }
 
     /** Makes a change on behalf of this node, unless the accounts have changed since {@code all} was read. */
     public CompletableFuture<Outcome> tryChange(Accounts all, AccountChange change, Duration timeout, Executor thread) {
-        return keys.write(
+        return writes.write(
                 new Write(new Command.ChangeAccounts(all.revision(), change), TokenVersion.ROOT, null, null),
                 timeout,
                 thread);
@@ -61,6 +64,6 @@ public final class TokenService {
 
     /** See {@link Token#remainingMillis}. */
     public long remainingMillis(Token token) {
-        return token.remainingMillis(keys::clusterMillis, wallClock::millis);
+        return token.remainingMillis(access::clusterMillis, wallClock::millis);
     }
 }

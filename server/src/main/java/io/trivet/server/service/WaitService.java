@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  */
 public final class WaitService implements AutoCloseable {
     private final Scheduler scheduler;
-    private final KeyValueService keys;
+    private final ReadService reads;
     private final KeyWaiters changes;
     private final TimerThread timer;
     private final WaitingRequests<KvRead, WaitingRequest<KvRead>> waiting;
@@ -28,18 +28,24 @@ public final class WaitService implements AutoCloseable {
      * @param maxWaits how many reads may wait; more are refused as overloaded
      */
     public WaitService(
-            Scheduler scheduler, KeyValueService keys, Store store, Executor executor, int maxWaits, Metrics metrics) {
+            Scheduler scheduler,
+            StoreAccess access,
+            ReadService reads,
+            Store store,
+            Executor executor,
+            int maxWaits,
+            Metrics metrics) {
         this.scheduler = scheduler;
-        this.keys = keys;
+        this.reads = reads;
         this.timer = scheduler.timer("trivet-waits");
         this.changes = new KeyWaiters(executor, change -> ByteBuffer.wrap(change.key()));
-        this.waiting = new WaitingRequests<>(keys, timer, maxWaits, "too many reads wait for a change on this node");
+        this.waiting = new WaitingRequests<>(access, timer, maxWaits, "too many reads wait for a change on this node");
         metrics.gauge("trivet.reads.waiting", "Reads that wait for a change", waiting, WaitingRequests::count);
         store.listen(changes);
     }
 
     /**
-     * Reads a key as {@link KeyValueService#read} does, but waits until the result is one that the caller wants.
+     * Reads a key as {@link ReadService#read} does, but waits until the result is one that the caller wants.
      *
      * @param unwanted whether to keep waiting after a result; called on any thread
      * @param maxWait how long to wait; then the key is read once more, and that is the result
@@ -58,7 +64,7 @@ public final class WaitService implements AutoCloseable {
         return waiting.begin(new WaitingRequest<KvRead>(changes, ByteBuffer.wrap(key), deadline, client, thread) {
             @Override
             void attempt() {
-                keys.read(key, options, thread).whenComplete((read, failure) -> {
+                reads.read(key, options, thread).whenComplete((read, failure) -> {
                     if (read != null && !waitDeadline.hasPassed() && !client.hasLeft() && unwanted.test(read)) {
                         awaitChange(waitDeadline);
                     } else {

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
-    private final KeyValueService keys;
+    private final StoreAccess access;
     /** Keyed by sequence number, so that the order is the same each time a simulation is replayed. */
     private final Map<Long, R> all = new ConcurrentHashMap<>();
 
@@ -26,13 +26,13 @@ final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoClose
     private volatile boolean isStopping;
 
     /**
-     * @param keys counts the refusals
+     * @param access counts the refusals
      * @param timer checks whether the clients are still authorized
      * @param max how many requests may wait
      * @param refusal the message when the limit is reached
      */
-    WaitingRequests(KeyValueService keys, TimerThread timer, int max, String refusal) {
-        this.keys = keys;
+    WaitingRequests(StoreAccess access, TimerThread timer, int max, String refusal) {
+        this.access = access;
         this.max = max;
         this.refusal = refusal;
         timer.every(CHECK_INTERVAL, () -> all().forEach(WaitingRequest::checkAllowed));
@@ -41,7 +41,7 @@ final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoClose
     CompletableFuture<T> begin(R request) {
         if (count.incrementAndGet() > max) {
             count.decrementAndGet();
-            return keys.counted(
+            return access.counted(
                     CompletableFuture.failedFuture(FailureException.unavailable(Cause.OVERLOADED, refusal)));
         }
         long number = begun.incrementAndGet();
@@ -57,7 +57,7 @@ final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoClose
 
     /** Fails a request because there is no memory for its wait. */
     CompletableFuture<T> noMemory() {
-        return keys.counted(CompletableFuture.failedFuture(FailureException.unavailable(
+        return access.counted(CompletableFuture.failedFuture(FailureException.unavailable(
                 Cause.OVERLOADED, "waiting requests and watches take all the memory that this node has for them")));
     }
 

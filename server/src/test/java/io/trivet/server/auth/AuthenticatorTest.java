@@ -17,7 +17,9 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.AppliedLog;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.TokenService;
+import io.trivet.server.service.WriteService;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.Command;
@@ -108,8 +110,9 @@ class AuthenticatorTest {
 
     private void start(String... settings) throws ConfigException {
         configure(settings);
-        authenticator.use(
-                new TokenService(log.service(clock, 10), store, Duration.ZERO, () -> Instant.ofEpochMilli(wallMillis)));
+        StoreAccess access = log.access(clock, 10);
+        authenticator.use(new TokenService(
+                access, new WriteService(access), store, Duration.ZERO, () -> Instant.ofEpochMilli(wallMillis)));
     }
 
     /** The cluster commits a command that this node does not have yet. */

@@ -9,8 +9,9 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.AppliedLog;
-import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.TokenService;
+import io.trivet.server.service.WriteService;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.Command;
@@ -52,8 +53,10 @@ class OpenAccessTest {
             }
         };
         log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
-        KeyValueService keys = log.service(new ManualScheduler(), 10);
-        open = new OpenAccess(new TokenService(keys, store, Duration.ZERO, InstantSource.system()), false);
+        StoreAccess access = log.access(new ManualScheduler(), 10);
+        open = new OpenAccess(
+                new TokenService(access, new WriteService(access), store, Duration.ZERO, InstantSource.system()),
+                false);
     }
 
     private Authorization stream() {

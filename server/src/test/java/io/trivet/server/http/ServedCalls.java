@@ -11,8 +11,13 @@ import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.http.v1.InitHandler;
 import io.trivet.server.metrics.Metrics;
+<<<<<<< HEAD
 import io.trivet.server.raft.join.FormingOrder;
 import io.trivet.server.service.KeyValueService;
+=======
+import io.trivet.server.raft.membership.FormingOrder;
+import io.trivet.server.service.StoreAccess;
+>>>>>>> 2241017d (service: split KeyValueService into writes, reads and access to the store)
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -28,7 +33,7 @@ public final class ServedCalls {
     }
 
     static List<Route> routes() throws Exception {
-        KeyValueService keys = new KeyValueService(
+        StoreAccess access = new StoreAccess(
                 SystemScheduler.INSTANCE,
                 null,
                 null,
@@ -41,7 +46,9 @@ public final class ServedCalls {
         return Routes.of(
                 new Services(
                         SystemScheduler.INSTANCE,
-                        keys,
+                        access,
+                        null,
+                        null,
                         null,
                         null,
                         null,

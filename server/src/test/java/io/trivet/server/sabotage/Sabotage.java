@@ -12,7 +12,7 @@ import net.bytebuddy.matcher.ElementMatcher;
 
 /** The ways in which a server can be broken, each in one method. */
 enum Sabotage {
-    READS_WITHOUT_BARRIER(ReadsWithoutBarrier.class, "io.trivet.server.service.KeyValueService", named("barrier")),
+    READS_WITHOUT_BARRIER(ReadsWithoutBarrier.class, "io.trivet.server.service.StoreAccess", named("barrier")),
     READ_JOINS_ROUND(ReadJoinsRound.class, "io.trivet.server.raft.read.ReadBarrier", named("finish")),
     FORWARDS_TWICE(
             ForwardsTwice.class,
@@ -30,7 +30,7 @@ enum Sabotage {
             SnapshotMissesWrites.class,
             "com.alipay.sofa.jraft.storage.snapshot.SnapshotExecutorImpl",
             named("onSnapshotSaveDone")),
-    OLD_LEADER_READS(OldLeaderReads.class, "io.trivet.server.service.KeyValueService", named("barrier")),
+    OLD_LEADER_READS(OldLeaderReads.class, "io.trivet.server.service.StoreAccess", named("barrier")),
     TRANSACTION_IN_HALVES(TransactionInHalves.class, "io.trivet.statemachine.ApplyBatch", named("change")),
     LIST_MIXES_REVISIONS(ListMixesRevisions.class, "io.trivet.statemachine.list.RangeWalk", isConstructor()),
     FORGOTTEN_OUTCOMES(ForgottenOutcomes.class, "io.trivet.statemachine.ApplyBatch", named("kept")),
@@ -38,7 +38,7 @@ enum Sabotage {
     EXTENDED_LEASES(ExtendedLeases.class, "io.trivet.statemachine.storage.ClusterTime", named("at")),
     FAST_CLOCK(FastClock.class, "io.trivet.server.raft.write.ClusterClock", isConstructor()),
     ANY_TOKEN(AnyToken.class, "io.trivet.statemachine.Locking", named("isHeld")),
-    FORGETFUL_NODES(ReadsWithoutBarrier.class, "io.trivet.server.service.KeyValueService", named("ownWrites")),
+    FORGETFUL_NODES(ReadsWithoutBarrier.class, "io.trivet.server.service.StoreAccess", named("ownWrites")),
     UNRENEWED_LEASES(UnrenewedLeases.class, "io.trivet.statemachine.storage.ClusterTime", named("renewed")),
     DEPARTED_HOLDERS(DepartedHolders.class, "io.trivet.server.service.LockService", named("releaseUnwanted")),
     VOTES_TOO_EARLY(VotesTooEarly.class, "io.trivet.server.raft.repair.RepairPlan", named("silentVoters")),

@@ -40,14 +40,14 @@ public class AppliedLog implements ReplicatedLog {
         this.store = store;
     }
 
-    /** A service on this log and its store, with room for all results. */
-    public KeyValueService service(Scheduler scheduler, int maxReads) {
-        return service(scheduler, maxReads, (message, cause) -> {});
+    /** Access to this log and its store, with room for all results. */
+    public StoreAccess access(Scheduler scheduler, int maxReads) {
+        return access(scheduler, maxReads, (message, cause) -> {});
     }
 
-    public KeyValueService service(Scheduler scheduler, int maxReads, FatalErrorHandler fatal) {
+    public StoreAccess access(Scheduler scheduler, int maxReads, FatalErrorHandler fatal) {
         MemoryBudget budget = MemoryBudget.ofHeap(512 << 20);
-        return new KeyValueService(
+        return new StoreAccess(
                 scheduler,
                 this,
                 store,

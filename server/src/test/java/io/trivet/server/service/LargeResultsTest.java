@@ -67,7 +67,9 @@ class LargeResultsTest {
     private Store store;
 
     private AppliedLog log;
-    private KeyValueService keys;
+    private StoreAccess access;
+    private ReadService reads;
+    private WriteService writes;
 
     private final NodeMemory memory = new NodeMemory(scheduler, MemoryBudget.ofHeap(512 << 20));
 
@@ -87,7 +89,7 @@ class LargeResultsTest {
         log.apply(List.of(
                 new Command.Put(LARGE, "x".repeat(1_400_000).getBytes(StandardCharsets.UTF_8), "", Condition.ALWAYS),
                 new Command.Put(SMALL, "x".repeat(2_000).getBytes(StandardCharsets.UTF_8), "", Condition.ALWAYS)));
-        keys = new KeyValueService(
+        use(new StoreAccess(
                 SystemScheduler.INSTANCE,
                 log,
                 store,
@@ -95,16 +97,22 @@ class LargeResultsTest {
                 10_000,
                 memory,
                 (message, cause) -> {},
-                new Metrics());
+                new Metrics()));
+    }
+
+    private void use(StoreAccess given) {
+        access = given;
+        reads = new ReadService(given);
+        writes = new WriteService(given);
     }
 
     @Test
     void when_aReadIsLarge_then_itLeavesTheThreadsOfSmallOnes() {
 
-        keys = log.service(SystemScheduler.INSTANCE, 100);
+        use(log.access(SystemScheduler.INSTANCE, 100));
         Thread own = Thread.currentThread();
 
-        CompletableFuture<Thread> large = keys.whenFresh(
+        CompletableFuture<Thread> large = access.whenFresh(
                 FRESH, Runnable::run, Runnable::run, FlowLimits.READ_BYTES, () -> threadThatReads(LARGE));
 
         assertNotEquals(own, large.join());
@@ -121,7 +129,7 @@ class LargeResultsTest {
 
     private CompletableFuture<KvRead> readLate(boolean hasLeft) {
         QueueTimeout queue = new QueueTimeout(TIMEOUT, () -> hasLeft);
-        return keys.read(LARGE, new ReadOptions(FRESH.consistency(), null, 0, 0, Duration.ZERO, queue), Runnable::run);
+        return reads.read(LARGE, new ReadOptions(FRESH.consistency(), null, 0, 0, Duration.ZERO, queue), Runnable::run);
     }
 
     /** As when the record has grown after their nodes looked at it. */
@@ -150,7 +158,7 @@ class LargeResultsTest {
     void when_thereIsRoomAgain_then_aRequestForALargeLockIsProposed() {
         fillResponses();
         LockRequest request = new LockRequest(OTHER, OTHER, "", new Lifetime.Ttl(1_000), "1s");
-        CompletableFuture<Outcome> lock = keys.write(
+        CompletableFuture<Outcome> lock = writes.write(
                 new Write(new Command.Lock(LARGE, request, false)),
                 TIMEOUT,
                 FRESH.queueTimeout(),
@@ -215,15 +223,15 @@ class LargeResultsTest {
         Command.Transaction get = new Command.Transaction(List.of(), List.of(new Operation.Get(key)), List.of());
         ReadOptions past = new ReadOptions(FRESH.consistency(), null, 0, store.revision(), TIMEOUT);
         return List.of(
-                keys.read(key, FRESH, Runnable::run),
-                keys.read(key, past, Runnable::run),
-                keys.read(get, FRESH, Runnable::run));
+                reads.read(key, FRESH, Runnable::run),
+                reads.read(key, past, Runnable::run),
+                reads.read(get, FRESH, Runnable::run));
     }
 
     private CompletableFuture<Outcome> write(Operation... returning) {
         List<Operation> operations = Stream.concat(Stream.of(new Operation.Delete(OTHER, false)), Stream.of(returning))
                 .toList();
-        return keys.write(
+        return writes.write(
                 new Write(new Command.Transaction(List.of(), operations, List.of())),
                 TIMEOUT,
                 FRESH.queueTimeout(),

@@ -39,9 +39,17 @@ class LockServiceTest {
         try (Store store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
             AppliedLog log = new AppliedLog(store);
             Metrics metrics = new Metrics();
-            KeyValueService keys = log.service(SystemScheduler.INSTANCE, 1);
-            try (LockService locks =
-                    new LockService(SystemScheduler.INSTANCE, keys, log, store, Runnable::run, 1, metrics)) {
+            StoreAccess access = log.access(SystemScheduler.INSTANCE, 1);
+            try (LockService locks = new LockService(
+                    SystemScheduler.INSTANCE,
+                    access,
+                    new ReadService(access),
+                    new WriteService(access),
+                    log,
+                    store,
+                    Runnable::run,
+                    1,
+                    metrics)) {
                 LockRequest wanted = new LockRequest(TICKET, new byte[0], "", new Lifetime.Ttl(60_000), "60s");
                 CompletableFuture<Void> departure = new CompletableFuture<>();
                 CompletableFuture<Void> committed = new CompletableFuture<>();
@@ -75,9 +83,17 @@ class LockServiceTest {
                     return CompletableFuture.completedFuture(null);
                 }
             };
-            KeyValueService keys = log.service(SystemScheduler.INSTANCE, 1);
-            try (LockService locks =
-                    new LockService(SystemScheduler.INSTANCE, keys, log, store, Runnable::run, 1, new Metrics())) {
+            StoreAccess access = log.access(SystemScheduler.INSTANCE, 1);
+            try (LockService locks = new LockService(
+                    SystemScheduler.INSTANCE,
+                    access,
+                    new ReadService(access),
+                    new WriteService(access),
+                    log,
+                    store,
+                    Runnable::run,
+                    1,
+                    new Metrics())) {
                 LockRequest wanted = new LockRequest(TICKET, new byte[0], "", new Lifetime.Ttl(60_000), "60s");
                 LockService.Request request = new LockService.Request(KEY, TICKET, false, waits -> {
                     log.apply(List.of(new Command.Put(KEY, KEY, "", Condition.ALWAYS)));

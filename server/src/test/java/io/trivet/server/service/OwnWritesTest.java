@@ -65,22 +65,23 @@ class OwnWritesTest {
     void when_aReadHasTooLittleTime_then_itIsLate_andOthersStillWaitForTheWrite() {
         try (Store store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
             SlowLog log = new SlowLog(store);
-            KeyValueService keys = log.service(SystemScheduler.INSTANCE, 10);
+            StoreAccess access = log.access(SystemScheduler.INSTANCE, 10);
             Command write = new Command.Expire(List.of(), List.of());
             assertEquals(
                     7,
-                    keys.write(new Write(write), Duration.ofSeconds(9), Runnable::run)
+                    new WriteService(access)
+                            .write(new Write(write), Duration.ofSeconds(9), Runnable::run)
                             .join()
                             .revision());
 
-            CompletableFuture<KvRead> hasty = read(keys, Duration.ofMillis(1));
+            CompletableFuture<KvRead> hasty = read(access, Duration.ofMillis(1));
             Throwable late =
                     assertThrows(CompletionException.class, hasty::join).getCause();
             assertInstanceOf(
                     Failure.Late.class,
                     assertInstanceOf(FailureException.class, late).failure());
 
-            read(keys, Duration.ofHours(1)).join(); // it waits no longer than for a node that is cut off
+            read(access, Duration.ofHours(1)).join(); // it waits no longer than for a node that is cut off
             assertEquals(2, log.barriers);
         }
     }
@@ -98,14 +99,15 @@ class OwnWritesTest {
                     Duration.ofSeconds(5),
                     QueueTimeout.of(Duration.ofMinutes(1)));
 
-            CompletableFuture<KvRead> read = log.service(clock, 10).read(KEY, options, Runnable::run);
+            CompletableFuture<KvRead> read = new ReadService(log.access(clock, 10)).read(KEY, options, Runnable::run);
 
             assertFalse(read.isDone());
             assertEquals(5_000, log.last.latest().remainingMillis());
         }
     }
 
-    private static CompletableFuture<KvRead> read(KeyValueService keys, Duration timeout) {
-        return keys.read(KEY, new ReadOptions(Consistency.STALE, null, 0, 0, timeout), Runnable::run);
+    private static CompletableFuture<KvRead> read(StoreAccess access, Duration timeout) {
+        return new ReadService(access)
+                .read(KEY, new ReadOptions(Consistency.STALE, null, 0, 0, timeout), Runnable::run);
     }
 }

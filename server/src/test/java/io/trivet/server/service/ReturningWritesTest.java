@@ -57,10 +57,10 @@ class ReturningWritesTest {
             }
         };
         log.leader = false;
-        KeyValueService keys = log.service(new ManualScheduler(), WRITES);
+        WriteService service = new WriteService(log.access(new ManualScheduler(), WRITES));
         Write write = new Write(new Command.Transaction(List.of(), List.of(new Operation.Get(KEY)), List.of()));
         for (int i = 0; i < WRITES; i++) {
-            var unused = keys.write(write, Duration.ofSeconds(5), Runnable::run);
+            var unused = service.write(write, Duration.ofSeconds(5), Runnable::run);
         }
     }
 

@@ -8,8 +8,8 @@ import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.TokenService;
+import io.trivet.server.service.WriteService;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.Command;
@@ -33,7 +33,7 @@ public final class AccountWrites {
     private static final int MAX_WAITING = 10_000;
 
     private final Scheduler scheduler;
-    private final KeyValueService keys;
+    private final WriteService writes;
     private final TokenService tokens;
     private final Semaphore permits = new Semaphore(MAX_WAITING);
 
@@ -42,7 +42,7 @@ public final class AccountWrites {
 
     public AccountWrites(Services services) {
         this.scheduler = services.scheduler();
-        this.keys = services.keys();
+        this.writes = services.writes();
         this.tokens = services.tokens();
     }
 
@@ -90,7 +90,7 @@ public final class AccountWrites {
             Write write =
                     new Write(new Command.ChangeAccounts(all.revision(), change), authorization.token(), null, null);
             authorization.require(write);
-            return keys.write(write, left, request.executor())
+            return writes.write(write, left, request.executor())
                     .thenCompose(outcome -> isLate(outcome) ? change(request, decision, deadline) : DONE);
         });
     }

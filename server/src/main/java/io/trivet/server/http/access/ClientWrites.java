@@ -7,9 +7,10 @@ import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.LockGuard;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.server.service.ReadService;
+import io.trivet.server.service.WriteService;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;
@@ -31,11 +32,13 @@ import org.jspecify.annotations.Nullable;
 public final class ClientWrites {
     private static final CompletableFuture<Void> ALLOWED = CompletableFuture.completedFuture(null);
 
-    private final KeyValueService keys;
+    private final ReadService reads;
+    private final WriteService writes;
     private final LeaseService leases;
 
-    public ClientWrites(KeyValueService keys, LeaseService leases) {
-        this.keys = keys;
+    public ClientWrites(ReadService reads, WriteService writes, LeaseService leases) {
+        this.reads = reads;
+        this.writes = writes;
         this.leases = leases;
     }
 
@@ -55,7 +58,7 @@ public final class ClientWrites {
         return whenAllowed(
                 request,
                 write,
-                () -> keys.write(
+                () -> writes.write(
                         write,
                         request.timeout(),
                         request.queueTimeout(),
@@ -79,7 +82,7 @@ public final class ClientWrites {
         return whenAllowed(
                         request,
                         new Write(transaction),
-                        () -> keys.read(transaction, request.readOptions(consistency, 0), request.executor()))
+                        () -> reads.read(transaction, request.readOptions(consistency, 0), request.executor()))
                 .thenApply(outcome -> {
                     authorization.requireCurrent();
                     authorization.requireConfirmed();

@@ -7,8 +7,8 @@ import io.trivet.server.folder.Takeover;
 import io.trivet.server.http.message.Endpoint;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ReadOptions;
+import io.trivet.server.service.StoreAccess;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HttpString;
 import java.util.HashSet;
@@ -24,7 +24,7 @@ public final class IncarnationGuard {
 
     private static final HttpString RESPONSE_HEADER = new HttpString(HEADER);
 
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final String own;
 
     /** This incarnation, and those that it has taken over from: a takeover reuses none of their revisions. */
@@ -32,7 +32,7 @@ public final class IncarnationGuard {
 
     public IncarnationGuard(Services services) {
         Incarnation incarnation = services.cluster().incarnation();
-        this.keys = services.keys();
+        this.access = services.access();
         this.own = incarnation.id();
         continued.add(own);
         Takeover takeover = incarnation.takeover();
@@ -55,7 +55,8 @@ public final class IncarnationGuard {
         if (named == null || continued.contains(named)) {
             return endpoint.handle(request);
         }
-        return keys.whenFresh(ReadOptions.linearizable(request.timeout()), request.executor(), Runnable::run, () -> own)
+        return access.whenFresh(
+                        ReadOptions.linearizable(request.timeout()), request.executor(), Runnable::run, () -> own)
                 .thenApply(confirmed -> {
                     throw new FailureException(new Failure.Compacted(
                             0,

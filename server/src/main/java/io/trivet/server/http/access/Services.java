@@ -4,14 +4,16 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.monitor.ArchiveMonitor;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.ClusterService;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.LockService;
 import io.trivet.server.service.LogLevels;
 import io.trivet.server.service.LogService;
+import io.trivet.server.service.ReadService;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.TokenService;
 import io.trivet.server.service.WaitService;
+import io.trivet.server.service.WriteService;
 import io.trivet.server.service.usage.UsageService;
 import io.trivet.server.service.watch.WatchService;
 
@@ -22,7 +24,9 @@ import io.trivet.server.service.watch.WatchService;
  */
 public record Services(
         Scheduler scheduler,
-        KeyValueService keys,
+        StoreAccess access,
+        ReadService reads,
+        WriteService writes,
         WaitService waits,
         ListService lists,
         WatchService watches,

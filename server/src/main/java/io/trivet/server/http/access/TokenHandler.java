@@ -32,7 +32,7 @@ public final class TokenHandler {
     private final Authenticator authenticator;
 
     public TokenHandler(Services services, Authenticator authenticator) {
-        this.writes = new ClientWrites(services.keys(), services.leases());
+        this.writes = new ClientWrites(services.reads(), services.writes(), services.leases());
         this.tokens = services.tokens();
         this.accounts = new AccountWrites(services);
         this.authenticator = authenticator;

@@ -26,8 +26,8 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.service.ClusterService;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.server.service.StoreAccess;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,13 +45,13 @@ final class ClusterCalls {
     static final EtcdService LOCAL_MAINTENANCE = MAINTENANCE.with(Rule.OPERATE_ALONE);
 
     private final ClusterService cluster;
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final ResponseHeaders headers;
     private final long quotaBytes;
 
     ClusterCalls(Services services, ResponseHeaders headers, long quotaBytes) {
         this.cluster = services.cluster();
-        this.keys = services.keys();
+        this.access = services.access();
         this.headers = headers;
         this.quotaBytes = quotaBytes;
     }
@@ -82,7 +82,7 @@ final class ClusterCalls {
     }
 
     private <T> CompletableFuture<T> afterBarrier(Request request, Supplier<T> read) {
-        return keys.whenFresh(
+        return access.whenFresh(
                 request.readOptions(Consistency.LINEARIZABLE, 0), request.executor(), request.executor(), read);
     }
 

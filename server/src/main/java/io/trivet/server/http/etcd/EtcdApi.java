@@ -62,7 +62,8 @@ public final class EtcdApi {
 
     public static void addTo(EtcdMethods methods, Services services, Authenticator authenticator, NodeConfig config) {
         ClusterService cluster = services.cluster();
-        EtcdWrites writes = new EtcdWrites(new ClientWrites(services.keys(), services.leases()), services.scheduler());
+        EtcdWrites writes = new EtcdWrites(
+                new ClientWrites(services.reads(), services.writes(), services.leases()), services.scheduler());
         ResponseHeaders headers = new ResponseHeaders(cluster);
         new KvCalls(services, writes, headers, config).addTo(methods, config.limits());
         WatchCall.addTo(methods, services, headers, config);

@@ -24,11 +24,12 @@ import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.LeaderNeed;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.KvRead;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.server.service.ReadService;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.KeyRange;
@@ -47,18 +48,20 @@ import java.util.function.BiFunction;
 final class KvCalls {
     static final String CONTENT_TYPE = "application/octet-stream";
 
-    private final KeyValueService keys;
+    private final StoreAccess access;
+    private final ReadService reads;
     private final ListService lists;
     private final EtcdWrites writes;
     private final ResponseHeaders headers;
     private final LongRange.Context longRanges;
 
     KvCalls(Services services, EtcdWrites writes, ResponseHeaders headers, NodeConfig config) {
-        this.keys = services.keys();
+        this.access = services.access();
+        this.reads = services.reads();
         this.lists = services.lists();
         this.writes = writes;
         this.headers = headers;
-        PartMemory kept = new PartMemory(keys.memory().budget().keptPartBytes());
+        PartMemory kept = new PartMemory(access.memory().budget().keptPartBytes());
         this.longRanges = new LongRange.Context(
                 lists.parts(), kept, headers::at, config.limits().maxTimeout());
     }
@@ -97,7 +100,7 @@ final class KvCalls {
                 Math.max(0, message.getRevision()));
         if (message.getRangeEnd().isEmpty() && options.revision() == 0 && RangeFilters.isWholeRecord(filter)) {
             byte[] key = range.start();
-            return keys.read(key, options, request.executor())
+            return reads.read(key, options, request.executor())
                     .thenApply(read -> new RangeResult.InMemory(found(key, read)));
         }
         return lists.read(range, filter, options, request.executor(), reader -> {
@@ -145,7 +148,7 @@ final class KvCalls {
 
     private CompletableFuture<TxnResponse> transact(Request request, TxnRequest message) {
         Command.Transaction transaction =
-                new Transactions(request).transaction(message, keys.memory().budget());
+                new Transactions(request).transaction(message, access.memory().budget());
         if (!transaction.isWrite()) {
             request.setOnlyReads();
         }
@@ -170,7 +173,7 @@ final class KvCalls {
         long revision = message.getRevision();
         request.authorization().require(Access.WRITE, KeyRange.ALL);
         ReadOptions options = ReadOptions.linearizable(request.timeout());
-        return keys.whenFresh(options, request.executor(), request.executor(), () -> {
+        return access.whenFresh(options, request.executor(), request.executor(), () -> {
                     if (revision <= CompactedRevision.byClients(lists)) {
                         throw EtcdErrors.COMPACTED.exception();
                     } else if (revision > lists.revision()) {

@@ -23,10 +23,10 @@ import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.LeaderNeed;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.LeaseService.LeaseKeys;
 import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.expiry.Lease;
 import java.util.List;
@@ -43,14 +43,14 @@ final class LeaseCalls {
 
     private static final long MAX_SECONDS = 9_000_000_000L;
 
-    private final KeyValueService keys;
+    private final StoreAccess store;
     private final LeaseService leases;
     private final StreamAccess access;
     private final EtcdWrites writes;
     private final ResponseHeaders headers;
 
     LeaseCalls(Services services, EtcdWrites writes, ResponseHeaders headers) {
-        this.keys = services.keys();
+        this.store = services.access();
         this.leases = services.leases();
         this.access = new StreamAccess(services);
         this.writes = writes;
@@ -90,7 +90,7 @@ final class LeaseCalls {
             throw EtcdErrors.NEGATIVE_LEASE.exception();
         }
         long seconds = Math.max(MIN_SECONDS, message.getTTL());
-        return LeasePromise.of(grant(message.getID(), seconds), command -> writes.write(request, command), keys)
+        return LeasePromise.of(grant(message.getID(), seconds), command -> writes.write(request, command), store)
                 .thenApply(promise -> LeaseGrantResponse.newBuilder()
                         .setHeader(headers.at(promise.leased().revision()))
                         .setID(promise.leased().lease())
@@ -129,7 +129,7 @@ final class LeaseCalls {
                 .thenCompose(id -> LeasePromise.of(
                         new Command.RenewLease(id),
                         command -> access.decide(request, now -> writes.write(now, command)),
-                        keys))
+                        store))
                 .<Supplier<Message>>thenApply(promise -> () -> renewed(promise))
                 .exceptionallyCompose(failure -> affectsOnlyThisLease(failure)
                         ? CompletableFuture.completedFuture(() -> LeaseKeepAliveResponse.newBuilder()
@@ -166,7 +166,7 @@ final class LeaseCalls {
     /** etcd's calls for leases cannot ask for stale data. So only the migration itself may read the leases that it has copied. */
     private void requireNoMigration(Request request) {
         if (request.header(EtcdApi.MIGRATOR) == null) {
-            keys.requireNoMigration(Consistency.LINEARIZABLE);
+            store.requireNoMigration(Consistency.LINEARIZABLE);
         }
     }
 
@@ -178,7 +178,7 @@ final class LeaseCalls {
             return response.setTTL(-1).build();
         }
         Lease lease = found.lease();
-        response.setTTL(seconds(lease.expiry().left(keys.clusterMillis())))
+        response.setTTL(seconds(lease.expiry().left(store.clusterMillis())))
                 .setGrantedTTL(seconds(lease.expiry().ttlMillis()));
         if (message.getKeys()) {
             found.keys().forEach(key -> response.addKeys(UnsafeByteOperations.unsafeWrap(key)));

@@ -1,7 +1,7 @@
 package io.trivet.server.http.etcd;
 
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.outcome.Outcome;
@@ -14,7 +14,7 @@ import java.util.function.ToLongFunction;
  * The TTL that the response to a grant or renewal may promise. etcd's clients count it from the response, whereas the store
  * counts from when the write entered the log. Thread-safe.
  *
- * @param countdown as in {@link KeyValueService#countdown}
+ * @param countdown as in {@link StoreAccess#countdown}
  */
 record LeasePromise(Outcome.Leased leased, ToLongFunction<ExpiryTime> countdown) {
     /** A write's ordinary latency, which does not cost a whole second of the TTL. Like the network's, a client has to allow for it. */
@@ -25,17 +25,17 @@ record LeasePromise(Outcome.Leased leased, ToLongFunction<ExpiryTime> countdown)
      * lease is renewed once more.
      */
     static CompletableFuture<LeasePromise> of(
-            Command command, Function<Command, CompletableFuture<Outcome>> write, KeyValueService keys) {
-        return attempt(command, write, keys)
+            Command command, Function<Command, CompletableFuture<Outcome>> write, StoreAccess access) {
+        return attempt(command, write, access)
                 .thenCompose(first -> first.leftMillis() > first.ttlMillis() / 2
                         ? CompletableFuture.completedFuture(first)
-                        : attempt(new Command.RenewLease(first.leased.lease()), write, keys)
+                        : attempt(new Command.RenewLease(first.leased.lease()), write, access)
                                 .exceptionally(failure -> first));
     }
 
     private static CompletableFuture<LeasePromise> attempt(
-            Command command, Function<Command, CompletableFuture<Outcome>> write, KeyValueService keys) {
-        ToLongFunction<ExpiryTime> countdown = keys.countdown();
+            Command command, Function<Command, CompletableFuture<Outcome>> write, StoreAccess access) {
+        ToLongFunction<ExpiryTime> countdown = access.countdown();
         return write.apply(command).thenApply(outcome -> new LeasePromise((Outcome.Leased) outcome, countdown));
     }
 

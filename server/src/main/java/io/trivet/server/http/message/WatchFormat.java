@@ -2,7 +2,7 @@ package io.trivet.server.http.message;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.io.ByteArrayOutputStream;
@@ -18,9 +18,9 @@ import java.util.List;
  * @param previous whether each change includes the previous record
  * @param values whether records include their values
  * @param ids makes the ids of server-sent events
- * @param keys supplies the cluster's time, from which remaining TTLs are computed
+ * @param access supplies the cluster's time, from which remaining TTLs are computed
  */
-public record WatchFormat(boolean events, boolean previous, boolean values, EventIds ids, KeyValueService keys) {
+public record WatchFormat(boolean events, boolean previous, boolean values, EventIds ids, StoreAccess access) {
     private static final long NO_ID = -1;
 
     /** The maximum size of a message, unless a single change is larger. */
@@ -110,7 +110,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, Even
         if (record == null) {
             RecordJson.write(json, "key", change.key());
         } else {
-            RecordJson.writeFields(json, change.key(), record, values, keys.clusterMillis());
+            RecordJson.writeFields(json, change.key(), record, values, access.clusterMillis());
         }
         if (previous) {
             KeyRecord before = change.previous();
@@ -118,7 +118,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, Even
             if (before == null) {
                 json.writeNull();
             } else {
-                RecordJson.write(json, change.key(), before, values, keys.clusterMillis());
+                RecordJson.write(json, change.key(), before, values, access.clusterMillis());
             }
         }
         json.writeEndObject();

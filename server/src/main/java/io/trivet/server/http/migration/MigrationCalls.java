@@ -22,8 +22,8 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Subject;
 import io.trivet.server.migration.EtcdAccounts;
 import io.trivet.server.migration.RecordLimits;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ReadOptions;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.accounts.Accounts;
@@ -49,7 +49,7 @@ public final class MigrationCalls {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationCalls.class);
     private static final int REST = 64 << 10;
 
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final TokenService tokens;
     private final ClientWrites writes;
     private final Executor readers;
@@ -63,9 +63,9 @@ public final class MigrationCalls {
     private long reportedSince;
 
     public MigrationCalls(Services services, NodeConfig config) {
-        this.keys = services.keys();
+        this.access = services.access();
         this.tokens = services.tokens();
-        this.writes = new ClientWrites(keys, services.leases());
+        this.writes = new ClientWrites(services.reads(), services.writes(), services.leases());
         this.readers = services.lists().parts();
         this.limits = RecordLimits.of(config.limits());
         this.auth = config.auth();
@@ -77,11 +77,11 @@ public final class MigrationCalls {
         methods.add(
                 migration.read("Status"),
                 MigrationStatusRequest.getDefaultInstance(),
-                (request, message) -> keys.whenFresh(
+                (request, message) -> access.whenFresh(
                         ReadOptions.linearizable(request.timeout()),
                         request.executor(),
                         readers,
-                        () -> keys.view(this::status)));
+                        () -> access.view(this::status)));
         int stepBytes = Math.max(MAX_STEP_BYTES, limits.maxValueBytes()) + REST;
         methods.add(migration.withMaxBytes(stepBytes).write("Step"), MigrationRequest.getDefaultInstance(), this::step);
     }

@@ -45,7 +45,8 @@ public final class ArchiveHandler {
 
     private Response response(LogPage page, Instant time, ReadOptions options) {
         Map<String, String> headers = new LinkedHashMap<>(Map.of("Kv-Revision", String.valueOf(page.revision())));
-        KvHandler.putConsistency(headers, options.consistency(), services.keys().staleness());
+        KvHandler.putConsistency(
+                headers, options.consistency(), services.access().staleness());
         byte[] body = LogPageFormat.encode(
                 services.cluster().clusterId(), services.cluster().incarnation().id(), time, page);
         return new Response(200, headers, "application/octet-stream", body);

@@ -8,10 +8,10 @@ import io.trivet.server.http.message.Lifetimes;
 import io.trivet.server.http.message.ReadConditions;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.KvRead;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.server.service.ReadService;
 import io.trivet.server.service.WaitService;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -40,12 +40,12 @@ public final class KvHandler {
     private static final Pattern CURL_CONTENT_TYPE =
             Pattern.compile("application/x-www-form-urlencoded\\s*(;.*)?", Pattern.CASE_INSENSITIVE);
 
-    private final KeyValueService keys;
+    private final ReadService reads;
     private final WaitService waits;
     private final ClientWrites writes;
 
-    public KvHandler(KeyValueService keys, WaitService waits, ClientWrites writes) {
-        this.keys = keys;
+    public KvHandler(ReadService reads, WaitService waits, ClientWrites writes) {
+        this.reads = reads;
         this.waits = waits;
         this.writes = writes;
     }
@@ -55,7 +55,7 @@ public final class KvHandler {
         ReadOptions options = request.readOptions();
         Duration wait = request.maxWait(options);
         CompletableFuture<KvRead> read = wait == null
-                ? keys.read(request.key(), options, request.executor())
+                ? reads.read(request.key(), options, request.executor())
                 : waits.read(
                         request.key(),
                         options,

@@ -13,11 +13,11 @@ import io.trivet.server.http.message.Lifetimes;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.LeaseService.LeaseKeys;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.Permission.Access;
@@ -39,14 +39,14 @@ public final class LeaseHandler {
     public static final String PATH = "/v1/leases";
     private static final String KEEPALIVE = "/keepalive";
 
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final LeaseService leases;
     private final ListService lists;
     private final ClientWrites writes;
 
     /** @param lists supplies the threads that produce long responses */
-    public LeaseHandler(KeyValueService keys, LeaseService leases, ListService lists, ClientWrites writes) {
-        this.keys = keys;
+    public LeaseHandler(StoreAccess access, LeaseService leases, ListService lists, ClientWrites writes) {
+        this.access = access;
         this.writes = writes;
         this.leases = leases;
         this.lists = lists;
@@ -70,7 +70,7 @@ public final class LeaseHandler {
             throw ErrorResponses.noSuchRoute(PATH + "/" + path);
         }
         long id = Lifetimes.leaseId(path.substring(0, path.length() - KEEPALIVE.length()));
-        ToLongFunction<ExpiryTime> left = keys.countdown();
+        ToLongFunction<ExpiryTime> left = access.countdown();
         return write(request, new Command.RenewLease(id), (outcome, headers) -> {
             Outcome.Leased leased = (Outcome.Leased) outcome;
             return Response.json(200, headers, json(leased.lease(), leased.ttl(), left.applyAsLong(leased.expiry())));
@@ -101,7 +101,7 @@ public final class LeaseHandler {
         return writes.requireReadOfLease(request, id)
                 .thenCompose(allowed -> leases.lease(id, request.timeout(), request.executor()))
                 .thenApply(found -> {
-                    keys.requireNoMigration(Consistency.LINEARIZABLE);
+                    access.requireNoMigration(Consistency.LINEARIZABLE);
                     return got(found, request.authorization());
                 });
     }
@@ -195,7 +195,7 @@ public final class LeaseHandler {
     /** Lists all leases. They are read and sent page by page, however many there are. */
     public CompletableFuture<Response> list(Request request) {
         return leases.leases(request.timeout(), request.executor()).thenApply(first -> {
-            keys.requireNoMigration(Consistency.LINEARIZABLE);
+            access.requireNoMigration(Consistency.LINEARIZABLE);
             return inParts(new AllInParts(first));
         });
     }
@@ -234,7 +234,7 @@ public final class LeaseHandler {
     }
 
     private ObjectNode json(Lease lease) {
-        return json(lease.id(), lease.ttl(), lease.expiry().left(keys.clusterMillis()));
+        return json(lease.id(), lease.ttl(), lease.expiry().left(access.clusterMillis()));
     }
 
     private static ObjectNode json(long id, String ttl, long leftMillis) {

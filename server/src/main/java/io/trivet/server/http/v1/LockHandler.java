@@ -8,9 +8,10 @@ import io.trivet.server.http.message.Lifetimes;
 import io.trivet.server.http.message.LockJson;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LockService;
 import io.trivet.server.service.ReadOptions;
+import io.trivet.server.service.ReadService;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.WaitingClient;
 import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.Command;
@@ -39,12 +40,14 @@ public final class LockHandler {
     /** A placeholder for the ticket in the digest of a request, because the ticket is derived from this digest. */
     private static final byte[] UNKNOWN_TICKET = new byte[1];
 
-    private final KeyValueService keys;
+    private final StoreAccess access;
+    private final ReadService reads;
     private final LockService locks;
     private final ClientWrites writes;
 
-    public LockHandler(KeyValueService keys, LockService locks, ClientWrites writes) {
-        this.keys = keys;
+    public LockHandler(StoreAccess access, ReadService reads, LockService locks, ClientWrites writes) {
+        this.access = access;
+        this.reads = reads;
         this.writes = writes;
         this.locks = locks;
     }
@@ -61,7 +64,7 @@ public final class LockHandler {
                     Map<String, String> headers = new LinkedHashMap<>();
                     Outcome outcome = requireDone(result, headers);
                     if (outcome instanceof Outcome.LockHeld held) {
-                        throw ErrorResponses.lockHeld(headers, LockJson.holder(held.record(), keys.clusterMillis()));
+                        throw ErrorResponses.lockHeld(headers, LockJson.holder(held.record(), access.clusterMillis()));
                     }
                     return Response.json(200, headers, LockJson.of(key, (Outcome.Locked) outcome));
                 });
@@ -124,7 +127,7 @@ public final class LockHandler {
     /** Renews the lease to which a lock is attached, if the caller may do that. */
     private CompletableFuture<Outcome> renewLease(Request request, Command renew, byte[] key) {
         ReadOptions newest = request.readOptions(ReadOptions.Consistency.LINEARIZABLE, 0);
-        return keys.read(key, newest, request.executor()).thenCompose(read -> {
+        return reads.read(key, newest, request.executor()).thenCompose(read -> {
             KeyRecord lock = read.record();
             if (lock == null || lock.lease() == 0) { // the lock has changed since
                 return renewLock(request, renew, key);

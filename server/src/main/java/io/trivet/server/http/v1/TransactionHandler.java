@@ -10,7 +10,7 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.Subject;
 import io.trivet.server.http.message.TransactionJson;
-import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Operation;
@@ -33,11 +33,11 @@ public final class TransactionHandler {
     /** A last character that is a letter, a letter's accent or a digit, in any script. */
     private static final Pattern WORD_END = Pattern.compile("[\\p{L}\\p{M}\\p{N}]\\z");
 
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final ClientWrites writes;
 
-    public TransactionHandler(KeyValueService keys, ClientWrites writes) {
-        this.keys = keys;
+    public TransactionHandler(StoreAccess access, ClientWrites writes) {
+        this.access = access;
         this.writes = writes;
     }
 
@@ -55,7 +55,7 @@ public final class TransactionHandler {
         return run(request, transaction, (done, headers) -> {
             List<Operation> carriedOut = done.succeeded() ? transaction.then() : transaction.otherwise();
             request.setSubjects(() -> Subject.of(transaction, carriedOut));
-            return Response.json(200, headers, json -> TransactionJson.write(json, done, keys.clusterMillis()));
+            return Response.json(200, headers, json -> TransactionJson.write(json, done, access.clusterMillis()));
         });
     }
 

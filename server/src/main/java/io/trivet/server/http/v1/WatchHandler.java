@@ -12,7 +12,7 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.WatchFormat;
 import io.trivet.server.service.ClusterService;
-import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.watch.WatchRequest;
 import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.server.service.watch.WatchService;
@@ -48,7 +48,7 @@ public final class WatchHandler {
     private static final Duration MAX_PROGRESS_INTERVAL = Duration.ofSeconds(8);
 
     private final WatchService watches;
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final ClusterService cluster;
     private final EventIds ids;
     private final ResponseLimits limits;
@@ -56,7 +56,7 @@ public final class WatchHandler {
 
     public WatchHandler(Services services, ResponseLimits limits) {
         this.watches = services.watches();
-        this.keys = services.keys();
+        this.access = services.access();
         this.cluster = services.cluster();
         this.ids = new EventIds(cluster);
         this.limits = limits;
@@ -72,7 +72,7 @@ public final class WatchHandler {
                 ListHandler.flag(parameters, "previous"),
                 !ListHandler.flag(parameters, "keys_only"),
                 ids,
-                keys);
+                access);
         long limit = ListHandler.limit(parameters, Long.MAX_VALUE, Long.MAX_VALUE);
         WatchRequest asked = new WatchRequest(
                 keys(request), start(request), revision(request), isWithState(parameters), until(parameters));

@@ -6,8 +6,8 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.flow.Pool;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ReadOptions;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.WaitingClient;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
@@ -30,16 +30,16 @@ public final class UsageService implements AutoCloseable {
     private static final int MAX_SCANS = 4;
 
     private final Scheduler scheduler;
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final Store store;
     private final NodeConfig config;
     private final Lane ofAllKeys;
     private final Lane ofSomeKeys;
     private volatile boolean stopping;
 
-    public UsageService(Scheduler scheduler, KeyValueService keys, Store store, NodeConfig config) {
+    public UsageService(Scheduler scheduler, StoreAccess access, Store store, NodeConfig config) {
         this.scheduler = scheduler;
-        this.keys = keys;
+        this.access = access;
         this.store = store;
         this.config = config;
         this.ofAllKeys = new Lane(scheduler.pool("trivet-usage-all", 1));
@@ -71,14 +71,14 @@ public final class UsageService implements AutoCloseable {
             UsageQuery query, ReadOptions options, WaitingClient client, Executor thread) {
         Deadline deadline = options.deadline(scheduler).latest();
         Supplier<Scanned> scan = () -> {
-            Duration staleness = keys.staleness();
-            return new Scanned(keys.fromStore(() -> report(query, deadline, client)), staleness);
+            Duration staleness = access.staleness();
+            return new Scanned(access.fromStore(() -> report(query, deadline, client)), staleness);
         };
-        return keys.whenFresh(options, thread, Runnable::run, () -> {
-                    keys.requireNoMigration(options.consistency());
+        return access.whenFresh(options, thread, Runnable::run, () -> {
+                    access.requireNoMigration(options.consistency());
                     return query.readsAll() ? ofAllKeys : ofSomeKeys;
                 })
-                .thenCompose(lane -> keys.counted(deadline.bound(lane.run(scan), UsageService::late)));
+                .thenCompose(lane -> access.counted(deadline.bound(lane.run(scan), UsageService::late)));
     }
 
     private UsageReport report(UsageQuery query, Deadline deadline, WaitingClient client) {
@@ -96,7 +96,7 @@ public final class UsageService implements AutoCloseable {
 
     private Usage read(UsageQuery query, Deadline deadline, WaitingClient client) {
         requireWanted(deadline, client); // the store may have been closed while it waited
-        Pool sorts = keys.memory().sorts();
+        Pool sorts = access.memory().sorts();
         long bytes = Math.max(sorts.limit() / 8, (sorts.limit() - sorts.used()) / 2);
         Pool.Reservation memory = sorts.new Account().take(bytes);
         try (HeldView view = store.hold()) {

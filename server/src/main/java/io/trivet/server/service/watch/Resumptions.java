@@ -1,6 +1,6 @@
 package io.trivet.server.service.watch;
 
-import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.changes.LastChange;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * range share one, as thousands resume at once after a node has failed. Thread-safe; no method blocks.
  */
 final class Resumptions {
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final Store store;
     private final Executor thread;
 
@@ -27,8 +27,8 @@ final class Resumptions {
     private final Map<KeyRange, SharedScan> running = new HashMap<>();
 
     /** @param thread a single thread, which may wait for the disk */
-    Resumptions(KeyValueService keys, Store store, Executor thread) {
-        this.keys = keys;
+    Resumptions(StoreAccess access, Store store, Executor thread) {
+        this.access = access;
         this.store = store;
         this.thread = thread;
     }
@@ -83,9 +83,9 @@ final class Resumptions {
         }
 
         private @Nullable LastChange advance() {
-            HeldView held = view != null ? view : keys.fromStore(store::hold);
+            HeldView held = view != null ? view : access.fromStore(store::hold);
             view = held;
-            if (!keys.fromStore(() -> held.step(scan))) { // a snapshot has replaced the store
+            if (!access.fromStore(() -> held.step(scan))) { // a snapshot has replaced the store
                 held.close();
                 view = null;
                 scan = new LastChangeScan(range, RecentChanges.MAX_SET_BYTES);

@@ -1,6 +1,6 @@
 package io.trivet.server.service.watch;
 
-import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.changes.ChangesRequest;
@@ -14,21 +14,21 @@ import java.util.concurrent.Executor;
  * Thread-safe.
  */
 final class RevisionViews {
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final Store store;
     private final Executor threads;
     private final Map<Long, View> views = new HashMap<>();
 
     /** @param threads close views, which may wait for a page that is being read */
-    RevisionViews(KeyValueService keys, Store store, Executor threads) {
-        this.keys = keys;
+    RevisionViews(StoreAccess access, Store store, Executor threads) {
+        this.access = access;
         this.store = store;
         this.threads = threads;
     }
 
     /** The view that is kept for a revision, or else a new one. The caller closes it. */
     synchronized View open(long revision) {
-        return views.computeIfAbsent(revision, same -> new View(revision, keys.fromStore(store::hold)))
+        return views.computeIfAbsent(revision, same -> new View(revision, access.fromStore(store::hold)))
                 .share();
     }
 
@@ -52,7 +52,7 @@ final class RevisionViews {
         }
 
         ChangesResult changes(ChangesRequest request) {
-            return keys.fromStore(() -> held.changes(request));
+            return access.fromStore(() -> held.changes(request));
         }
 
         @Override

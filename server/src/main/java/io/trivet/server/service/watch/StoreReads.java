@@ -5,8 +5,8 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.flow.FlowLimits;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ListService;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.changes.ChangePosition;
 import io.trivet.statemachine.changes.ChangesRequest;
@@ -44,7 +44,7 @@ final class StoreReads {
 
     private static final int STATE_RECORDS = 1_000;
 
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final Executor threads;
 
     /** The latest pages. They include what was read but not yet polled, unless a client is slow. */
@@ -58,13 +58,13 @@ final class StoreReads {
     private boolean reading;
 
     /** @param bytes the memory for pages */
-    StoreReads(Scheduler scheduler, KeyValueService keys, Store store, long bytes) {
+    StoreReads(Scheduler scheduler, StoreAccess access, Store store, long bytes) {
         this.pages = new RecentChanges(bytes);
-        this.keys = keys;
+        this.access = access;
         this.threads = scheduler.pool("trivet-watch-reads", THREADS);
-        this.views = new RevisionViews(keys, store, threads);
+        this.views = new RevisionViews(access, store, threads);
         this.sizes = new RevisionSizes(views, threads);
-        this.resumptions = new Resumptions(keys, store, scheduler.pool("trivet-watch-scans", 1));
+        this.resumptions = new Resumptions(access, store, scheduler.pool("trivet-watch-scans", 1));
     }
 
     RevisionSizes sizes() {
@@ -251,7 +251,7 @@ final class StoreReads {
                     Folding.NONE,
                     STATE_RECORDS - records.size(),
                     FlowLimits.PART_BYTES - bytes);
-            ListResult.Page page = ListService.found(keys.view(view -> view.list(request)));
+            ListResult.Page page = ListService.found(access.view(view -> view.list(request)));
             for (ListResult.Entry entry : page.entries()) {
                 Item item = (Item) entry;
                 KeyChange record = KeyChange.created(revision, records.size(), item.key(), item.record());

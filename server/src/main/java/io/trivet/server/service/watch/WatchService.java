@@ -6,8 +6,8 @@ import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ReadOptions;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.Store;
 import java.time.Duration;
 import java.util.Map;
@@ -28,7 +28,7 @@ public final class WatchService implements AutoCloseable {
     private static final long MAX_CHANGE_BYTES = 32 << 20;
 
     private final Scheduler scheduler;
-    private final KeyValueService keys;
+    private final StoreAccess access;
     private final Store store;
     private final WatchQuota quota;
     private final Throttle warnings;
@@ -61,19 +61,19 @@ public final class WatchService implements AutoCloseable {
     /** @param leaderTimeout how long this node may be without a leader before the watches of {@link #open} fail */
     public WatchService(
             Scheduler scheduler,
-            KeyValueService keys,
+            StoreAccess access,
             Store store,
             WatchQuota quota,
             Duration leaderTimeout,
             Metrics metrics) {
         this.scheduler = scheduler;
-        this.keys = keys;
+        this.access = access;
         this.store = store;
         this.quota = quota;
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
         this.leaderTimeout = leaderTimeout;
-        long bytes = Math.min(MAX_CHANGE_BYTES, keys.memory().budget().changeBytes());
-        this.reads = new StoreReads(scheduler, keys, store, bytes / 3);
+        long bytes = Math.min(MAX_CHANGE_BYTES, access.memory().budget().changeBytes());
+        this.reads = new StoreReads(scheduler, access, store, bytes / 3);
         this.live = new LiveChanges(scheduler, store::revision, reads, bytes - bytes / 3, this::rewritten);
         this.timer = scheduler.timer("trivet-watch-timer");
         this.checkedAt = scheduler.nanoTime();
@@ -91,9 +91,9 @@ public final class WatchService implements AutoCloseable {
      */
     public CompletableFuture<Watch> open(WatchRequest request, Watcher watcher, Duration timeout, Executor thread) {
         // The revision is read on the thread that confirms it: a write that the client sends meanwhile comes after it.
-        return keys.whenFresh(ReadOptions.linearizable(timeout), thread, Runnable::run, () -> {
+        return access.whenFresh(ReadOptions.linearizable(timeout), thread, Runnable::run, () -> {
                     if (request.withState()) {
-                        keys.requireNoMigration(ReadOptions.Consistency.LINEARIZABLE);
+                        access.requireNoMigration(ReadOptions.Consistency.LINEARIZABLE);
                     }
                     return store.revision();
                 })
@@ -102,10 +102,10 @@ public final class WatchService implements AutoCloseable {
 
     /**
      * The revision at which {@link #openHere} starts a watch that is requested now: see
-     * {@link KeyValueService#position}.
+     * {@link StoreAccess#position}.
      */
     public CompletableFuture<Long> here(Executor thread) {
-        return keys.position(thread);
+        return access.position(thread);
     }
 
     /**
@@ -120,12 +120,12 @@ public final class WatchService implements AutoCloseable {
             WatchRequest request, Watcher watcher, @Nullable Duration leaderTimeout, CompletableFuture<Long> here) {
         Terms terms = new Terms(watcher, leaderTimeout);
         return lacksLeader(terms)
-                ? keys.counted(CompletableFuture.failedFuture(withoutLeader()))
+                ? access.counted(CompletableFuture.failedFuture(withoutLeader()))
                 : here.thenApply(newest -> begin(request, newest, terms));
     }
 
     private FailureException counted(FailureException refusal) {
-        keys.counted(CompletableFuture.failedFuture(refusal));
+        access.counted(CompletableFuture.failedFuture(refusal));
         return refusal;
     }
 
@@ -210,7 +210,7 @@ public final class WatchService implements AutoCloseable {
         if (leaderTimeout == null) {
             return false;
         }
-        Duration staleness = keys.staleness();
+        Duration staleness = access.staleness();
         return staleness != null
                 && staleness.compareTo(leaderTimeout) > 0
                 && scheduler.nanoTime() - awakeSince > leaderTimeout.toNanos();

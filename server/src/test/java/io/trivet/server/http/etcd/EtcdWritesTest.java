@@ -8,7 +8,8 @@ import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.AppliedLog;
-import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.StoreAccess;
+import io.trivet.server.service.WriteService;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -29,7 +30,7 @@ class EtcdWritesTest {
     void when_aWatchIsStillToBeginOnTheThread_then_theWriteComesBehindIt(@TempDir Path folder) {
         try (Store store = Store.open(folder, "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
             ManualScheduler clock = new ManualScheduler();
-            KeyValueService keys = new AppliedLog(store).service(clock, 1);
+            StoreAccess access = new AppliedLog(store).access(clock, 1);
             Queue<Runnable> tasks = new ArrayDeque<>();
             HttpServerExchange exchange = new HttpServerExchange(null);
             exchange.putAttachment(Request.THREAD, new TimedRequest(clock, tasks::add, 0));
@@ -37,7 +38,8 @@ class EtcdWritesTest {
                     .withTimeout(Duration.ofSeconds(1));
 
             CompletableFuture<Long> watchBegins = CompletableFuture.supplyAsync(store::revision, tasks::add);
-            CompletableFuture<Outcome> put = new EtcdWrites(new ClientWrites(keys, null), clock)
+            CompletableFuture<Outcome> put = new EtcdWrites(
+                            new ClientWrites(null, new WriteService(access), null), clock)
                     .write(request, new Command.Put(new byte[] {'k'}, new byte[0], "", Condition.ALWAYS));
             while (!tasks.isEmpty()) {
                 tasks.remove().run();

@@ -46,7 +46,7 @@ class LeasePromiseTest {
     /** Grants the lease. Writes take these times, and fail after the last. */
     private LeasePromise grant(Long... millis) {
         latencies.addAll(List.of(millis));
-        return LeasePromise.of(LeaseCalls.grant(7, 12), this::write, log.service(scheduler, 1))
+        return LeasePromise.of(LeaseCalls.grant(7, 12), this::write, log.access(scheduler, 1))
                 .join();
     }
 

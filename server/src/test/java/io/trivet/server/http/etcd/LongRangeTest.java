@@ -21,10 +21,10 @@ import io.trivet.server.http.etcd.rpc.GrpcMessages;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.service.AppliedLog;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -78,7 +78,7 @@ class LongRangeTest {
     void open(@TempDir Path folder) {
         store = Store.open(folder, "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         log = new AppliedLog(store);
-        KeyValueService keys = new KeyValueService(
+        StoreAccess access = new StoreAccess(
                 SystemScheduler.INSTANCE,
                 log,
                 store,
@@ -87,7 +87,7 @@ class LongRangeTest {
                 node,
                 (message, cause) -> halts.add(message),
                 new Metrics());
-        lists = new ListService(SystemScheduler.INSTANCE, keys, store, 1);
+        lists = new ListService(SystemScheduler.INSTANCE, access, store, 1);
         // Every tenth value stays in its row, as before level 8.
         log.apply(IntStream.range(0, RECORDS)
                 .filter(i -> i % 10 == 0)

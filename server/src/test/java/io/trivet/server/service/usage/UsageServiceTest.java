@@ -10,8 +10,8 @@ import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.service.AppliedLog;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.ReadOptions;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.WaitingClient;
 import io.trivet.server.service.usage.UsageService.Scanned;
 import io.trivet.statemachine.Store;
@@ -55,8 +55,8 @@ class UsageServiceTest {
                 return barrier;
             }
         };
-        KeyValueService keys = log.service(scheduler, 100, (why, cause) -> halts.add(why));
-        service = new UsageService(scheduler, keys, store, ConfigLoader.load(null, List.of()));
+        StoreAccess access = log.access(scheduler, 100, (why, cause) -> halts.add(why));
+        service = new UsageService(scheduler, access, store, ConfigLoader.load(null, List.of()));
     }
 
     @Test

@@ -68,7 +68,7 @@ class LongEntryWatchTest {
     private Watch watch(AppliedLog log, Store store) {
         WatchService service = new WatchService(
                 scheduler,
-                log.service(scheduler, 100),
+                log.access(scheduler, 100),
                 store,
                 new WatchQuota(1, 1, new Quota(Long.MAX_VALUE)),
                 LEADER_TIMEOUT,

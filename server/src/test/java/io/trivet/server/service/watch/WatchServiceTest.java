@@ -15,7 +15,7 @@ import io.trivet.server.flow.Quota;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.service.AppliedLog;
-import io.trivet.server.service.KeyValueService;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.watch.Watch.Message;
 import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.statemachine.Store;
@@ -127,10 +127,10 @@ class WatchServiceTest {
     void open() {
         store = Store.open(folder.resolve("store"), "test", SMALL);
         log = new Confirming(store);
-        KeyValueService keys = log.service(SystemScheduler.INSTANCE, 100);
+        StoreAccess access = log.access(SystemScheduler.INSTANCE, 100);
         service = new WatchService(
                 SystemScheduler.INSTANCE,
-                keys,
+                access,
                 store,
                 new WatchQuota(100, 100, new Quota(Long.MAX_VALUE)),
                 Duration.ofDays(1),
@@ -317,8 +317,8 @@ class WatchServiceTest {
         FatalErrorHandler failing = (message, cause) -> {
             throw new AssertionError("expected by this test");
         };
-        KeyValueService keys = new Confirming(store).service(SystemScheduler.INSTANCE, 100, failing);
-        StoreReads reads = new StoreReads(SystemScheduler.INSTANCE, keys, store, 8 << 20);
+        StoreAccess access = new Confirming(store).access(SystemScheduler.INSTANCE, 100, failing);
+        StoreReads reads = new StoreReads(SystemScheduler.INSTANCE, access, store, 8 << 20);
         WatchRequest request =
                 new WatchRequest(new WatchedKeys(Set.of(), Set.of(), KeyRange.ALL), Start.AT, 1, false, 9);
         store.close();

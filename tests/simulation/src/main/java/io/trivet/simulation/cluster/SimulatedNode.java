@@ -7,12 +7,14 @@ import io.trivet.server.flow.Quota;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.SpaceLeft;
 import io.trivet.server.service.Expiry;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.LockService;
+import io.trivet.server.service.ReadService;
 import io.trivet.server.service.Retention;
+import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.WaitService;
+import io.trivet.server.service.WriteService;
 import io.trivet.server.service.watch.WatchQuota;
 import io.trivet.server.service.watch.WatchService;
 import io.trivet.simulation.engine.SimulatedScheduler;
@@ -30,7 +32,9 @@ public record SimulatedNode(
         SimulatedScheduler scheduler,
         Store store,
         Executor client,
-        KeyValueService keys,
+        StoreAccess access,
+        ReadService reads,
+        WriteService writes,
         ListService lists,
         WaitService waits,
         LockService locks,
@@ -48,7 +52,7 @@ public record SimulatedNode(
     static SimulatedNode start(SimulatedScheduler scheduler, SimulatedLog log, Store store) {
         Executor client = scheduler.thread("clients");
         Executor workers = scheduler.pool("workers", 4);
-        KeyValueService keys = new KeyValueService(
+        StoreAccess access = new StoreAccess(
                 scheduler,
                 log,
                 store,
@@ -59,19 +63,21 @@ public record SimulatedNode(
                     throw new IllegalStateException(message, cause);
                 },
                 METRICS);
-        ListService lists = new ListService(scheduler, keys, store, 2);
+        ReadService reads = new ReadService(access);
+        WriteService writes = new WriteService(access);
+        ListService lists = new ListService(scheduler, access, store, 2);
         new Retention(scheduler, log, store, RETENTION, new Space(Long.MAX_VALUE, false)).start();
         new Expiry(scheduler, log, store, METRICS).start();
-        WaitService waits = new WaitService(scheduler, keys, store, workers, LIMIT, METRICS);
-        LockService locks = new LockService(scheduler, keys, log, store, workers, LIMIT, METRICS);
-        LeaseService leases = new LeaseService(keys, store, workers);
+        WaitService waits = new WaitService(scheduler, access, reads, store, workers, LIMIT, METRICS);
+        LockService locks = new LockService(scheduler, access, reads, writes, log, store, workers, LIMIT, METRICS);
+        LeaseService leases = new LeaseService(access, store, workers);
         WatchService watches = new WatchService(
                 scheduler,
-                keys,
+                access,
                 store,
                 new WatchQuota(LIMIT, LIMIT, new Quota(Long.MAX_VALUE)),
                 Duration.ofSeconds(11),
                 METRICS);
-        return new SimulatedNode(scheduler, store, client, keys, lists, waits, locks, leases, watches);
+        return new SimulatedNode(scheduler, store, client, access, reads, writes, lists, waits, locks, leases, watches);
     }
 }

@@ -151,7 +151,7 @@ public final class Run {
     public CompletableFuture<Outcome> once(String what, int node, Command command, @Nullable HeldLock lock) {
         byte[] name = name("once").getBytes(StandardCharsets.UTF_8);
         Write write = new Write(command, null, new IdempotencyKey(name, name), lock);
-        return callUntilResponse(what, node, to -> to.keys().write(write, Duration.ofSeconds(1), to.client()))
+        return callUntilResponse(what, node, to -> to.writes().write(write, Duration.ofSeconds(1), to.client()))
                 .thenApply(response -> {
                     Outcome outcome = response instanceof Outcome.Replayed replayed ? replayed.before() : response;
                     done.add(new Done(what, write, outcome));

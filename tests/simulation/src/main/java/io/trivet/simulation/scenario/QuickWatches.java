@@ -39,7 +39,7 @@ public final class QuickWatches implements Scenario {
         boolean[] isDelivered = {false};
         run.call("watch and put of " + key, node, at -> {
                     watch(at, bytes(key), isDelivered);
-                    return at.keys().write(new Write(put(key, key)), TIMEOUT, at.client());
+                    return at.writes().write(new Write(put(key, key)), TIMEOUT, at.client());
                 })
                 .thenAccept(outcome -> {
                     run.recordResponse(node, new Call.Put(key, key), outcome.revision(), sent);

@@ -97,7 +97,7 @@ public final class Records implements Scenario {
         CompletableFuture<Outcome> response = run.call(
                 kind + " of " + key + " to " + to,
                 node,
-                at -> at.keys().write(new Write(command), timeout, at.client()));
+                at -> at.writes().write(new Write(command), timeout, at.client()));
         recordWhenComplete(run, write, key, to, response);
         response.thenAccept(outcome -> acknowledged.merge(node, outcome.revision(), Math::max));
     }
@@ -147,7 +147,7 @@ public final class Records implements Scenario {
                 .scope(isStale, options.revision(), Math.max(own, options.minRevision()));
         String what = (isStale ? "stale " : "") + "READ of " + key
                 + (options.revision() > 0 ? " at " + options.revision() : "");
-        run.call(what, node, at -> at.keys().read(bytes(key), options, at.client()))
+        run.call(what, node, at -> at.reads().read(bytes(key), options, at.client()))
                 .whenComplete((response, failure) -> {
                     read.ended(failure == null ? Operation.Outcome.OK : Operation.Outcome.FAIL, run.now());
                     if (failure == null) {

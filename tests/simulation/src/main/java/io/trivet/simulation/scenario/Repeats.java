@@ -21,7 +21,7 @@ public final class Repeats implements Scenario {
         run.callUntilResponse(
                         "the same again: " + first.what(),
                         random.nextInt(run.cluster().size()),
-                        node -> node.keys().write(first.write(), Duration.ofSeconds(1), node.client()))
+                        node -> node.writes().write(first.write(), Duration.ofSeconds(1), node.client()))
                 .thenAccept(response -> {
                     if (!(response instanceof Outcome.Replayed again) || !isSame(first.outcome(), again.before())) {
                         run.complain(first.what() + " was answered " + first.outcome() + ", and again " + response);

@@ -46,7 +46,7 @@ final class Requests {
             @Nullable IdempotencyKey name,
             Duration waitTimeout,
             CompletableFuture<Void> departure) {
-        LockService.LockProposer asking = waits -> node.keys()
+        LockService.LockProposer asking = waits -> node.writes()
                 .write(new Write(new Command.Lock(key, wanted, waits), null, name, null), TIMEOUT, node.client());
         LockService.Request request = new LockService.Request(key, wanted.ticket(), name != null, asking);
         return node.locks()

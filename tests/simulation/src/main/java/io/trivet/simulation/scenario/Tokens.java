@@ -44,7 +44,7 @@ public final class Tokens implements Scenario {
         return run.callUntilResponse(
                 "version of " + id,
                 node,
-                at -> at.keys().whenFresh(ReadOptions.linearizable(TIMEOUT), at.client(), at.client(), () -> {
+                at -> at.access().whenFresh(ReadOptions.linearizable(TIMEOUT), at.client(), at.client(), () -> {
                     Token token = at.store().tokens().get(id);
                     if (token == null) {
                         throw new IllegalStateException("a linearizable read misses a token that was made");
@@ -58,7 +58,7 @@ public final class Tokens implements Scenario {
         Write put = new Write(put(key, key), token, new IdempotencyKey(bytes(key), bytes(key)), null);
         long sent = run.now();
         return run.callUntilResponse(
-                        "put with " + token.id(), node, at -> at.keys().write(put, TIMEOUT, at.client()))
+                        "put with " + token.id(), node, at -> at.writes().write(put, TIMEOUT, at.client()))
                 .thenAccept(response -> {
                     Outcome outcome = response instanceof Outcome.Replayed replayed ? replayed.before() : response;
                     boolean isDone = outcome instanceof Outcome.Written;

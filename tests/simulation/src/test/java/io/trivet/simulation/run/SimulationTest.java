@@ -170,7 +170,7 @@ class SimulationTest {
         Command put = new Command.Put(key, new byte[] {'v'}, "", Condition.ALWAYS);
         ReadOptions options = ReadOptions.linearizable(Duration.ofSeconds(1));
         Scenario load = (run, random) -> run.once("put", 0, put, null)
-                .thenRun(() -> run.call("get", 0, at -> at.keys().read(key, options, at.client())));
+                .thenRun(() -> run.call("get", 0, at -> at.reads().read(key, options, at.client())));
         try (Simulation simple = new Simulation(List.of(new Simulation.Part(1, () -> load)))) {
             List<String> lines = new ArrayList<>();
             simple.run(1, simple.steps(1).subList(0, 1), (nanos, who, what) -> lines.add(what));
