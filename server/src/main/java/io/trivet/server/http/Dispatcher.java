@@ -1,15 +1,10 @@
 package io.trivet.server.http;
 
-import io.trivet.server.auth.Authenticator;
 import io.trivet.server.auth.Authorization;
-import io.trivet.server.auth.Caller;
-import io.trivet.server.auth.Credentials;
-import io.trivet.server.auth.RateLimit;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Limits;
-import io.trivet.server.failure.Failure;
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.RequestMemory;
 import io.trivet.server.http.access.IncarnationGuard;
@@ -35,17 +30,13 @@ import io.trivet.server.http.page.PageHandler;
 import io.trivet.server.http.v1.WatchHandler;
 import io.trivet.server.http.websocket.WebSocketHandshake;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.service.ClusterService;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpServerConnection;
-import io.undertow.util.AttachmentKey;
-import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
 import io.undertow.util.SameThreadExecutor;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
@@ -59,17 +50,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles each request: finds the route, receives the body, calls the endpoint, sends the response. Everything up to
- * the endpoint runs on the connection's I/O thread. The response is sent on the thread that completes the endpoint's
- * future.
+ * Handles each request: finds the route, asks the {@link AccessGuard}, receives the body, calls the endpoint, sends the
+ * response. Everything up to the endpoint runs on the connection's I/O thread. The response is sent on the thread that
+ * completes the endpoint's future.
  */
 final class Dispatcher implements HttpHandler {
-    /** The sender of a request. It is attached to every exchange from the start. */
-    static final AttachmentKey<Caller> CALLER = AttachmentKey.create(Caller.class);
-
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
-
-    private static final AttachmentKey<Credentials> CREDENTIALS = AttachmentKey.create(Credentials.class);
 
     /** The route label of requests that are refused before their route is known. */
     private static final String NO_ROUTE = "none";
@@ -87,10 +73,8 @@ final class Dispatcher implements HttpHandler {
 
     private final Scheduler scheduler;
     private final Limits limits;
-    private final Authenticator authenticator;
+    private final AccessGuard access;
     private final OriginPolicy origins;
-    private final HostPolicy hosts;
-    private final RateLimit rate;
     private final ClientConnections connections;
     private final BodyReader bodies;
     private final UnreadBodies unread;
@@ -102,7 +86,6 @@ final class Dispatcher implements HttpHandler {
     private final RequestLoad load;
     private volatile String waitsFor = "has not opened its store and log yet";
     private volatile RouteIndex routes = new RouteIndex(List.of());
-    private volatile @Nullable ClusterService cluster;
     private volatile @Nullable IncarnationGuard incarnation;
     private volatile boolean serves;
     private volatile boolean stopping;
@@ -110,7 +93,7 @@ final class Dispatcher implements HttpHandler {
     Dispatcher(
             Scheduler scheduler,
             NodeConfig config,
-            Authenticator authenticator,
+            AccessGuard access,
             ClientConnections connections,
             Responder responder,
             @Nullable RequestAudit audit,
@@ -118,10 +101,8 @@ final class Dispatcher implements HttpHandler {
             RequestLoad load) {
         this.scheduler = scheduler;
         this.limits = config.limits();
-        this.authenticator = authenticator;
+        this.access = access;
         this.origins = new OriginPolicy(config.http().allowedOrigins());
-        this.hosts = new HostPolicy(config, this::members);
-        this.rate = new RateLimit(scheduler, limits.rate());
         this.connections = connections;
         this.unread = new UnreadBodies(config.http().requestBodyTimeout());
         this.bodies = new BodyReader(unread);
@@ -132,11 +113,6 @@ final class Dispatcher implements HttpHandler {
         this.load = load;
     }
 
-    private List<NodeConfig.Member> members() {
-        ClusterService node = cluster;
-        return node == null ? List.of() : node.members();
-    }
-
     /** Sets what the node is doing before it can serve. */
     void starting(String now) {
         waitsFor = now;
@@ -144,11 +120,6 @@ final class Dispatcher implements HttpHandler {
 
     String waitsFor() {
         return waitsFor;
-    }
-
-    /** From now on, requests that need the store are refused until it has the cluster's data. */
-    void awaitDataOf(ClusterService node) {
-        cluster = node;
     }
 
     /** From now on, calls about data know the cluster incarnation. */
@@ -193,8 +164,7 @@ final class Dispatcher implements HttpHandler {
         ClientConnection.requestBegins(exchange);
         long begun = scheduler.nanoTime();
         load.begins(exchange, begun);
-        exchange.putAttachment(
-                CALLER, Caller.unknown(exchange.getSourceAddress().getAddress()));
+        AccessGuard.begin(exchange);
         String path = rawPath(exchange);
         exchange.getResponseHeaders().put(Headers.CACHE_CONTROL, Routes.cacheControl(path));
         String method = exchange.getRequestMethod().toString();
@@ -209,7 +179,7 @@ final class Dispatcher implements HttpHandler {
                 return;
             }
             etcdCalls.begins(exchange, path);
-            countForRate(exchange, path, false);
+            access.countForRate(exchange, path, false);
             route = route(exchange, method, path);
             if (audit != null) {
                 audit.admit(exchange, path, route.write(), route.rule() == Rule.BACKUP);
@@ -224,15 +194,7 @@ final class Dispatcher implements HttpHandler {
             sendAtOnce(exchange, refusal(exchange, ErrorResponses.stopping(), route.write()));
             return;
         }
-        CompletableFuture<Authorization> authorized = admit(exchange, route, path)
-                .thenApply(caller -> {
-                    checkHost(exchange, route, path, caller);
-                    countForRate(exchange, path, true);
-                    return allowed(route, path, caller);
-                })
-                .exceptionallyCompose(refusal -> ErrorResponses.is(Failure.Forbidden.class, refusal)
-                        ? reconsider(exchange, route, path, refusal)
-                        : CompletableFuture.failedFuture(refusal));
+        CompletableFuture<Authorization> authorized = access.authorize(exchange, route, path);
         if (authorized.isDone()) {
             exchange.dispatch(
                     SameThreadExecutor.INSTANCE,
@@ -260,118 +222,6 @@ final class Dispatcher implements HttpHandler {
             return WebSocketHandshake.otherVersion();
         }
         return PageHandler.redirect(exchange, path);
-    }
-
-    /**
-     * Checks {@code Host} if tokens are off. That is known only once the client is admitted: a node that starts cannot
-     * tell. Probes and metrics have no data, and load balancers call them by any name.
-     */
-    private void checkHost(HttpServerExchange exchange, Route route, String path, Authorization caller) {
-        boolean isOpen = route.rule() == Rule.OPEN
-                ? !authenticator.isOn()
-                : caller.caller().token().isEmpty();
-        if (isOpen && !Routes.isForMonitoring(path)) {
-            hosts.check(exchange);
-        }
-    }
-
-    /**
-     * Refuses requests over {@code limits.rate}. Each token has its own rate, so a request with a token is counted once
-     * it is authenticated.
-     *
-     * @throws ProblemException 429
-     */
-    private void countForRate(HttpServerExchange exchange, String path, boolean isKnown) {
-        boolean hasToken = authenticator.isOn() && credentials(exchange).authorization() != null;
-        if (hasToken == isKnown && !Routes.isForMonitoring(path) && !rate.admits(exchange.getAttachment(CALLER))) {
-            throw ErrorResponses.rateExceeded(limits.rate());
-        }
-    }
-
-    /**
-     * Authenticates the client, after waiting for the cluster's data if the request needs the store. A store that has
-     * never had that data knows neither the records nor the tokens.
-     */
-    private CompletableFuture<Authorization> admit(HttpServerExchange exchange, Route route, String path) {
-        boolean latest = route.rule() == Rule.OPERATE || route.rule() == Rule.ADMIN;
-        ClusterService node = cluster;
-        return node == null || node.hasData() || !needsStore(exchange, route, path)
-                ? identify(exchange, route, latest)
-                : node.awaitData(exchange.getIoThread())
-                        .thenComposeAsync(arrived -> identify(exchange, route, latest), exchange.getIoThread());
-    }
-
-    private boolean needsStore(HttpServerExchange exchange, Route route, String path) {
-        return Routes.isDataPath(path)
-                || switch (route.rule()) {
-                    case OPEN -> false;
-                    case ANY_TOKEN, OPERATE_ALONE -> !authenticator.isRoot(credentials(exchange));
-                    default -> true;
-                };
-    }
-
-    /**
-     * Authenticates the client. Usually completes at once.
-     *
-     * @param latest as in {@link Authenticator#authenticate}
-     */
-    private CompletableFuture<Authorization> identify(HttpServerExchange exchange, Route route, boolean latest) {
-        InetAddress address = exchange.getSourceAddress().getAddress();
-        if (route.rule() == Rule.OPEN) {
-            return CompletableFuture.completedFuture(Authenticator.openCall(address));
-        }
-        return authenticator
-                .authenticate(credentials(exchange), address, latest, exchange.getIoThread())
-                .thenApply(caller -> {
-                    exchange.putAttachment(CALLER, caller.caller());
-                    return caller;
-                });
-    }
-
-    /**
-     * The request's credentials. They are cached, so that every check sees the same ones, even if the connection has
-     * closed meanwhile.
-     */
-    private Credentials credentials(HttpServerExchange exchange) {
-        Credentials known = exchange.getAttachment(CREDENTIALS);
-        if (known == null) {
-            known = new Credentials(
-                    authorization(exchange),
-                    authenticator.usesCertificates() ? connections.certificateName(exchange) : null);
-            exchange.putAttachment(CREDENTIALS, known);
-        }
-        return known;
-    }
-
-    private static @Nullable String authorization(HttpServerExchange exchange) {
-        if (EtcdApi.has(exchange.getRequestURI())) {
-            return EtcdApi.credentials(exchange);
-        }
-        HeaderValues header = exchange.getRequestHeaders().get(Headers.AUTHORIZATION);
-        return header == null ? null : String.join(", ", header);
-    }
-
-    /** Returns the caller, or throws if it may not use the route. */
-    private static Authorization allowed(Route route, String path, Authorization caller) {
-        if (!caller.allowsAll()) {
-            route.rule().check(caller, PercentEncoding.decodePath(route.rawKey(path)));
-        }
-        return caller;
-    }
-
-    /**
-     * Authorizes a request again that was refused and has had no effect: the token may have been changed, and this node
-     * may have applied the change only now, or not yet.
-     */
-    private CompletableFuture<Authorization> reconsider(
-            HttpServerExchange exchange, Route route, String path, Throwable refusal) {
-        if (!ErrorResponses.isRefusal(refusal)) {
-            return CompletableFuture.failedFuture(refusal);
-        }
-        return identify(exchange, route, true)
-                .thenApply(caller -> allowed(route, path, caller))
-                .exceptionallyCompose(
-                        now -> CompletableFuture.failedFuture(ErrorResponses.isRefusal(now) ? now : refusal));
     }
 
     private void receive(
@@ -420,7 +270,7 @@ final class Dispatcher implements HttpHandler {
         } else {
             audit.recordAndSend(
                     exchange,
-                    exchange.getAttachment(CALLER),
+                    AccessGuard.caller(exchange),
                     path,
                     sent,
                     status(exchange, sent.status()),
@@ -471,22 +321,22 @@ final class Dispatcher implements HttpHandler {
         int status = status(exchange, exchange.getStatusCode());
         metrics.recordResponse(route, method, status, nanos);
         if (status >= 400 && !Routes.isForMonitoring(rawPath(exchange))) {
-            load.countRefusal(exchange.getAttachment(CALLER), status);
+            load.countRefusal(AccessGuard.caller(exchange), status);
         }
         if (!route.equals(NO_ROUTE)) {
-            load.ended(exchange, exchange.getAttachment(CALLER), route, rawPath(exchange), status, nanos);
+            load.ended(exchange, AccessGuard.caller(exchange), route, rawPath(exchange), status, nanos);
         }
     }
 
     /**
      * Calls the endpoint, and sends its response.
      *
-     * <p>After a refusal because of the token, the endpoint is called a second time if {@link #reconsider} allows the request. So an endpoint that
+     * <p>After a refusal because of the token, the endpoint is called a second time if {@link AccessGuard#reconsider} allows the request. So an endpoint that
      * fails with such a refusal must have changed nothing, and must have sent nothing. A read is also repeated if its response finds no memory.
      */
     private void handle(HttpServerExchange exchange, Route route, String path, Authorization caller, byte[] body) {
         Supplier<CompletableFuture<Response>> attempt = () -> call(exchange, route, path, caller, body)
-                .exceptionallyCompose(failure -> reconsider(exchange, route, path, failure)
+                .exceptionallyCompose(failure -> access.reconsider(exchange, route, path, failure)
                         .thenComposeAsync(now -> call(exchange, route, path, now, body), exchange.getIoThread()));
         RequestMemory memory = Flow.memory(exchange);
         Runnable respond = () -> attempt.get()

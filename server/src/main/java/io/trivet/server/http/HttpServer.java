@@ -61,6 +61,7 @@ public final class HttpServer {
 
     private final Scheduler scheduler;
     private final AcceptingChannel<StreamConnection> listener;
+    private final AccessGuard access;
     private final Dispatcher dispatcher;
     private final ResponseLimits responseLimits;
     private final ClientConnections connections;
@@ -113,10 +114,11 @@ public final class HttpServer {
         connections = new ClientConnections(scheduler, config, tls, opened, memory);
         lasting = new LastingResponses();
         load = new RequestLoad(scheduler, config);
+        access = new AccessGuard(scheduler, config, authenticator, connections);
         dispatcher = new Dispatcher(
                 scheduler,
                 config,
-                authenticator,
+                access,
                 connections,
                 new Responder(responseLimits, lasting),
                 audit == null ? null : new RequestAudit(scheduler, audit, Routes::isDataPath),
@@ -211,7 +213,7 @@ public final class HttpServer {
                 () -> services.cluster().own().leader() != null);
         EtcdApi.addTo(etcd, services, authenticator, config);
         routes.addAll(Routes.ofEtcd(services, etcd));
-        dispatcher.awaitDataOf(services.cluster());
+        access.awaitDataOf(services.cluster());
         dispatcher.guardWith(new IncarnationGuard(services));
         serve(routes);
         probes = Probes.of(services.cluster());
