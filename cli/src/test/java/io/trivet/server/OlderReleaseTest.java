@@ -30,17 +30,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Opens what a node of an older release has left: {@code level-1.zip} has its data folder after a stop, the same after a kill
- * -9, and a backup. All three hold the same records at revision 188. {@code level-4.zip} has the data folder of a node of the second
- * release, which has booked an order once. {@code level-6.zip} has that of a node of 0.4.0, which has answered each of
- * {@code repeated-requests.txt}. {@code level-5.zip} and {@code level-7.zip} have those of 0.3.0 and 0.5.0 after a kill -9, with a
- * snapshot, a booked order and a lease. {@code level-8.zip} has that of 0.6.0 after a kill -9, with a booked order, a lease, a lock and a
- * long value in its snapshot. Its last entries, in the log alone, delete a key and replace the long value. {@code data-0.7.0.zip},
- * {@code data-0.8.0.zip} and {@code data-0.9.0.zip} have the same of those releases.
+ * Opens what a single node without tokens has left; {@link FixtureTest} has the clusters. {@code level-1.zip} has the data directory of 0.1.0
+ * after a stop, the same after a kill -9, and a backup. All three hold the same records at revision 188. {@code level-4.zip} has that of
+ * 0.2.0, which has booked an order once. {@code level-6.zip} has that of 0.4.0, which has answered each of {@code repeated-requests.txt}.
  */
 class OlderReleaseTest {
     private static final long REVISION = 188;
@@ -160,71 +155,6 @@ class OlderReleaseTest {
         try (TestNode node = TestNode.settled(folder.resolve("config"), identity("stopped", "second-release"))) {
             assertIsBookedOnce(node);
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"/level-5.zip, third-release", "/level-7.zip, fifth-release"})
-    void when_aKilledNodeOfALaterReleaseIsUpgraded_then_nothingIsMissing(String archive, String clusterId)
-            throws Exception {
-        TestNode.deleteTree(folder.resolve("killed"));
-        unpack(archive);
-        try (TestNode node = TestNode.settled(folder.resolve("config"), identity("killed", clusterId))) {
-            assertEquals("value 30", node.send("GET", "/v1/kv/key0", null).body());
-            assertEquals(404, node.send("GET", "/v1/kv/key1", null).statusCode());
-            assertEquals(
-                    "value 8", node.send("GET", "/v1/kv/key2?revision=10", null).body());
-            assertIsBookedOnce(node);
-            assertLeaseLasts(node);
-        }
-        try (Store store = Store.open(folder.resolve("killed/store"), clusterId, SMALL)) {
-            assertEquals(34, store.revision());
-            assertEquals(4, store.keys());
-            store.view(StoreView::audit);
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "/level-8.zip, sixth-release, 2, 4, 37",
-        "/data-0.7.0.zip, seventh-release, 3, 5, 38",
-        "/data-0.8.0.zip, eighth-release, 3, 5, 38",
-        "/data-0.9.0.zip, ninth-release, 3, 5, 38"
-    })
-    void when_aKilledNodeWithLongValuesAndALockIsUpgraded_then_nothingIsMissing(
-            String archive, String clusterId, long oldRevision, long token, long revision) throws Exception {
-        TestNode.deleteTree(folder.resolve("killed"));
-        unpack(archive);
-        try (TestNode node = TestNode.settled(folder.resolve("config"), identity("killed", clusterId))) {
-            assertEquals(
-                    "new".repeat(2_000), node.send("GET", "/v1/kv/long", null).body());
-            assertEquals(
-                    "old".repeat(2_000),
-                    node.send("GET", "/v1/kv/long?revision=" + oldRevision, null)
-                            .body());
-            assertEquals("value 30", node.send("GET", "/v1/kv/key0", null).body());
-            assertEquals(404, node.send("GET", "/v1/kv/key1", null).statusCode());
-            assertIsBookedOnce(node);
-            assertLeaseLasts(node);
-            assertEquals(
-                    409, node.send("POST", "/v1/locks/job", "{\"ttl\": \"1m\"}").statusCode());
-            assertEquals(
-                    200, node.send("PUT", "/v1/locks/job?token=" + token, null).statusCode());
-        }
-        try (Store store = Store.open(folder.resolve("killed/store"), clusterId, SMALL)) {
-            assertEquals(revision, store.revision());
-            assertEquals(6, store.keys());
-            store.view(StoreView::audit);
-        }
-    }
-
-    private static void assertLeaseLasts(TestNode node) {
-        String lease = node.send("GET", "/v1/kv/worker", null)
-                .headers()
-                .firstValue("Kv-Lease")
-                .orElseThrow();
-        assertEquals(
-                200,
-                node.send("POST", "/v1/leases/" + lease + "/keepalive", null).statusCode());
     }
 
     private static void assertIsBookedOnce(TestNode node) {

@@ -1,16 +1,20 @@
 package io.trivet.testing;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -36,7 +40,7 @@ public final class FreePorts {
         List<Integer> ports = new ArrayList<>();
         for (int i = FIRST; i < END && ports.size() < count; i++) {
             int port = ThreadLocalRandom.current().nextInt(FIRST, END);
-            if (reserve(port) && isFree(port)) {
+            if (reserve(port).isPresent() && isFree(port)) { // held until the process exits
                 ports.add(port);
             }
         }
@@ -46,11 +50,16 @@ public final class FreePorts {
         return ports;
     }
 
-    private static boolean reserve(int port) {
+    /** Waits until no other test has claimed a fixed port, which must be below all free ones. */
+    public static Closeable claim(int port) {
+        return Poll.untilPresent("port " + port + " is free", Duration.ofMinutes(4), () -> reserve(port))::release;
+    }
+
+    private static Optional<FileLock> reserve(int port) {
         try {
-            return LOCKS.tryLock(port, 1, false) != null; // held until the process exits
+            return Optional.ofNullable(LOCKS.tryLock(port, 1, false));
         } catch (OverlappingFileLockException e) {
-            return false; // this process has it
+            return Optional.empty(); // this process has it
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
