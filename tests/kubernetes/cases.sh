@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154  # the variables of run, and those for the page's commands
 # Each case has a namespace of its own, with the restricted pod policy.
 
-cases=(templates install empty upgrade scale mistakes unfit down apply manifests secure tls authority volumes backup archive adopt migrate argo)
+cases=(templates install empty upgrade scale mistakes unfit down manifests secure tls authority volumes backup archive adopt migrate argo)
 
 # documents CONDITION: those of the input for which awk finds it true.
 documents() { awk -v RS='---\n' -v ORS='---\n' "$1"; }
@@ -121,11 +121,15 @@ case_empty() {
   not kubectl get job trivet-init
 }
 
-# From the last release that is open by default.
+# install_old OPTION…: the last release, with its chart. It is open by default.
+install_old() {
+  git -C "$root" archive --prefix old/ "$old_commit:dist/helm/trivet" | tar --extract
+  chart=old install_chart "$@"
+}
+
 case_upgrade() {
   local config
-  git -C "$root" archive --prefix open/ "$open_commit:dist/helm/trivet" | tar --extract
-  chart=open install_chart --set config.raft.hold_level=true
+  install_old --set config.raft.hold_level=true
   start_writer
   issue_member
   issue stranger extendedKeyUsage=serverAuth,clientAuth
@@ -135,7 +139,7 @@ case_upgrade() {
   refused trustNetwork=true helm upgrade trivet "$chart" --set "image.repository=$REPOSITORY" --wait
   refused trustNetwork=true page Upgrade
   refused trustNetwork=true upgrade --set "image.tag=$TAG"
-  refused cluster.form upgrade --set "image.tag=$open_tag,trustNetwork=true"
+  refused cluster.form upgrade --set "image.tag=$old_tag,trustNetwork=true"
   refused '16 characters' upgrade --set trustNetwork=true,auth.existingSecret=short
   refused 'root token in /run/trivet/auth/token' upgrade --set trustNetwork=true,auth.existingSecret=missing
   refused allowed_names upgrade --set trustNetwork=true,tls.optional=true,tls.existingSecret=stranger
@@ -148,7 +152,7 @@ case_upgrade() {
   prints "$TAG" kubectl exec trivet-0 -- trivet --version
   say "roll back"
   helm rollback trivet 1 --wait
-  prints "$open_tag" kubectl exec trivet-0 -- trivet --version
+  prints "$old_tag" kubectl exec trivet-0 -- trivet --version
   voters 3
   stop_writer
   no_restarts
@@ -228,12 +232,10 @@ case_unfit() {
   kubectl get configmap trivet-formed
 }
 
-# It begins with the first chart, which has left the strategy to Kubernetes.
 case_down() {
   local pods
-  git -C "$root" archive --prefix first/ "$first_chart:dist/helm/trivet" | tar --extract
   secret options --from-literal TRIVET_JAVA_OPTS=
-  chart=first install_chart --set "image.tag=$open_tag" --set-json \
+  install_old --set-json \
     'extraEnv=[{"name": "TRIVET_JAVA_OPTS", "valueFrom": {"secretKeyRef": {"name": "options", "key": "TRIVET_JAVA_OPTS"}}}]'
   start_writer
   kubectl delete secret options # so no container can be created
@@ -247,21 +249,12 @@ case_down() {
   page 'Upgrade while a pod is down'
   voters 3
   stop_writer
-  upgrade --set updateStrategy=OnDelete # needs no patch any more
 
   say "no quorum, so no smaller cluster"
   kubectl scale statefulset trivet --replicas 1
   eventually ready 0
   not upgrade --set replicas=2
   prints 'upgrade with replicas=3' kubectl logs job/trivet-prepare
-}
-
-case_apply() {
-  render --set trustNetwork=true | kubectl apply -f -
-  unformed
-  eventually prints 'helm template.*trivet init' kubectl logs trivet-0
-  kubectl exec trivet-0 -- trivet init
-  eventually voters 3
 }
 
 case_manifests() {
@@ -422,8 +415,9 @@ case_archive() {
 
 revision() { client get colour -w json | jq .header.revision; }
 
+# From the last release's manifests.
 case_adopt() {
-  git -C "$root" show "$old_commit:dist/kubernetes.yaml" | with_image | kubectl apply -f -
+  git -C "$root" show "$old_commit":dist/kubernetes{-backups,}.yaml | with_image | kubectl apply -f -
   eventually ready 3
   start_writer
   back_up
@@ -459,6 +453,7 @@ case_migrate() {
 case_argo() {
   argo_sync --set replicas=1
   unformed
+  eventually prints 'helm template.*trivet init' kubectl logs trivet-0
   kubectl exec trivet-0 -- trivet init
   argo_post_sync
   argo_sync --set replicas=3

@@ -93,10 +93,9 @@ while :; do
     [ -n "${is_told:-}" ] || cat << END
 Not ready: $missing. The upgrade waits, as Kubernetes would restart other pods first, and the cluster would lose its quorum.
 If this upgrade is what mends them, they must restart first (docs/statefulset.md):
-1. kubectl patch statefulset $NAME --type merge --patch '{"spec": {"updateStrategy": {"rollingUpdate": null}}}'
-2. Repeat the upgrade with --set updateStrategy=OnDelete
-3. kubectl delete pod $missing
-4. When all pods are ready, upgrade with --set updateStrategy=RollingUpdate
+1. Repeat the upgrade with --set updateStrategy=OnDelete
+2. kubectl delete pod $missing
+3. When all pods are ready, upgrade with --set updateStrategy=RollingUpdate
 END
     is_told=yes
     [ $SECONDS -lt 60 ] || exit 3 # a pod that only restarts is back by now

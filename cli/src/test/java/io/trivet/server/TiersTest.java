@@ -72,16 +72,16 @@ class TiersTest {
     }
 
     @Test
-    void when_bothHalvesRun_then_noPartAndNoPodCaseIsLeftOut() throws Exception {
+    void when_bothHalvesRun_then_noPartIsLeftOut_andEachPodCaseRunsOnce() throws Exception {
         assertEquals(
                 words("select_half all; echo ${parts[*]}"),
                 words("for half in once commit; do select_half $half; echo ${parts[*]}; done"));
         for (String half : List.of("once", "commit")) {
             assertTrue(words("select_half " + half + "; echo ${parts[*]}").containsAll(List.of("long", "pods")), half);
         }
-        assertEquals("", evaluate("select_half once; echo ${pod_cases[*]}"), "without names, all cases run");
-        assertTrue(words(". tests/kubernetes/cases.sh; echo ${cases[*]}")
-                .containsAll(words("select_half commit; echo ${pod_cases[*]}")));
+        assertEquals(
+                evaluate(". tests/kubernetes/cases.sh; printf '%s\\n' ${cases[*]} | sort"),
+                evaluate("for half in once commit; do select_half $half; printf '%s\\n' ${pod_cases[*]}; done | sort"));
     }
 
     private static List<String> knownTags() throws Exception {
