@@ -31,6 +31,7 @@ import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.server.raft.takeover.LogFork;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.ClusterService.Health;
+import io.trivet.server.upgrade.Upgrade;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
@@ -136,7 +137,7 @@ final class Start {
         return SelfRepair.run(local.node(), local.files());
     }
 
-    /** 3. Requires the log, brings the store back to where it was, and prepares a takeover's log. {@link RecoverRules} decides. */
+    /** 3. Requires the log, upgrades old files, brings the store back, and prepares a takeover's log. {@link RecoverRules} decides. */
     private Recovered recover(LocalNode node, Position position) throws IOException {
         DataDirectory directory = node.directory();
         directory.prepareRaft();
@@ -145,6 +146,7 @@ final class Start {
         StoreMetrics metrics = new StoreMetrics(scheduler, node.metrics(), store);
         metrics.register(config.limits().maxStoreBytes());
         RecoverRules.requireReaches(position.lastIndex(), store.appliedIndex());
+        Upgrade.run(directory.raft(), store);
         OfflineLog.recover(directory.raft(), AppliedFile.readAtStart(directory.raft()), store);
         LogFork.complete(directory, store);
         return new Recovered(store, limited.space(), metrics, position);

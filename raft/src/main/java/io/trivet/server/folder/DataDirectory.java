@@ -74,8 +74,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Adds the checksum and the copy of {@code node.json}, which earlier releases do not write. On a full disk the node
-     * starts without them.
+     * Writes {@code node.json} and its copy again if the copy is missing, as after a crash. On a full disk the node starts
+     * without it.
      */
     private void addCopy() {
         try {

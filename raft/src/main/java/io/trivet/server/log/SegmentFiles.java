@@ -11,8 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the files of a log by their names.
@@ -20,14 +18,13 @@ import org.slf4j.LoggerFactory;
  * <p>The first release wrote the numbers in the digits of the default locale, and later found such files only if the
  * digits were 0 to 9. The others still belong to the log, unless it has continued without them.
  */
-final class SegmentFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(SegmentFiles.class);
+public final class SegmentFiles {
     private static final int DIGITS = 10;
     private static final Pattern NAME = Pattern.compile("\\p{Nd}{" + DIGITS + "}\\.segment");
 
     private SegmentFiles() {}
 
-    static String name(int number) {
+    public static String name(int number) {
         return String.format(Locale.ROOT, "%0" + DIGITS + "d.segment", number);
     }
 
@@ -36,7 +33,7 @@ final class SegmentFiles {
     }
 
     /** @param file a {@link #isSegment segment} */
-    static int number(Path file) {
+    public static int number(Path file) {
         return Integer.parseInt(nameOnDisk(file), 0, DIGITS, 10); // accepts the digits of any script
     }
 
@@ -52,6 +49,11 @@ final class SegmentFiles {
         return !file.endsWith(name(number(file)));
     }
 
+    /** The files whose names have other digits than 0 to 9, in order. */
+    public static List<Path> withOtherDigits(Path directory) throws IOException {
+        return all(directory).stream().filter(SegmentFiles::hasOtherDigits).toList();
+    }
+
     /** All segment files in order, including those that a gap separates from the newest. */
     static List<Path> all(Path directory) throws IOException {
         return Disk.list(directory).stream()
@@ -61,7 +63,7 @@ final class SegmentFiles {
     }
 
     /** The files of the log, from the oldest to the newest. */
-    static List<Path> of(Path directory) throws IOException {
+    public static List<Path> of(Path directory) throws IOException {
         List<Path> files = new ArrayList<>(all(directory));
         List<Path> others = files.stream().filter(SegmentFiles::hasOtherDigits).toList();
         if (others.isEmpty()) {
@@ -94,33 +96,5 @@ final class SegmentFiles {
             });
         }
         return indexes.isEmpty() ? Long.MAX_VALUE : indexes.get(0);
-    }
-
-    /**
-     * Renames files with other digits, or sets them aside if the log has continued without them. After a crash halfway,
-     * the remaining files must lead to the same decision as all of them did. So those that belong to the log are
-     * renamed from the oldest on, and the others from the newest on.
-     */
-    static void rename(Path directory) throws IOException {
-        List<Path> others =
-                all(directory).stream().filter(SegmentFiles::hasOtherDigits).toList();
-        if (others.isEmpty()) {
-            return;
-        }
-        if (of(directory).containsAll(others)) {
-            for (Path file : others) {
-                LOG.info("renaming {}, which has its number in other digits", file);
-                Disk.rename(file, directory.resolve(name(number(file))));
-            }
-        } else {
-            for (int i = others.size() - 1; i >= 0; i--) {
-                Path unused = directory.resolve(name(number(others.get(i))) + ".unused");
-                LOG.warn(
-                        "an earlier build did not find {}, and the log has gone on without it: kept as {}",
-                        others.get(i),
-                        unused);
-                Disk.rename(others.get(i), unused);
-            }
-        }
     }
 }

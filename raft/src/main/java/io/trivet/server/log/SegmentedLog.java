@@ -78,7 +78,6 @@ public final class SegmentedLog implements RecordSource, Closeable {
      * @throws IOException when it cannot be read or written, or is corrupt
      */
     public static SegmentedLog open(Path directory, Visitor visitor) throws IOException {
-        SegmentFiles.rename(directory);
         List<Path> files = SegmentFiles.of(directory);
         SegmentedLog log = new SegmentedLog(directory);
         try {

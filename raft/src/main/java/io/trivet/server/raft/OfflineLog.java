@@ -8,6 +8,7 @@ import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.raft.storage.AppliedFile;
 import io.trivet.server.raft.storage.EntryCodec;
+import io.trivet.server.upgrade.LostTime;
 import io.trivet.statemachine.EntryBatcher;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
@@ -70,14 +71,12 @@ public final class OfflineLog {
      */
     public static void recover(Path raft, EntryId committed, Store store) throws IOException {
         long before = store.appliedIndex();
-        boolean isBehind = committed.index() > before;
-        if (!isBehind && !(LostTime.isPossible(store) && SegmentedLog.exists(DataFiles.log(raft)))) {
+        if (committed.index() <= before) {
             return;
         }
         try (SegmentedLog records = SegmentedLog.forReading(DataFiles.log(raft))) {
-            LostTime.restore(records, store);
             RaftEntry entry = EntryCodec.decode(records.read(committed.index()));
-            if (isBehind && entry != null && entry.id().equals(committed)) {
+            if (entry != null && entry.id().equals(committed)) {
                 long covered = Math.max(loadSnapshot(raft, store), store.appliedIndex());
                 replay(records, covered, committed.index(), store);
                 LOG.info("applied the entries after index {} again, up to revision {}", before, store.revision());

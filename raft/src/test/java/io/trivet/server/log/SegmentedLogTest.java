@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.server.upgrade.SegmentNames;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.channels.NonWritableChannelException;
@@ -369,7 +370,7 @@ class SegmentedLogTest {
             }
             assertEquals(before, names());
             assertTrue(SegmentedLog.exists(folder));
-            try (SegmentedLog found = open()) {
+            try (SegmentedLog found = upgraded()) {
                 assertEquals(1, found.firstIndex());
                 assertEquals(30, found.lastIndex());
             }
@@ -383,7 +384,7 @@ class SegmentedLogTest {
         fill(1, 20);
         nameInArabic(1, 2, 3);
         Files.write(file(), new byte[MIB]);
-        try (SegmentedLog found = open()) {
+        try (SegmentedLog found = upgraded()) {
             assertEquals(20, found.lastIndex());
         }
         assertEquals(3, names().size());
@@ -397,7 +398,7 @@ class SegmentedLogTest {
             full.truncatePrefix(10);
         }
         nameInArabic(3);
-        try (SegmentedLog found = open()) {
+        try (SegmentedLog found = upgraded()) {
             assertEquals(10, found.firstIndex());
             assertEquals(20, found.lastIndex());
         }
@@ -422,12 +423,17 @@ class SegmentedLogTest {
         try (SegmentedLog read = SegmentedLog.forReading(folder)) {
             assertEquals(14, read.lastIndex());
         }
-        try (SegmentedLog found = open()) {
+        try (SegmentedLog found = upgraded()) {
             assertEquals(14, found.lastIndex());
         }
         List<String> log = List.of("0000000001.segment", "0000000002.segment");
         List<String> unused = List.of("0000000002.segment.unused", "0000000003.segment.unused");
         assertEquals(Stream.of(log, unused).flatMap(List::stream).sorted().toList(), names());
+    }
+
+    private SegmentedLog upgraded() throws IOException {
+        SegmentNames.rename(folder);
+        return open();
     }
 
     private SegmentedLog withThree() throws IOException {

@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
-import io.trivet.server.folder.CopyMarker;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.folder.SmallFile;
 import io.trivet.statemachine.command.CorruptException;
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The hard state on disk: the term and the vote. The file is JRaft's, followed by a checksum, and by a second copy of
- * both in another block. Releases up to 0.5.0 read only JRaft's part, and write no more. The term is also in memory,
+ * both in another block. Releases up to 0.5.0 wrote only JRaft's part. The term is also in memory,
  * where it can be read without JRaft's lock.
  *
  * <p>Before a node votes in a term, for itself or another, it must store that term here. So as long as the term in
@@ -106,6 +105,12 @@ public final class RaftMeta implements RaftMetaStorage {
         return file.content();
     }
 
+    /** Whether the file exists, and ends before its second copy. */
+    public static boolean isShort(Path raft) throws IOException {
+        Path file = DataFiles.vote(raft);
+        return Disk.exists(file) && Files.size(file) < SECOND_COPY;
+    }
+
     private static Vote decode(byte[] bytes) throws IOException {
         Vote vote = decode(bytes, 0);
         vote = vote == null ? decode(bytes, SECOND_COPY) : vote;
@@ -174,29 +179,10 @@ public final class RaftMeta implements RaftMetaStorage {
         }
     }
 
-    private void load(Vote vote) throws IOException {
+    private void load(Vote vote) {
         votedFor = new PeerId();
         votedFor.parse(vote.candidate());
         term.set(vote.term());
-        if (vote.corruption() == null && Files.size(file) < SECOND_COPY) {
-            upgrade(vote);
-        }
-    }
-
-    /**
-     * Adds the checksum to the file of an earlier release, and a copy marker: such a release did not record whether the
-     * replica is a copy of another. On a full disk, the node starts without either.
-     */
-    private void upgrade(Vote vote) {
-        try {
-            Path snapshots = DataFiles.snapshots(raft);
-            Disk.makeDirectories(snapshots);
-            CopyMarker.add(snapshots, 0);
-            Disk.sync(snapshots);
-            Disk.replace(file, encodeBoth(vote.term(), vote.candidate()));
-        } catch (IOException e) {
-            LOG.warn("cannot add a checksum to {}: {}", file, Disk.reason(e));
-        }
     }
 
     /** Whether this node has voted since its start, for itself or another. Thread-safe. */

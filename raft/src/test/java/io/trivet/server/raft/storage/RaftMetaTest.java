@@ -1,7 +1,6 @@
 package io.trivet.server.raft.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,10 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
-import com.alipay.sofa.jraft.option.RaftOptions;
-import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
 import io.trivet.server.concurrent.ManualScheduler;
-import io.trivet.server.folder.CopyMarker;
 import io.trivet.statemachine.command.CorruptException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -112,28 +108,5 @@ class RaftMetaTest {
             Files.write(file, content);
             assertThrows(CorruptException.class, () -> open());
         }
-    }
-
-    /** Releases up to 0.5.0 use JRaft's class. */
-    @Test
-    void when_aNodeIsDowngradedAndUpgraded_then_eachReadsTheVoteOfTheOther() throws Exception {
-        open().setTermAndVotedFor(7, CANDIDATE);
-        LocalRaftMetaStorage old = new LocalRaftMetaStorage(folder.toString(), new RaftOptions());
-        RaftMetaStorageOptions options = new RaftMetaStorageOptions();
-        options.setNode(new NodeImpl());
-
-        assertTrue(old.init(options));
-        assertEquals(7, old.getTerm());
-        assertEquals(CANDIDATE, old.getVotedFor());
-
-        old.setTerm(8);
-        long withoutChecksum = Files.size(folder.resolve("raft_meta"));
-        assertFalse(CopyMarker.exists(raft.resolve("snapshot")));
-        RaftMeta upgraded = open();
-        assertTrue(CopyMarker.exists(raft.resolve("snapshot")), "it may have loaded a snapshot meanwhile");
-
-        assertEquals(8, upgraded.getTerm());
-        assertEquals(CANDIDATE, upgraded.getVotedFor());
-        assertEquals(4096 + withoutChecksum + Integer.BYTES, Files.size(folder.resolve("raft_meta")));
     }
 }

@@ -1,4 +1,4 @@
-package io.trivet.server.raft;
+package io.trivet.server.upgrade;
 
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.node.RaftEntry;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Restores the cluster's time in a store of 0.6.0 or earlier. Those releases kept the time of a compaction in memory until the next entry with
  * a time. Without it, a restarted replica would differ from the others, and be outvoted.
  */
-final class LostTime {
+public final class LostTime {
     private static final Logger LOG = LoggerFactory.getLogger(LostTime.class);
 
     /** Only a compaction with a token had a time, and with tokens nearly all entries have one. */
@@ -33,7 +33,7 @@ final class LostTime {
     }
 
     /** Must run before the store applies another entry. Changes nothing in a store that has the time. */
-    static void restore(SegmentedLog log, Store store) throws IOException {
+    public static void restore(SegmentedLog log, Store store) throws IOException {
         for (Time time : ofLastCompactions(log, store)) {
             if (store.restoreTime(time.millis(), time.term())) {
                 LOG.info("restored the cluster's time of a compaction, which an earlier release had not stored");
