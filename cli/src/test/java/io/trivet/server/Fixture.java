@@ -82,7 +82,8 @@ record Fixture(String release, Path directory) {
 
     /** Requires the last user's password, if the release has users. Each login takes a second of CPU time. */
     void assertPassword(int port) throws IOException {
-        Optional<Expected> login = Streams.findLast(read("expected.tsv").stream().filter(Expected::isLogin));
+        Optional<Expected> login =
+                Streams.findLast(read("expected.tsv").stream().filter(Expected::isLogin));
         if (login.isPresent()) {
             login.get().assertAt(port);
         }

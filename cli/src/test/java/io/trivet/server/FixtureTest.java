@@ -15,6 +15,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.embed.EmbeddedCluster;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.OfflineLog;
+import io.trivet.server.upgrade.Formats;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.Level;
@@ -26,7 +27,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,11 +53,11 @@ class FixtureTest {
     private Path directory;
 
     static Stream<String> releases() {
-        return IntStream.rangeClosed(1, 9).mapToObj(minor -> "0." + minor + ".0");
+        return FormatsTest.released().stream().map(Formats::release);
     }
 
     static Stream<String> releasesWithArchive() {
-        return releases().skip(6);
+        return FormatsTest.released().stream().filter(row -> row.archive() > 0).map(Formats::release);
     }
 
     static Stream<Arguments> lateNodes() {
@@ -69,7 +69,8 @@ class FixtureTest {
     @MethodSource("releases")
     void when_theLogsAreReplayed_then_eachNodeHasAnotherTail(String release) throws Exception {
         Fixture fixture = Fixture.unpack(release, directory);
-        assertEquals(List.of("snapshot/text", "log/text", "quorum/text", Fixture.UNCOMMITTED), replay(fixture, "node1"));
+        assertEquals(
+                List.of("snapshot/text", "log/text", "quorum/text", Fixture.UNCOMMITTED), replay(fixture, "node1"));
         assertEquals(List.of("snapshot/text", "log/text", "quorum/text"), replay(fixture, "node2"));
         try (Store store = fixture.openStore("node3")) {
             assertEquals(List.of("snapshot/text"), keys(store), "the rest is only in the log");
@@ -132,7 +133,8 @@ class FixtureTest {
     @ParameterizedTest
     @MethodSource("lateNodes")
     @Tag("gate:upgrades")
-    void when_twoNodesStart_then_theyServe_andTheThirdJoinsLate(String release, String late) throws Exception {
+    void when_twoNodesStart_then_theyServeAtTheFloor_andTheThirdJoinsLate(String release, String late)
+            throws Exception {
         Fixture fixture = Fixture.unpack(release, directory);
         try (Closeable ports = claimPorts(fixture);
                 EmbeddedCluster cluster = cluster(fixture)) {
@@ -143,6 +145,7 @@ class FixtureTest {
             cluster.awaitReady();
             int port = fixture.member(two.get(1)).http().port();
             assertEquals(201, Fixture.ask(port, "PUT", "/v1/kv/early", "value").status());
+            assertEquals(Level.FLOOR, level(port));
             fixture.assertWhole(port);
             fixture.assertHistory(port);
             int uncommitted = status(port, Fixture.UNCOMMITTED);
@@ -192,7 +195,8 @@ class FixtureTest {
 
     private void assertRestores(Fixture fixture, Path backup) throws Exception {
         trivet("snapshot", "verify", backup.toString()).succeeds();
-        try (EmbeddedCluster cluster = new EmbeddedCluster("restored", directory::resolve, FreePorts::one, Host.DEFAULT)) {
+        try (EmbeddedCluster cluster =
+                new EmbeddedCluster("restored", directory::resolve, FreePorts::one, Host.DEFAULT)) {
             NodeConfig config = cluster.configure("restored", List.of("restored"), settings("restored"));
             new Restore(config, null, false, TokenChoice.KEEP, "test").run(backup, Progress.NONE);
             cluster.start(config);
@@ -212,7 +216,8 @@ class FixtureTest {
     }
 
     private static EmbeddedCluster cluster(Fixture fixture) {
-        EmbeddedCluster cluster = new EmbeddedCluster(Fixture.CLUSTER_ID, fixture::resolve, FreePorts::one, Host.DEFAULT);
+        EmbeddedCluster cluster =
+                new EmbeddedCluster(Fixture.CLUSTER_ID, fixture::resolve, FreePorts::one, Host.DEFAULT);
         NODES.forEach(node -> cluster.move(fixture.member(node)));
         return cluster;
     }

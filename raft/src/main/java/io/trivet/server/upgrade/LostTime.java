@@ -29,7 +29,8 @@ public final class LostTime {
 
     /** Whether it is worth opening the log for {@link #restore}. */
     static boolean isPossible(Store store) {
-        return store.compactedRevision() > 0;
+        return store.compactedRevision() > 0
+                && store.level() <= Formats.of("0.6.0").level();
     }
 
     /** Must run before the store applies another entry. Changes nothing in a store that has the time. */
