@@ -20,7 +20,6 @@ import java.util.Map;
 final class Pauses implements Clients, Prelude.Cutover {
 
     private static final String LEASED = FaultRunner.KEYS + "leased";
-    private static final String MARKER = FaultRunner.KEYS + "mark";
     private static final String VALUE = "~".repeat(5_000);
 
     private final LocalCluster cluster;
@@ -55,19 +54,6 @@ final class Pauses implements Clients, Prelude.Cutover {
     @Override
     public void compact(long revision) {
         load.compactor().compactUpTo(revision);
-    }
-
-    @Override
-    public void afterCompaction(Runnable step) {
-        try {
-            pause();
-            compact(cluster.operator()
-                    .call("a put", node -> node.put(MARKER, VALUE, WriteOptions.PLAIN))
-                    .storeRevision());
-            step.run();
-        } finally {
-            resume();
-        }
     }
 
     /**

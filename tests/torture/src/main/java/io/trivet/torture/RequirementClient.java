@@ -40,7 +40,7 @@ final class RequirementClient {
             Reply reply = nodes.get(random.nextInt(nodes.size())).call(method, "/v1/auth/requirement");
             if (reply.ok()) {
                 changes.increment();
-            } else if (reply.status() == 401 || reply.status() == 403) { // an older release responds with 404
+            } else if (reply.status() == 401 || reply.status() == 403) { // the last release responds with 404
                 history.complain("the root token was refused", method + " of the requirement: " + reply);
             }
             Poll.pause(Duration.ofMillis(random.nextInt(LONGEST_PAUSE_MILLIS)));

@@ -106,7 +106,7 @@ public final class Torture implements ToolCommand {
     @Option(
             names = "--upgrade-from",
             paramLabel = "DIR",
-            description = "the same after a rolling upgrade under load; DIR is a built checkout of an earlier release")
+            description = "the same after a rolling upgrade under load; DIR is a built checkout of the last release")
     private @Nullable Path upgradeFrom;
 
     @Option(
@@ -189,11 +189,6 @@ public final class Torture implements ToolCommand {
     /** Whether the prelude results in a new cluster incarnation. */
     boolean hasSuccessor() {
         return !after.isEmpty();
-    }
-
-    /** Whether the nodes begin with an earlier release, which may not serve its log. */
-    boolean upgrades() {
-        return upgradeFrom != null;
     }
 
     /** The random generator for a client's steps. */

@@ -127,9 +127,7 @@ final class TortureRun {
                 archiving = Optional.of(new Archiving(cluster, directory, options.length, options.random(ARCHIVER)));
             }
             try {
-                if (!options.upgrades()) {
-                    archiving.ifPresent(Archiving::awaitBase);
-                }
+                archiving.ifPresent(Archiving::awaitBase);
                 result = torture(cluster, plan, faults.notRun());
             } finally {
                 archiving.ifPresent(Archiving::close);
@@ -149,8 +147,7 @@ final class TortureRun {
 
     private FaultChoice choice() {
         FaultChoice named = FaultChoice.named(options.faults);
-        FaultChoice possible = options.upgrades() ? named.afterAnUpgrade() : named;
-        return options.holdLevel ? possible.atAHeldLevel() : possible;
+        return options.holdLevel ? named.atAHeldLevel() : named;
     }
 
     private void delayLinks(LocalCluster cluster) {

@@ -12,11 +12,10 @@ import java.util.stream.Stream;
 enum Subject {
     BUILD("build"),
     ETCD("etcd"),
-    V0_8("0.8.0"),
-    V0_7("0.7.0");
+    RELEASE("release");
 
     /** What one of these serves with default settings, this build must serve. */
-    static final List<Subject> ORACLES = List.of(ETCD, V0_8, V0_7);
+    static final List<Subject> ORACLES = List.of(ETCD, RELEASE);
 
     private final String label;
 
@@ -55,8 +54,7 @@ enum Subject {
         Deployment deployment = switch (this) {
             case BUILD -> new TrivetDeployment(ProjectRoot.find(), named);
             case ETCD -> new EtcdDeployment(named);
-            case V0_8 -> new TrivetDeployment(Release.V0_8.build(), named);
-            case V0_7 -> new TrivetDeployment(Release.V0_7.build(), named);
+            case RELEASE -> new TrivetDeployment(Release.LAST.build(), named);
         };
         try {
             deployment.start(syncDelay);

@@ -26,7 +26,7 @@ class ClientCompatibilityIT {
 
     @Test
     void when_theClientIsComparedWithTheLastRelease_then_nothingBreaks() throws IOException {
-        assertEquals(List.of(), ApiBreaks.between(client(Release.last().build()), client(ProjectRoot.find())));
+        assertEquals(List.of(), ApiBreaks.between(client(Release.LAST.build()), client(ProjectRoot.find())));
     }
 
     @ParameterizedTest

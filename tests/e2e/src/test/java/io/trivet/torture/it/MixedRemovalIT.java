@@ -43,7 +43,7 @@ class MixedRemovalIT {
         cluster.links().orElseThrow().delayAll(ROUND_TRIP);
         leader = cluster.nodes().get(0);
         newcomer = cluster.nodes().get(1);
-        leader.install(Release.V0_9.build());
+        leader.install(Release.LAST.build());
         cluster.form(1, Clusters.PATIENCE);
         assertWrites();
     }
@@ -51,7 +51,7 @@ class MixedRemovalIT {
     @Test
     void when_anOldNodeIsRemovedWhileItCatchesUp_then_itExits_andTheQuorumStays() {
         upgradeLeader();
-        newcomer.install(Release.V0_9.build());
+        newcomer.install(Release.LAST.build());
         addAndRemove();
     }
 

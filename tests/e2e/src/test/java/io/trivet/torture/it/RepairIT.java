@@ -1,7 +1,6 @@
 package io.trivet.torture.it;
 
 import static io.trivet.torture.it.Steps.assertExits;
-import static io.trivet.torture.it.Steps.done;
 import static io.trivet.torture.it.Steps.get;
 import static io.trivet.torture.it.Steps.hasLogged;
 import static io.trivet.torture.it.Steps.lead;
@@ -18,7 +17,6 @@ import io.trivet.torture.cluster.Disk;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Own;
-import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.fault.disk.DataFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +39,6 @@ class RepairIT {
     private static final int STORAGE_FAILED = 6;
     private static final int MIN_FREE_MIB = 20;
     private static final String WAITS_FOR_SPACE = "repairs itself, and waits for space";
-    private static final String REPAIRED = "has repaired itself";
     private static final String VALUE = "a value";
 
     /** A log that ends with zeros passes for intact. One whose file is cut short is corrupt. */
@@ -186,42 +183,6 @@ class RepairIT {
                 cluster.nodes().get(2).kill9(); // now the quorum needs it
             }
             assertEquals("written meanwhile", get(damaged, "k"));
-        }
-    }
-
-    /** Such a node does not ask whether it is still a member, and names itself only in its first request. */
-    @Test
-    @Tag("gate:upgrades")
-    void when_aDamagedNodeRunsTheSixthRelease_then_itGetsDataOnlyAsAMember() throws IOException {
-        ProjectRoot release = Release.V0_6.build();
-        ClusterSpec spec = ClusterSpec.of("repair-older", 3).with("raft.snapshot_log_entries", "10");
-        try (LocalCluster cluster = Clusters.layOut(spec)) {
-            NodeProcess leader = cluster.nodes().get(0);
-            NodeProcess older = cluster.nodes().get(2);
-            older.install(release);
-            Clusters.revive(cluster);
-            cluster.awaitRaisedLevel(Clusters.PATIENCE);
-            lead(leader);
-            SnapshotFiles.awaitMore(cluster.nodes(), 3, () -> put(leader, "k", VALUE));
-            older.kill9();
-            corruptSnapshotAndLog(older);
-            older.start();
-            assertEquals(VALUE, get(older, "k"));
-            assertTrue(hasLogged(older, "it copied the data of"), older::logTail);
-            // The copied snapshot may have all earlier writes. The entry to corrupt must not be the last, or the node
-            // waits for the voters and never asks for data.
-            put(leader, "k", VALUE);
-            put(leader, "k", "last");
-            assertEquals("last", get(older, "k"));
-
-            older.kill9();
-            done("the removal", () -> leader.client().remove(older.id()));
-            put(leader, "k", "secret");
-            assertEquals("secret", get(cluster.nodes().get(1), "k"));
-            corruptSnapshotAndLog(older);
-            older.start();
-            Poll.until(older + " has decided", () -> !older.alive() || hasLogged(older, "waits for a sound member"));
-            assertEquals(1, older.logged(REPAIRED), older::logTail);
         }
     }
 

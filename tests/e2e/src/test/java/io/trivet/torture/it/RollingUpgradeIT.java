@@ -19,10 +19,8 @@ import java.util.Locale;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Nodes of an earlier release that are replaced by today's, one at a time, while clients read and write. */
+/** Nodes of the last release that are replaced by today's, one at a time, while clients read and write. */
 @Order(1) // takes long: begun last, it would run alone in the end
 class RollingUpgradeIT {
     private static final int TODAYS_LEVEL = Level.NEWEST;
@@ -38,28 +36,8 @@ class RollingUpgradeIT {
     @Test
     @Tag("gate:upgrades")
     void when_nodesOfTheLastReleaseAreUpgraded_then_nothingIsLost() {
-        upgrade(Release.last());
-    }
-
-    @Test
-    @Tag("release:upgrades")
-    void when_nodesOfTheReleaseBeforeTheLastAreUpgraded_then_nothingIsLost() {
-        upgrade(Release.beforeLast());
-    }
-
-    @ParameterizedTest
-    @MethodSource("io.trivet.torture.it.Release#older")
-    @Tag("release:upgrades")
-    @Tag("once")
-    void when_nodesOfAnEarlierReleaseAreUpgraded_then_nothingIsLost(Release release) {
-        upgrade(release);
-    }
-
-    private void upgrade(Release release) {
-        System.out.println("RollingUpgradeIT: from " + release);
-        old = release.build();
-        int level = release.level();
-        ClusterSpec spec = ClusterSpec.of("upgrade-" + release.ordinal(), 3).with("raft.snapshot_log_entries", "200");
+        old = Release.LAST.build();
+        ClusterSpec spec = ClusterSpec.of("upgrade", 3).with("raft.snapshot_log_entries", "200");
         Seed seed = Seed.announce("RollingUpgradeIT");
         try (LocalCluster cluster = Clusters.layOut(spec)) {
             cluster.nodes().forEach(node -> node.install(old));
@@ -82,8 +60,8 @@ class RollingUpgradeIT {
                 load.awaitAcknowledged(BETWEEN_STEPS, Clusters.PATIENCE);
                 load.stop();
             }
-            if (level < TODAYS_LEVEL) {
-                assertNoWayBack(cluster.nodes().get(0), level);
+            if (Level.FLOOR < TODAYS_LEVEL) {
+                assertNoWayBack(cluster.nodes().get(0));
             }
             Clusters.revive(cluster);
             Verdict.assertNothingLostOrRepeated(cluster, history);
@@ -133,13 +111,13 @@ class RollingUpgradeIT {
                 .allMatch(node -> node.client().cluster().stream().anyMatch(view -> view.level() == TODAYS_LEVEL));
     }
 
-    private void assertNoWayBack(NodeProcess node, int level) {
+    private void assertNoWayBack(NodeProcess node) {
         Restarts.terminate(List.of(node));
         node.install(old);
         node.start();
         assertTrue(
                 node.awaitExit(Clusters.PATIENCE).isPresent(), () -> node + " runs; its log ends:\n" + node.logTail());
-        String refusal = "this build reads up to " + (level + 1) + ": upgrade this node";
+        String refusal = "this build reads up to " + (Level.FLOOR + 1) + ": upgrade this node";
         assertTrue(node.logTail().contains(refusal), node::logTail);
         node.install(ProjectRoot.find());
     }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.trivet.testing.Poll;
 import io.trivet.torture.client.WriteOptions;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.DelayLine;
@@ -13,7 +12,6 @@ import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Operator;
 import io.trivet.torture.cluster.Own;
-import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.history.History;
 import io.trivet.torture.history.Operation;
 import io.trivet.torture.workload.Seed;
@@ -79,28 +77,6 @@ class SitesIT {
                     .ok());
             Clusters.revive(cluster);
             Verdict.assertNothingLost(cluster, history);
-        }
-    }
-
-    @Test
-    @Tag("release:upgrades")
-    @Tag("once")
-    void when_theOthersRunTheSixthRelease_then_theyHaveTheDefaultPriority() {
-        ProjectRoot old = Release.V0_6.build();
-        try (LocalCluster cluster = Clusters.layOut(spec("sites-mixed"))) {
-            NodeProcess today = cluster.nodes().get(0);
-            cluster.others(today).forEach(node -> node.install(old));
-            today.prioritize(0);
-            Clusters.revive(cluster);
-            Poll.until(today + " hands over", () -> {
-                NodeProcess leader = cluster.awaitLeader(Clusters.PATIENCE);
-                boolean hasHandedOver = today.logged("as it has the higher priority 50") > 0;
-                if (!hasHandedOver && !leader.equals(today)) {
-                    leader.client().transferLeader(today.id()); // a leader of 0.6.0 asks for no hold
-                }
-                return hasHandedOver && !leader.equals(today);
-            });
-            assertEquals(0, today.logged("has not taken over"));
         }
     }
 

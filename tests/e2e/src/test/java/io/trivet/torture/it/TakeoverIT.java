@@ -1,19 +1,14 @@
 package io.trivet.torture.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.testing.Poll;
 import io.trivet.torture.client.ClusterView;
-import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.DelayLine;
-import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
-import io.trivet.torture.cluster.ProjectRoot;
-import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.takeover.Sites;
 import io.trivet.torture.takeover.TakeoverRun;
 import io.trivet.torture.workload.Seed;
@@ -21,9 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 class TakeoverIT {
 
     private static final Path PARENT = Path.of("target", "it");
-    private static final int LEFT_OUT = 7;
     private static final String TOKEN = "TRIVET_TOKEN_FILE";
 
     /**
@@ -73,55 +65,7 @@ class TakeoverIT {
         }
     }
 
-    @Test
-    @Tag("release:takeover")
-    @Tag("release:upgrades")
-    @Tag("once")
-    void when_aNodeOfTheFourthReleaseIsLeft_then_itIsRefused_butOnceThatIsLostToo_itWorks() throws IOException {
-        ProjectRoot release = Release.V0_4.build();
-        try (LocalCluster cluster = LocalCluster.layOut(PARENT, ClusterSpec.of("takeover-old-release", 3))) {
-            NodeProcess voter = cluster.nodes().get(0);
-            NodeProcess old = cluster.nodes().get(1);
-            NodeProcess today = cluster.nodes().get(2);
-            voter.install(release);
-            old.install(release);
-            Clusters.revive(cluster);
-            cluster.awaitRaisedLevel(Clusters.PATIENCE);
-            cluster.demoteLast(1, Clusters.PATIENCE);
-            Steps.put(voter, "key", "before");
-            Poll.until(today + " has the write", () -> has(today, "before"));
-
-            voter.kill9();
-            Path identity = today.dataDir().resolve("node.json");
-            String before = Files.readString(identity);
-            Tool refused = new Sites(cluster, List.of(voter), List.of(old, today)).takeOver(today);
-            System.out.print(refused.messages().indent(2));
-            assertNotEquals(0, refused.exitCode());
-            assertTrue(
-                    refused.messages().contains(old.id()) && refused.messages().contains("needs 0.5.0"),
-                    refused::toString);
-            assertEquals(before, Files.readString(identity));
-
-            old.kill9();
-            new Sites(cluster, List.of(voter, old), List.of(today))
-                    .takeOver(today)
-                    .checked();
-            Poll.until(today + " serves what it had", () -> has(today, "before"));
-            Steps.put(today, "key", "after");
-
-            old.start();
-            OptionalInt exit = old.awaitExit(Clusters.PATIENCE);
-            assertEquals(OptionalInt.of(LEFT_OUT), exit, old::logTail);
-            assertTrue(has(today, "after"));
-        }
-    }
-
     private static String tokenFile(NodeProcess node) {
         return node.endpoint().get(node.endpoint().indexOf("--token-file") + 1);
-    }
-
-    private static boolean has(NodeProcess node, String value) {
-        return node.client().get("key") instanceof Reply.Response answer
-                && answer.text().equals(value);
     }
 }

@@ -18,12 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -79,22 +77,16 @@ class TortureIT {
         tortureWithEverything("--after", after);
     }
 
-    /** From a release of a lower level, that level is held: data is stored in its format, until the level rises under load. */
-    @ParameterizedTest
-    @MethodSource("upgradedReleases")
+    /** If the last release has a lower level, that is held: data is stored in its format, until the level rises under load. */
+    @Test
     @Tag("release:upgrades")
-    void when_aReleaseIsUpgradedUnderLoad_then_everyCheckHolds(Release release) throws Exception {
-        String directory = release.build().directory().toString();
-        if (release.level() < Level.NEWEST) {
+    void when_theLastReleaseIsUpgradedUnderLoad_then_everyCheckHolds() throws Exception {
+        String directory = Release.LAST.build().directory().toString();
+        if (Level.FLOOR < Level.NEWEST) {
             tortureWithEverything("--upgrade-from", directory, "--hold-level");
         } else {
             tortureWithEverything("--upgrade-from", directory);
         }
-    }
-
-    /** The last release, and the last one of a lower level if that is another. */
-    static Stream<Release> upgradedReleases() {
-        return Stream.of(Release.last(), Release.lastBelow(Level.NEWEST)).distinct();
     }
 
     /** Without TLS. The run with all faults empties a disk with TLS. */

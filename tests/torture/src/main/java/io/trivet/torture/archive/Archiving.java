@@ -45,8 +45,6 @@ public final class Archiving implements AutoCloseable {
     private static final int MIN_SAMPLES = 8;
 
     /** The level from which a token can have {@code backup}. */
-    private static final int BACKUP_LEVEL = 9;
-
     private static final Pattern DIGESTS = Pattern.compile("([0-9]+) digests? compared");
 
     private final LocalCluster cluster;
@@ -79,14 +77,13 @@ public final class Archiving implements AutoCloseable {
         sampling = threads.submit(() -> sample(share.compareTo(SAMPLE_EVERY) > 0 ? share : SAMPLE_EVERY));
     }
 
-    /** All nodes, and a token that may only back up. Earlier releases need one that may operate. */
+    /** All nodes, and a token that may only back up. */
     private List<String> options() {
         List<String> options = new ArrayList<>(cluster.nodes().get(0).endpoint());
         int tokenFile = options.indexOf("--token-file") + 1;
         if (tokenFile > 0) {
             cluster.awaitRaisedLevel(Duration.ofMinutes(1));
-            String access = cluster.level() >= BACKUP_LEVEL ? "backup" : "operate";
-            Object wanted = Map.of("allow", List.of(Map.of("access", access)));
+            Object wanted = Map.of("allow", List.of(Map.of("access", "backup")));
             String token = cluster.operator()
                     .call("a token for the archiver", node -> node.post("/v1/auth/tokens", wanted))
                     .json()

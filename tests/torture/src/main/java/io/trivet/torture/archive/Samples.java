@@ -36,14 +36,8 @@ public final class Samples {
         this.directory = Unchecked.get(() -> Files.createDirectories(directory));
     }
 
-    /**
-     * Empty when the node sends no backup now, or serves no log. A node before 0.7.0 serves none, and its backup may lack the time of a
-     * compaction. The archiver takes no base from it either.
-     */
+    /** Empty when the node sends no backup now. */
     public Optional<Backup> take(NodeProcess node) {
-        if (get(node, LOG).isEmpty()) {
-            return Optional.empty();
-        }
         return get(node, "/v1/snapshot").map(bytes -> {
             Path file = directory.resolve(numbers.incrementAndGet() + "-" + node.id() + ".trivet");
             Backup backup = Backup.of(Unchecked.get(() -> Files.write(file, bytes)));

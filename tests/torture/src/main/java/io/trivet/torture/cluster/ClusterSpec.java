@@ -31,7 +31,6 @@ public record ClusterSpec(
 
     private static final String SMALL_HEAP = "-Xmx256m";
 
-    /** The launchers of earlier releases do not unlock the diagnostic options. */
     private static final String QUICK_START = " -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions"
             + " -XX:-AOTReplayTraining -XX:-BytecodeVerificationRemote -XX:ArchiveRelocationMode=0";
 

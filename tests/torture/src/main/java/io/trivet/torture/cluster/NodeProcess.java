@@ -26,7 +26,7 @@ public final class NodeProcess implements Endpoint {
     private static final Duration DEATH = Duration.ofSeconds(60);
     private static final int TAIL_LINES = 40;
 
-    /** The network is the cluster's own. These are not in the file, which earlier releases read too. */
+    /** The network is the cluster's own. These are not in the file, which the last release reads too. */
     private static final List<String> ON_NETWORK = List.of("--set", "trust_network=true", "--set", "cluster.form=true");
 
     private final NodeSetup setup;
@@ -105,11 +105,6 @@ public final class NodeProcess implements Endpoint {
         release = other;
     }
 
-    /** Whether no earlier release is installed. */
-    public synchronized boolean hasThisBuild() {
-        return release.equals(ProjectRoot.find());
-    }
-
     /**
      * Sets a wrapper command that precedes its command line, from its next start on. The wrapper must keep the process
      * id.
@@ -123,7 +118,7 @@ public final class NodeProcess implements Endpoint {
         configured = options;
     }
 
-    /** Sets its leader priority, from its next start on. An earlier release lacks the setting, and runs without it. */
+    /** Sets its leader priority, from its next start on. */
     public synchronized void prioritize(int leaderPriority) {
         priority = List.of("--set", "raft.leader_priority=" + leaderPriority);
     }
@@ -151,7 +146,7 @@ public final class NodeProcess implements Endpoint {
                 "server",
                 "--config",
                 setup.config().toString()));
-        command.addAll(hasThisBuild() ? priority : List.of());
+        command.addAll(priority);
         command.addAll(!raft().startsWith("127.") && release.hasSetting("trust_network") ? ON_NETWORK : List.of());
         command.addAll(configured);
         command.addAll(options);

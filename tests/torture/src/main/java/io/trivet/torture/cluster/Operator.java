@@ -28,9 +28,6 @@ public final class Operator {
     private static final int REMOVED = 7;
     private static final String FOLLOWS = " follows ";
 
-    /** The level from which replicas can be compared. */
-    private static final int CHECK_LEVEL = 8;
-
     /**
      * The tools' environment. It lacks the nodes' own options: a sabotage of the nodes must not affect the tool that
      * looks for it.
@@ -155,11 +152,9 @@ public final class Operator {
         return node.client().member(node.id()).path("applied_index").asLong();
     }
 
-    /** Waits until these nodes pass a check, if the cluster's level has checks. */
+    /** Waits until these nodes pass a check. */
     public void compare(List<NodeProcess> nodes) {
-        if (cluster.level() >= CHECK_LEVEL) {
-            nodes.forEach(node -> await(node, "passes a check", new IntegrityProbe(node)::isIntact));
-        }
+        nodes.forEach(node -> await(node, "passes a check", new IntegrityProbe(node)::isIntact));
     }
 
     /** Makes a member an observer or a voter. */

@@ -23,9 +23,6 @@ public interface Prelude {
     /** What a prelude can ask of the load. */
     interface Cutover {
 
-        /** Pauses the writes, and runs a step while a compaction is the last entry of the log. */
-        void afterCompaction(Runnable step);
-
         /**
          * Pauses the writes, so that none is lost, while {@code succession} creates a cluster with higher revisions and
          * no history.

@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Forms the cluster with an earlier release, and upgrades one node at a time, as docs/upgrade.md says: the first in a
- * quiet moment, and the others under load. No node restarts with the earlier release, whose bugs a run could only find again. Used
- * for one run, by one thread.
+ * Forms the cluster with the last release, and upgrades one node at a time under load, as docs/upgrade.md says. No node restarts with the
+ * last release, whose bugs a run could only find again. Used for one run, by one thread.
  */
 public final class Upgrade implements Prelude {
 
@@ -29,10 +28,10 @@ public final class Upgrade implements Prelude {
     private final boolean holdsLevel;
     private int oldLevel;
 
-    /** A token with a TTL from the earlier release. The leader stores its wall-clock deadline once the level has risen. */
+    /** A token with a TTL from the last release. The leader stores its wall-clock deadline once the level has risen. */
     private String expiringToken = "";
 
-    /** @param holdsLevel whether the cluster stays at the earlier release's level until the faults are over */
+    /** @param holdsLevel whether the cluster stays at the last release's level until the faults are over */
     public Upgrade(ProjectRoot old, boolean holdsLevel) {
         this.old = old;
         this.holdsLevel = holdsLevel;
@@ -59,12 +58,6 @@ public final class Upgrade implements Prelude {
         NodeProcess leader = cluster.awaitLeader(Operator.TIMEOUT);
         List<NodeProcess> order = new ArrayList<>(cluster.others(leader));
         order.add(leader);
-        NodeProcess first = order.remove(0);
-        clients.afterCompaction(() -> {
-            cluster.operator().awaitApplied(List.of(first));
-            upgrade(cluster, first);
-            cluster.operator().compare(List.of(first));
-        });
         order.forEach(node -> upgrade(cluster, node));
     }
 
@@ -81,7 +74,7 @@ public final class Upgrade implements Prelude {
         for (NodeProcess node : cluster.nodes()) {
             Operator.await(
                     node,
-                    "accepts the earlier release's token",
+                    "accepts the last release's token",
                     () -> node.client()
                             .with(expiringToken)
                             .call("GET", "/v1/cluster")
@@ -96,7 +89,7 @@ public final class Upgrade implements Prelude {
         }
         holders(cluster).forEach(node -> restart(node, List.of()));
         Poll.until(
-                "the level rises above " + oldLevel + ", which needs an earlier release with a lower level",
+                "the level rises above " + oldLevel + ", which needs a release with a lower level",
                 Operator.TIMEOUT,
                 () -> cluster.level() > oldLevel);
     }

@@ -101,16 +101,9 @@ public record FaultChoice(List<Fault> possible, Map<String, String> notRun) {
         return of(chosen);
     }
 
-    /** A copy without the faults that need a command which a held level may not have: a large deletion, or the check that confirms a repair. */
+    /** A copy without the large deletion, whose command the last release lacks. */
     public FaultChoice atAHeldLevel() {
-        return without(
-                fault -> fault.equals(LargeDeletion.FAULT) || (fault.takesData() && !fault.equals(MemberChange.FAULT)),
-                "the level is held");
-    }
-
-    /** A copy without the faults whose settings an earlier release would refuse. */
-    public FaultChoice afterAnUpgrade() {
-        return without(EmptyDisk.FAULT::equals, "the earlier release lacks cluster.rejoin");
+        return without(LargeDeletion.FAULT::equals, "the level is held");
     }
 
     private FaultChoice without(Predicate<Fault> isImpossible, String reason) {

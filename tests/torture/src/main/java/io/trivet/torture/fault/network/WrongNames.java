@@ -30,8 +30,8 @@ public final class WrongNames {
 
     private static void strike(Injection injection) {
         List<NodeProcess> all = injection.cluster().nodes();
-        if (all.size() == 1 || !all.stream().allMatch(NodeProcess::hasThisBuild)) {
-            throw new Injection.Skipped("it needs several nodes, and none of an earlier release");
+        if (all.size() == 1) {
+            throw new Injection.Skipped("it needs several nodes");
         }
         HostNames names = injection.cluster().names().orElseThrow();
         List<NodeProcess> nodes = injection.take();
