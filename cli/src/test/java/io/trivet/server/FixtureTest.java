@@ -3,6 +3,7 @@ package io.trivet.server;
 import static io.trivet.server.Fixture.NODES;
 import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -15,10 +16,12 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.embed.EmbeddedCluster;
 import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.OfflineLog;
+import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.server.upgrade.Formats;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.Level;
+import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.testing.FreePorts;
 import java.io.Closeable;
@@ -113,6 +116,21 @@ class FixtureTest {
         try (Store store = fixture.openStore("node1")) {
             assertEquals(right, store.time());
         }
+    }
+
+    @Test
+    void when_aNodeOfTheFirstReleaseStarts_then_itsLogIsRenamed_andItsVoteGetsAChecksum() throws Exception {
+        Fixture fixture = Fixture.unpack("0.1.0", directory);
+        Path raft = fixture.resolve("node1/raft");
+        Path segment = DataFiles.log(raft).resolve("0000000001.segment");
+        Files.move(segment, segment.resolveSibling("\u0660".repeat(9) + "\u0661.segment"));
+        assertTrue(RaftMeta.isShort(raft));
+        try (Closeable ports = claimPorts(fixture);
+                EmbeddedCluster cluster = cluster(fixture)) {
+            start(cluster, "node1").awaitStart();
+        }
+        assertEquals(List.of(segment), Disk.list(DataFiles.log(raft)));
+        assertFalse(RaftMeta.isShort(raft));
     }
 
     @ParameterizedTest

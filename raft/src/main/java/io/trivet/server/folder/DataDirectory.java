@@ -138,8 +138,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private interface Locking {
-        @Nullable
-        FileChannel lock(Path root) throws IOException;
+        @Nullable FileChannel lock(Path root) throws IOException;
     }
 
     private interface Check {
