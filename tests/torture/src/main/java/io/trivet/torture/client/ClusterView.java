@@ -34,12 +34,13 @@ public record ClusterView(
             @JsonProperty("id") String id,
             @JsonProperty("revision") long revision) {}
 
-    /** One member; the indexes are 0 when the member is unreachable. */
+    /** One member; the numbers are 0 when the member is unreachable. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Member(
             @JsonProperty("id") String id,
             @JsonProperty("role") String role,
             @JsonProperty("applied_index") long appliedIndex,
             @JsonProperty("committed_index") long committedIndex,
+            @JsonProperty("level") int level,
             @JsonProperty("shortage") @Nullable String shortage) {}
 }

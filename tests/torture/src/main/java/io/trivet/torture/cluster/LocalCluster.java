@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalCluster implements AutoCloseable {
 
-    private static final int FIRST_LEVEL = 1;
     private static final int CLIENT_THREADS = 2;
 
     private final List<NodeProcess> nodes;
@@ -187,13 +186,14 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until all nodes have more than the level of a new cluster. Before that, most kinds of writes may be refused. */
+    /** Waits until all nodes have the highest level that the members support. Before that, some writes may be refused. */
     public void awaitRaisedLevel(Duration limit) {
         Poll.until("the cluster's level is raised", limit, () -> nodes.stream().allMatch(LocalCluster::hasRaisedLevel));
     }
 
     private static boolean hasRaisedLevel(NodeProcess node) {
-        return node.client().cluster().stream().anyMatch(view -> view.level() > FIRST_LEVEL);
+        return node.client().cluster().stream()
+                .anyMatch(view -> view.members().stream().anyMatch(member -> member.level() == view.level()));
     }
 
     /**
