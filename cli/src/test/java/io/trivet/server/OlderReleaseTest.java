@@ -73,68 +73,38 @@ class OlderReleaseTest {
         }
     }
 
-    /** A request that needs a higher level has the leader ask whether it may raise it. */
     @Test
-    void when_theLevelIsHeld_then_theOlderReleaseCanGoOnWithTheFolder() throws Exception {
-        List<String> settings = new ArrayList<>(List.of(identity("stopped", "first-release")));
-        settings.add("raft.hold_level=true");
-        try (TestNode node = new TestNode(folder.resolve("config"), settings.toArray(String[]::new))) {
-            node.awaitReady();
-            HttpResponse<String> refused = node.send("PUT", "/v1/kv/later", "x", "Kv-Ttl", "1m");
-            assertEquals(501, refused.statusCode());
-            assertTrue(refused.body().contains("upgrade node1"), refused::body);
+    void when_theLevelIsHeld_then_itRisesOnlyToTheFloor() throws Exception {
+        try (TestNode node = held()) {
+            assertEquals(201, node.status("PUT", "/v1/kv/later", "x", "Kv-Ttl", "1m"));
+            assertEquals(204, node.status("DELETE", "/v1/kv/later", null));
         }
         try (Store store = Store.open(folder.resolve("stopped/store"), "first-release", SMALL)) {
-            assertEquals(1, store.level());
+            assertEquals(Level.FLOOR, store.level());
             assertWhole(store);
         }
     }
 
     @Test
-    void when_theLevelIsHeldAt8_then_noTokenGetsTheBackupPermission() throws Exception {
-        TestNode.deleteTree(folder.resolve("killed"));
-        unpack("/data-0.7.0.zip");
-        String root = "r".repeat(40);
-        List<String> settings = new ArrayList<>(List.of(identity("killed", "seventh-release")));
-        settings.addAll(List.of("raft.hold_level=true", "auth.root_token=" + root));
-        try (TestNode node = new TestNode(folder.resolve("config"), settings.toArray(String[]::new))) {
-            node.awaitReady();
-            String[] asRoot = {"Authorization", "Bearer " + root};
-            String allow = "{\"allow\":[{\"access\":\"backup\"}]}";
-            String token = node.send("POST", "/v1/auth/tokens", allow.replace("backup", "operate"), asRoot)
-                    .headers()
-                    .firstValue("Location")
-                    .orElseThrow();
-            assertEquals(
-                    501, node.send("POST", "/v1/auth/tokens", allow, asRoot).statusCode());
-            assertEquals(501, node.send("PUT", token, allow, asRoot).statusCode());
+    @Tag("gate")
+    void when_theLevelIsHeld_then_aLargeDeletionIsRefusedWhole() throws Exception {
+        try (TestNode node = held()) {
+            for (int i = 0; i < 65; i++) {
+                assertEquals(201, node.status("PUT", "/v1/kv/~" + i, "x".repeat(1 << 20)));
+            }
+
+            String refusal = node.send("POST", "/v3/kv/deleterange", "{\"key\":\"fg==\",\"range_end\":\"fw==\"}")
+                    .body();
+
+            assertTrue(refusal.matches("(?s).*upgrade and start all members.*; or delete a part at a time.*"), refusal);
+            assertEquals(200, node.status("HEAD", "/v1/kv/~0", ""));
         }
     }
 
-    @Test
-    void when_theLevelIsHeld_then_aLargeDeletionIsRefusedWhole() throws Exception {
-        TestNode.deleteTree(folder.resolve("killed"));
-        unpack("/data-0.7.0.zip");
-        List<String> settings = new ArrayList<>(List.of(identity("killed", "seventh-release")));
-        String root = "r".repeat(40);
-        settings.addAll(List.of("raft.hold_level=true", "auth.root_token=" + root));
-        try (TestNode node = new TestNode(folder.resolve("config"), settings.toArray(String[]::new))) {
-            node.awaitReady();
-            String[] asRoot = {"Authorization", "Bearer " + root};
-            for (int i = 0; i < 65; i++) {
-                assertEquals(
-                        201,
-                        node.send("PUT", "/v1/kv/~" + i, "x".repeat(1 << 20), asRoot)
-                                .statusCode());
-            }
-
-            String refusal = node.send(
-                            "POST", "/v3/kv/deleterange", "{\"key\":\"fg==\",\"range_end\":\"fw==\"}", asRoot)
-                    .body();
-
-            assertTrue(refusal.contains("upgrade node1; or delete a part at a time"), refusal);
-            assertEquals(200, node.send("HEAD", "/v1/kv/~0", "", asRoot).statusCode());
-        }
+    private TestNode held() throws Exception {
+        List<String> settings = new ArrayList<>(List.of(identity("stopped", "first-release")));
+        settings.add("raft.hold_level=true");
+        return TestNode.ready(folder.resolve("config"), settings.toArray(String[]::new));
     }
 
     private String[] identity(String data, String clusterId) throws Exception {

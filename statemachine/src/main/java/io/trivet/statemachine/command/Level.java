@@ -13,19 +13,7 @@ package io.trivet.statemachine.command;
  *
  * <p>Each constant names a feature, and is the level from which that feature may be used. Features that came together
  * share a number. The numbers are stored and sent, so they never change. Code that means a level as a whole uses its
- * first constant.
- *
- * <ul>
- *   <li>Level 1: release 0.1.0
- *   <li>Levels 2 to 4: 0.2.0
- *   <li>Level 5: 0.3.0
- *   <li>Level 6: 0.4.0
- *   <li>Level 7: 0.5.0
- *   <li>Level 8: 0.6.0 and 0.7.0
- *   <li>Level 9: 0.8.0
- *   <li>Level 10: 0.9.0
- *   <li>Level 11: 0.10.0
- * </ul>
+ * first constant. The table {@code upgrade.Formats} has the level of each release.
  */
 public final class Level {
     /** The level of an empty store. */
