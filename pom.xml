@@ -167,14 +167,10 @@
         <artifactId>s3</artifactId>
         <version>${aws-sdk.version}</version>
         <exclusions>
-          <!-- The JDK's HTTP client is used. -->
+          <!-- No call of the archive is asynchronous. -->
           <exclusion>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>netty-nio-client</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>apache5-client</artifactId>
           </exclusion>
           <!-- No call of the archive is an event stream. -->
           <exclusion>
@@ -186,6 +182,11 @@
             <artifactId>eventstream</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>apache5-client</artifactId>
+        <version>${aws-sdk.version}</version>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>

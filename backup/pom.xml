@@ -19,7 +19,7 @@
       <groupId>io.trivet</groupId>
       <artifactId>trivet-server</artifactId>
     </dependency>
-    <!-- The module cli keeps these two off the class path of a node. -->
+    <!-- The module cli keeps these three off the class path of a node. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
@@ -28,6 +28,11 @@
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>apache5-client</artifactId>
       <scope>provided</scope>
     </dependency>
     <!-- Parses the addresses in NO_PROXY. -->

@@ -34,8 +34,9 @@
   <logger name="com.alipay.sofa.jraft.util" level="ERROR" additivity="false">
     <appender-ref ref="THREADS"/>
   </logger>
-  <!-- The archive's messages name the causes. The SDK's may quote credentials. -->
+  <!-- The archive's messages name the causes. Those of the SDK and its HTTP client may quote credentials. -->
   <logger name="software.amazon.awssdk" level="OFF"/>
+  <logger name="org.apache.hc" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

@@ -25,6 +25,10 @@ public final class BucketException extends IOException {
         this.kind = kind;
     }
 
+    static BucketException refused(String message) {
+        return new BucketException(Kind.REFUSED, message, null);
+    }
+
     public Kind kind() {
         return kind;
     }

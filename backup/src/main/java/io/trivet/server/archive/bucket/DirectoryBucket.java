@@ -106,7 +106,7 @@ public final class DirectoryBucket implements Bucket {
         String random = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
         Path part = root.resolve(name + "." + random + ".part");
         List<Path> directories = directories(name);
-        try (FileChannel source = FilePart.open(file)) {
+        try (FileChannel source = FilePart.open(file).getChannel()) {
             FreeSpace.require(root, source.size());
             try (FileChannel target = createPart(directories, part)) {
                 copy(source, target);
@@ -339,7 +339,10 @@ public final class DirectoryBucket implements Bucket {
     }
 
     /** Reads an object's file, and fails if it has been truncated. */
-    private static final class ObjectStream extends BlockStream {
+    private static final class ObjectStream extends InputStream {
+        /** The JDK reads a file through a native buffer of the requested size, which the thread then keeps. */
+        private static final int MAX_READ_BYTES = 256 << 10;
+
         private final Path object;
         private final FileChannel file;
         private final long size;
@@ -351,9 +354,15 @@ public final class DirectoryBucket implements Bucket {
         }
 
         @Override
-        int readSome(byte[] bytes, int offset, int length) throws IOException {
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one) < 0 ? -1 : one[0] & 0xFF;
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
             try {
-                int count = file.read(ByteBuffer.wrap(bytes, offset, length));
+                int count = file.read(ByteBuffer.wrap(bytes, offset, Math.min(length, MAX_READ_BYTES)));
                 if (count < 0 && file.position() < size) {
                     throw new IOException("it has become shorter");
                 }

@@ -1,13 +1,11 @@
 package io.trivet.server.archive.bucket;
 
 import io.trivet.server.archive.bucket.BucketException.Kind;
-import io.trivet.statemachine.disk.Disk;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -16,16 +14,20 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** A range of a file to upload. It is read again for each digest and attempt, so it is never in memory. */
-record FilePart(FileChannel file, long start, long length) {
+/**
+ * A range of a file to upload. It is read again for each digest and attempt, so it is never in memory.
+ *
+ * @param file not a channel, which the interrupt of the SDK's timeout would close
+ */
+record FilePart(RandomAccessFile file, long start, long length) {
     /** S3 allows 10,000 parts, but some other stores allow only 1,000. */
     private static final int MAX_PARTS = 1_000;
 
-    static FileChannel open(Path file) throws BucketException {
+    static RandomAccessFile open(Path file) throws BucketException {
         try {
-            return FileChannel.open(file);
+            return new RandomAccessFile(file.toFile(), "r");
         } catch (IOException e) {
-            throw new BucketException(Kind.UNAVAILABLE, "cannot read " + file + ": " + Disk.reason(e), e);
+            throw new BucketException(Kind.UNAVAILABLE, "cannot read " + e.getMessage(), e);
         }
     }
 
@@ -43,24 +45,32 @@ record FilePart(FileChannel file, long start, long length) {
     String md5() throws IOException {
         try {
             MessageDigest digest = MessageDigest.getInstance("MD5");
-            stream().transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            stream(() -> {}).transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
             return Base64.getEncoder().encodeToString(digest.digest());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM has MD5", e);
         }
     }
 
-    /** Returns a stream over this range. It need not be closed. */
-    InputStream stream() {
-        return new BlockStream() {
+    /** Returns a stream over this range, which reports each read. It need not be closed. */
+    InputStream stream(Runnable onRead) {
+        return new InputStream() {
             private long done;
 
             @Override
-            int readSome(byte[] bytes, int offset, int max) throws IOException {
+            public int read() throws IOException {
+                byte[] one = new byte[1];
+                return read(one) < 0 ? -1 : one[0] & 0xFF;
+            }
+
+            @Override
+            public int read(byte[] bytes, int offset, int max) throws IOException {
+                onRead.run();
                 if (done == length) {
                     return -1;
                 }
-                int count = file.read(ByteBuffer.wrap(bytes, offset, (int) Math.min(max, length - done)), start + done);
+                file.seek(start + done);
+                int count = file.read(bytes, offset, (int) Math.min(max, length - done));
                 if (count < 0) {
                     throw new EOFException("its source has become shorter");
                 }

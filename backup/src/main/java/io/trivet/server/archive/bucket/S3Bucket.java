@@ -3,8 +3,8 @@ package io.trivet.server.archive.bucket;
 import io.trivet.server.archive.bucket.S3Failures.Action;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.net.URI;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import javax.net.ssl.SSLContext;
+import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
+import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,9 +24,12 @@ import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -43,6 +49,13 @@ import software.amazon.awssdk.services.sts.StsClient;
 public final class S3Bucket implements Bucket {
     private static final Logger LOG = LoggerFactory.getLogger(S3Bucket.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+    /**
+     * Multiplies the timeout to give the total time of an attempt. A server may be silent for as long while it assembles
+     * the parts of a multipart upload. The body of a download has no total time, and an upload has {@link UploadAttempts}.
+     */
+    private static final int TIMEOUTS_PER_ATTEMPT = 10;
 
     /** Larger than a segment, so that a segment is uploaded in one request. */
     private static final long PART_BYTES = 32 << 20;
@@ -57,7 +70,13 @@ public final class S3Bucket implements Bucket {
     private final @Nullable String encryption;
     private final @Nullable String kmsKeyId;
     private final long partBytes;
-    private final S3Transport transport;
+    private final Duration timeout;
+    private final SdkHttpClient http;
+
+    /** Completes multipart uploads. */
+    private final SdkHttpClient assemblyHttp;
+
+    private final BiFunction<Region, SdkHttpClient, S3Client> connect;
     private final S3Retries retries;
     private final S3Failures failures;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -79,53 +98,72 @@ public final class S3Bucket implements Bucket {
     S3Bucket(S3Location location, S3Options options, Duration timeout, long partBytes) throws BucketException {
         this.location = location;
         this.partBytes = partBytes;
-        AwsSettings settings = new AwsSettings(options);
-        Region region = settings.region();
+        this.timeout = timeout;
+        Region region = options.resolveRegion();
         Region lower = Region.of(region.id().toLowerCase(Locale.ROOT));
-        encryption = settings.encryption();
+        encryption = options.resolveEncryption();
         kmsKeyId = options.kmsKeyId();
-        URI endpoint = settings.endpoint();
-        S3Transport http = new S3Transport(settings.tls(), new S3Proxy(settings), timeout);
-        S3Credentials credentials = new S3Credentials(
-                settings,
-                options.usesInstanceRole(),
-                http,
-                () -> configure(StsClient.builder(), lower, settings.tokenEndpoint())
+        URI endpoint = options.resolveEndpoint();
+        URI tokenEndpoint = options.tokenEndpoint();
+        SSLContext tls = options.tls();
+        ProxyRoutes proxies = new ProxyRoutes(options);
+        http = http(tls, proxies, timeout);
+        assemblyHttp = http(tls, proxies, timeout.multipliedBy(TIMEOUTS_PER_ATTEMPT));
+        CredentialSource credentials = CredentialSource.first(
+                options,
+                () -> configure(StsClient.builder(), lower, tokenEndpoint)
                         .httpClient(http)
                         .credentialsProvider(AnonymousCredentialsProvider.create())
                         .build());
-        transport = http;
-        Function<Region, S3Client> connect = signed -> configure(S3Client.builder(), signed, endpoint)
-                .httpClient(http)
-                .credentialsProvider(credentials)
+        String server = endpoint == null ? "AWS in " + region.id() : endpoint.toString();
+        failures = new S3Failures(location, server, region.id(), credentials, proxies);
+        connect = (signed, transport) -> configure(S3Client.builder(), signed, endpoint)
+                .httpClient(transport)
+                .credentialsProvider(failures::resolveCredentials)
                 .forcePathStyle(Objects.requireNonNullElse(options.isPathStyle(), endpoint != null))
                 .crossRegionAccessEnabled(false)
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
                 .build();
-        lowerCase = connect.apply(lower);
-        client = lower.equals(region) ? lowerCase : connect.apply(region);
-        String server = endpoint == null ? "AWS in " + region.id() : endpoint.toString();
-        failures = new S3Failures(location, server, region.id(), credentials, http, new AtomicBoolean());
+        lowerCase = connect.apply(lower, http);
+        client = lower.equals(region) ? lowerCase : connect.apply(region, http);
         retries = new S3Retries(failures, options.maxOutage());
     }
 
+    private static SdkHttpClient http(SSLContext tls, ProxyRoutes proxies, Duration readTimeout) {
+        return Apache5HttpClient.builder()
+                .connectionTimeout(CONNECT_TIMEOUT)
+                .socketTimeout(readTimeout)
+                .expectContinueEnabled(false)
+                .tlsSocketStrategy(new DefaultClientTlsStrategy(tls, HostnameVerificationPolicy.BUILTIN, null))
+                .httpRoutePlanner(proxies)
+                .proxyConfiguration(ProxyConfiguration.builder()
+                        .useEnvironmentVariableValues(false)
+                        .useSystemPropertyValues(false)
+                        .build())
+                .build();
+    }
+
     /** Leaves nothing for the SDK to discover: it would ask the instance's metadata service for the region and the defaults. */
-    private static <B extends AwsClientBuilder<B, ?>> B configure(B builder, Region region, @Nullable URI endpoint) {
+    private <B extends AwsClientBuilder<B, ?>> B configure(B builder, Region region, @Nullable URI endpoint) {
         if (endpoint != null) {
             builder.endpointOverride(endpoint).fipsEnabled(false).dualstackEnabled(false);
         }
         return builder.region(region)
                 .defaultsMode(DefaultsMode.STANDARD)
-                .overrideConfiguration(sdk -> sdk.defaultProfileFile(AwsSettings.NO_PROFILES)
+                .overrideConfiguration(sdk -> sdk.defaultProfileFile(S3Options.NO_PROFILES)
+                        .putHeader(
+                                "Connection",
+                                "keep-alive") // or Apache offers an upgrade to TLS, which some proxies refuse
+                        .apiCallAttemptTimeout(timeout.multipliedBy(TIMEOUTS_PER_ATTEMPT))
                         .retryStrategy(AwsRetryStrategy.standardRetryStrategy()));
     }
 
     @Override
     public String put(String name, Path file) throws IOException {
-        try (FileChannel source = FilePart.open(file)) {
-            List<FilePart> parts = new FilePart(source, 0, source.size()).split(partBytes);
+        try (RandomAccessFile source = FilePart.open(file)) {
+            List<FilePart> parts = new FilePart(source, 0, source.length()).split(partBytes);
             return version(
                     requireTag(name, parts.size() == 1 ? putWhole(name, parts.get(0)) : putParts(name, parts)), null);
         } catch (IOException | RuntimeException e) {
@@ -153,16 +191,20 @@ public final class S3Bucket implements Bucket {
     private @Nullable String putWhole(String name, FilePart whole) throws IOException {
         String md5 = whole.md5();
         try {
-            return client.putObject(
-                            put -> put.bucket(location.bucket())
-                                    .key(location.key(name))
-                                    .serverSideEncryption(encryption)
-                                    .ssekmsKeyId(kmsKeyId)
-                                    .contentMD5(md5),
-                            body(whole))
+            return new UploadAttempts(timeout)
+                    .send(
+                            whole,
+                            (limits, body) -> client.putObject(
+                                    put -> put.bucket(location.bucket())
+                                            .key(location.key(name))
+                                            .serverSideEncryption(encryption)
+                                            .ssekmsKeyId(kmsKeyId)
+                                            .contentMD5(md5)
+                                            .overrideConfiguration(limits),
+                                    body))
                     .eTag();
         } catch (RuntimeException e) {
-            if (S3Failures.isConnectionDropped(e) && !transport.isStopped()) {
+            if (S3Failures.isConnectionDropped(e) && !failures.isStopped()) {
                 // A server that refuses an upload may close the connection before its error is read. A request without
                 // a body gets the error.
                 abort(name, begin(name));
@@ -174,16 +216,18 @@ public final class S3Bucket implements Bucket {
     private @Nullable String putParts(String name, List<FilePart> parts) throws IOException {
         String key = location.key(name);
         String upload = begin(name);
-        try {
+        try (S3Client assembly =
+                connect.apply(client.serviceClientConfiguration().region(), assemblyHttp)) {
+            UploadAttempts attempts = new UploadAttempts(timeout);
             List<CompletedPart> done = new ArrayList<>();
             for (FilePart part : parts) {
                 int number = done.size() + 1;
                 done.add(CompletedPart.builder()
                         .partNumber(number)
-                        .eTag(requireTag(name, putPart(key, upload, number, part)))
+                        .eTag(requireTag(name, putPart(attempts, key, upload, number, part)))
                         .build());
             }
-            return client.completeMultipartUpload(complete -> complete.bucket(location.bucket())
+            return assembly.completeMultipartUpload(complete -> complete.bucket(location.bucket())
                             .key(key)
                             .uploadId(upload)
                             .multipartUpload(all -> all.parts(done)))
@@ -194,28 +238,28 @@ public final class S3Bucket implements Bucket {
         }
     }
 
-    private @Nullable String putPart(String key, String upload, int number, FilePart part) throws IOException {
+    private @Nullable String putPart(UploadAttempts attempts, String key, String upload, int number, FilePart part)
+            throws IOException {
         String md5 = part.md5();
         try {
-            return client.uploadPart(
-                            put -> put.bucket(location.bucket())
-                                    .key(key)
-                                    .uploadId(upload)
-                                    .partNumber(number)
-                                    .contentMD5(md5),
-                            body(part))
+            return attempts.send(
+                            part,
+                            (limits, body) -> client.uploadPart(
+                                    put -> put.bucket(location.bucket())
+                                            .key(key)
+                                            .uploadId(upload)
+                                            .partNumber(number)
+                                            .contentMD5(md5)
+                                            .overrideConfiguration(limits),
+                                    body))
                     .eTag();
         } catch (RuntimeException e) {
             if (S3Failures.isConnectionDropped(e)
                     && part.length() > 1) { // as in putWhole; the upload is aborted in any case
-                putPart(key, upload, number, new FilePart(part.file(), 0, 1));
+                putPart(attempts, key, upload, number, new FilePart(part.file(), 0, 1));
             }
             throw e;
         }
-    }
-
-    private static RequestBody body(FilePart part) {
-        return RequestBody.fromContentProvider(part::stream, part.length(), "application/octet-stream");
     }
 
     private String begin(String name) throws BucketException {
@@ -229,7 +273,6 @@ public final class S3Bucket implements Bucket {
 
     /** If this fails too, {@link #deleteAbandoned} finds the upload. */
     private void abort(String name, String upload) {
-        boolean isInterrupted = Thread.interrupted();
         try {
             client.abortMultipartUpload(abort -> abort.bucket(location.bucket())
                     .key(location.key(name))
@@ -237,10 +280,6 @@ public final class S3Bucket implements Bucket {
                     .overrideConfiguration(sdk -> sdk.apiCallTimeout(ABORT_TIMEOUT)));
         } catch (RuntimeException e) {
             LOG.debug("cannot abort the upload of {}", location.url(name));
-        } finally {
-            if (isInterrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 
@@ -251,9 +290,11 @@ public final class S3Bucket implements Bucket {
 
     @Override
     public void probe(String name) throws IOException {
-        try (InputStream in = client.getObject(
-                get -> get.bucket(location.bucket()).key(location.key(name)).range("bytes=0-0"))) {
-            in.read();
+        try {
+            ResponseInputStream<?> body = client.getObject(
+                    get -> get.bucket(location.bucket()).key(location.key(name)).range("bytes=0-0"));
+            body.read();
+            body.abort(); // closing would read the whole object if the server has ignored the range
         } catch (IOException | RuntimeException e) {
             if (!(e instanceof S3Exception response && response.statusCode() == 416)) { // an empty object
                 throw failures.of(Action.READ, name, e);
@@ -276,7 +317,6 @@ public final class S3Bucket implements Bucket {
                     || (hasMore && (next == null || next.equals(token)))) {
                 throw failures.notS3(Action.LIST, prefix);
             }
-            failures.hasListed().set(true);
             for (S3Object object : page.contents()) {
                 String key = object.key();
                 if (key.startsWith(location.key(prefix)) && !key.endsWith("/")) { // consoles' directory placeholders
@@ -371,10 +411,12 @@ public final class S3Bucket implements Bucket {
         }
     }
 
-    /** Also aborts the calls that other threads have in flight. */
+    /** Also aborts the calls that other threads have in flight, which an interrupt does not. */
     @Override
     public void close() {
-        transport.close();
+        failures.markClosed();
+        http.close();
+        assemblyHttp.close();
         client.close();
     }
 

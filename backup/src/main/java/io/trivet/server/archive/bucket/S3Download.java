@@ -1,8 +1,8 @@
 package io.trivet.server.archive.bucket;
 
 import io.trivet.server.archive.bucket.S3Failures.Action;
-import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.sync.ResponseTransformer;
@@ -14,7 +14,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
  * Streams an object. When the connection breaks, it resumes with a range request for the same version of the object.
  * Not thread-safe.
  */
-final class S3Download extends BlockStream {
+final class S3Download extends InputStream {
     private final S3Client client;
     private final S3Failures failures;
     private final String name;
@@ -43,7 +43,13 @@ final class S3Download extends BlockStream {
     }
 
     @Override
-    int readSome(byte[] bytes, int offset, int length) throws IOException {
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one) < 0 ? -1 : one[0] & 0xFF;
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
         if (isClosed) {
             throw failures.of(Action.READ, name, new IOException("the stream is closed"));
         }
@@ -55,14 +61,7 @@ final class S3Download extends BlockStream {
     }
 
     private int readBody(byte[] bytes, int offset, int length) throws IOException {
-        Long size = first.contentLength();
-        if (size != null && position == size) {
-            return -1;
-        }
-        int count = body.read(bytes, offset, length);
-        if (count < 0 && size != null) {
-            throw new EOFException("the response has ended early");
-        }
+        int count = body.read(bytes, offset, length); // fails if the response ends early
         position += Math.max(count, 0);
         return count;
     }

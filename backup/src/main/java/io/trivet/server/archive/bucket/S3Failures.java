@@ -3,37 +3,27 @@ package io.trivet.server.archive.bucket;
 import io.trivet.server.archive.bucket.BucketException.Kind;
 import io.trivet.server.tls.TlsProblem;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
+import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import javax.xml.stream.XMLStreamException;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.core.exception.SdkException;
 
 /**
- * Translates the SDK's failures into sentences that name the cause and the remedy. The resulting exceptions carry no
- * cause, because its message might quote a secret.
- *
- * @param endpoint the server's name in messages
- * @param hasListed whether the endpoint has listed the bucket. If so, it is an S3 server, and any response that is not
- *     S3's comes from a proxy
+ * Translates each class of the SDK's failures into a sentence. The resulting exceptions carry no cause, because its
+ * message might quote a secret. Thread-safe.
  */
-record S3Failures(
-        S3Location location,
-        String endpoint,
-        String region,
-        S3Credentials credentials,
-        S3Transport transport,
-        AtomicBoolean hasListed) {
+final class S3Failures {
     /** Error codes that may be transient although their status is below 500. */
     private static final Set<String> TRANSIENT_CODES = Set.of(
             "RequestTimeout",
@@ -49,10 +39,7 @@ record S3Failures(
             "QuotaExceeded",
             "XMinioAdminBucketQuotaExceeded");
 
-    private static final Pattern KMS_ACTION = Pattern.compile("kms:(Decrypt|GenerateDataKey)");
-
-    private static final String BODY_LIMIT =
-            "limits the size of requests; allow 64 MiB, as with client_max_body_size in nginx";
+    private static final String PROXY_NEEDS = "that a proxy forwards all requests, of up to 64 MiB";
 
     /** What a call does, and the permission that it needs. */
     enum Action {
@@ -72,10 +59,60 @@ record S3Failures(
         }
     }
 
+    private final S3Location location;
+    private final String endpoint;
+    private final String region;
+    private final CredentialSource credentials;
+    private final ProxyRoutes proxies;
+    private volatile List<String> secrets = List.of();
+    private volatile boolean isClosed;
+
     private record Cause(Kind kind, String text) {}
 
-    private String server() {
-        return endpoint + transport.via();
+    /** @param endpoint the server's name in messages */
+    S3Failures(S3Location location, String endpoint, String region, CredentialSource credentials, ProxyRoutes proxies) {
+        this.location = location;
+        this.endpoint = endpoint;
+        this.region = region;
+        this.credentials = credentials;
+        this.proxies = proxies;
+    }
+
+    S3Location location() {
+        return location;
+    }
+
+    void markClosed() {
+        isClosed = true;
+    }
+
+    /** Whether the bucket is closed or this thread is interrupted, so that its calls can only fail. */
+    boolean isStopped() {
+        return isClosed || Thread.currentThread().isInterrupted();
+    }
+
+    /**
+     * Returns the current credentials, and keeps them out of later messages.
+     *
+     * @throws UncheckedIOException with a {@link BucketException}
+     */
+    AwsCredentials resolveCredentials() {
+        try {
+            AwsCredentials keys = credentials.provider().resolveCredentials();
+            String token = keys instanceof AwsSessionCredentials session ? session.sessionToken() : "";
+            secrets = List.of(token, keys.secretAccessKey(), keys.accessKeyId()); // people swap the last two
+            return keys;
+        } catch (RuntimeException e) {
+            // A token service's text may quote the web identity.
+            String text = e instanceof AwsServiceException response ? status(response) : text(e);
+            Kind kind = isRefusal(e) ? Kind.REFUSED : Kind.UNAVAILABLE;
+            throw new UncheckedIOException(Objects.requireNonNullElse(
+                    cause(e, BucketException.class),
+                    new BucketException(
+                            kind,
+                            "cannot get credentials from " + credentials.name() + proxies.via() + quote(text),
+                            null)));
+        }
     }
 
     /**
@@ -84,58 +121,34 @@ record S3Failures(
      */
     boolean isFromServer(Exception failure) {
         return failure instanceof AwsServiceException response
-                && (transport.route() == null || !code(response).isEmpty());
+                && (proxies.via().isEmpty() || !code(response).isEmpty());
     }
 
     BucketException of(Action action, String name, Exception failure) {
         BucketException described = cause(failure, BucketException.class);
-        Cause cause;
-        if (transport.isStopped()) {
-            cause = new Cause(Kind.UNAVAILABLE, "it was interrupted");
+        if (isStopped()) {
+            return sentence(action, name, new Cause(Kind.UNAVAILABLE, "it was interrupted"));
         } else if (described != null) {
             return described;
-        } else if (failure instanceof AwsServiceException response) {
-            if (action == Action.READ && code(response).equals("NoSuchKey")) {
-                return new BucketException(Kind.MISSING, location.url(name) + " is missing", null);
-            }
-            cause = ofResponse(action, response);
+        } else if (!(failure instanceof AwsServiceException response)) {
+            return sentence(action, name, ofConnection(action, failure));
+        } else if (action == Action.READ && code(response).equals("NoSuchKey")) {
+            return new BucketException(Kind.MISSING, location.url(name) + " is missing", null);
         } else {
-            cause = ofConnection(action, failure);
+            return sentence(action, name, ofResponse(action, response));
         }
-        return sentence(action, name, cause);
     }
 
     /** The failure for a successful response that lacks something that every S3 server sends. */
     BucketException notS3(Action action, String name) {
-        return sentence(action, name, notS3("with something else"));
+        return sentence(action, name, notS3(Kind.REFUSED, ""));
     }
 
-    private Cause notS3(String how) {
-        if (hasListed.get()) {
-            return refused(ofProxy(how, "sends a page of its own, or removes headers such as ETag"));
-        }
-        return refused(
-                server() + " is not an S3 server, it responds " + how + "; check the scheme and port of --s3-endpoint");
-    }
-
-    /** @param cause completes "a proxy" */
-    private String ofProxy(String how, String cause) {
-        return server() + " has listed the bucket, but now responds " + how + "; usually a proxy " + cause;
-    }
-
-    /** What a proxy usually means by a status without an S3 error code. */
-    private static String usualCause(int status) {
-        return switch (status) {
-            case 401, 407 -> "demands credentials of its own";
-            case 403 -> "or a firewall blocks this request";
-            case 404, 405, 501 -> "does not forward all paths and methods";
-            case 408, 504 -> "has reached its timeout";
-            case 413 -> BODY_LIMIT;
-            case 414, 431 -> "limits the size of URLs or headers";
-            case 429 -> "limits the rate of requests";
-            case 502, 503 -> "cannot reach the server";
-            default -> "has sent that; check its log";
-        };
+    private Cause notS3(Kind kind, String detail) {
+        return new Cause(
+                kind,
+                "the response of " + server() + " is not S3's" + detail
+                        + "; check the scheme and port of --s3-endpoint, and " + PROXY_NEEDS);
     }
 
     private BucketException sentence(Action action, String name, Cause cause) {
@@ -146,98 +159,66 @@ record S3Failures(
     private Cause ofResponse(Action action, AwsServiceException response) {
         int status = response.statusCode();
         String code = code(response);
+        String detail = quote(text(response));
         String actualRegion = header(response, "x-amz-bucket-region");
         if (status < 403 && !actualRegion.isEmpty() && !actualRegion.equalsIgnoreCase(region)) {
-            String name = credentials.quote(actualRegion);
-            return refused("the bucket is in the region " + name + ", not " + region + "; give --s3-region " + name);
-        } else if (status / 100 == 3) {
-            return refused(
-                    server() + " redirects elsewhere, which is not followed; check --s3-endpoint and --s3-region");
+            return refused("the bucket is in another region than " + region + quote(actualRegion)
+                    + "; give it with --s3-region");
+        } else if (status / 100 == 3 || code.equals("AuthorizationHeaderMalformed")) {
+            return refused(server() + " redirects elsewhere, or rejects the region " + region + detail
+                    + "; check --s3-endpoint and --s3-region");
+        } else if (status == 407) {
+            return refused("the proxy requires a valid user and password for " + server() + "; give them in its URL");
+        } else if (code.isEmpty()) {
+            return notS3(isRefusal(response) ? Kind.REFUSED : Kind.UNAVAILABLE, detail);
+        } else if (!isRefusal(response)) {
+            return new Cause(Kind.UNAVAILABLE, server() + " has failed" + detail);
         }
-        String detail = " (" + credentials.quote(text(response)) + ")";
-        if (status == 403 && !isFromServer(response)) {
-            return refused("access to " + server() + " is denied" + detail);
-        }
-        return switch (status == 403 && code.isEmpty() && action == Action.READ ? "AccessDenied" : code) {
-            case "NoSuchBucket" ->
-                refused(server() + " has no bucket " + location.bucket() + "; check its name, or create it");
-            case "InvalidAccessKeyId" -> refused(server() + " does not know the access key ID of " + credentials);
-            case "SignatureDoesNotMatch" ->
-                refused("the secret access key of " + credentials + " is wrong, or a proxy changes the requests to "
-                        + server());
-            case "ExpiredToken", "TokenRefreshRequired" ->
-                refused("the credentials of " + credentials + " have expired; renew them");
-            case "InvalidToken", "InvalidTokenId" -> refused("the session token of " + credentials + " is invalid");
-            case "RequestTimeTooSkewed" ->
-                refused("the clocks of this machine and " + server() + " differ too much; synchronize them");
-            case "AuthorizationHeaderMalformed",
-                    "IllegalLocationConstraintException",
-                    "InvalidRegion",
-                    "InvalidRegionName" ->
-                refused(server() + " rejects the region " + region + " or the access key ID; check --s3-region"
-                        + detail);
-            case "InvalidObjectState" ->
-                refused("it is in Glacier or an archive tier; restore it, and check the bucket's lifecycle rules");
-            case "AccessDenied" -> {
-                Matcher named = KMS_ACTION.matcher(text(response));
-                yield refused("access is denied to the credentials of " + credentials + "; this needs "
-                        + (named.find() ? named.group() + " on the KMS key" : action.needs) + detail);
-            }
-            default -> {
-                if (code.isEmpty() && hasListed.get()) {
-                    yield new Cause(
-                            isRefusal(response) ? Kind.REFUSED : Kind.UNAVAILABLE,
-                            ofProxy("with the HTTP status " + status, usualCause(status)));
-                } else if (!isRefusal(response)) {
-                    yield new Cause(Kind.UNAVAILABLE, server() + " has failed" + detail);
-                }
-                yield code.isEmpty()
-                        ? notS3("with the HTTP status " + status)
-                        : refused(server() + " refuses it" + detail);
-            }
-        };
+        return refused(
+                switch (code) {
+                    case "NoSuchBucket" ->
+                        server() + " has no bucket " + location.bucket() + "; check its name, or create it";
+                    case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
+                        server() + " rejects the access key ID, the secret access key or the session token of "
+                                + credentials.name() + detail;
+                    case "AccessDenied" ->
+                        "access is denied to the credentials of " + credentials.name() + "; this needs " + action.needs
+                                + detail;
+                    default -> server() + " refuses it" + detail;
+                });
     }
 
     private Cause ofConnection(Action action, Exception failure) {
         SSLException tls = cause(failure, SSLException.class);
-        CertificateException certificate = cause(failure, CertificateException.class);
-        String text = credentials.quote(text(failure));
-        String reason;
-        if (tls != null && certificate != null) {
-            String problem = TlsProblem.of(tls);
+        String problem = tls == null ? "" : TlsProblem.of(tls);
+        if (tls != null && cause(failure, CertificateException.class) != null) {
             return refused(server() + " is not trusted: " + problem
                     + (problem.equals(TlsProblem.UNKNOWN_CA) ? "; give that CA with --s3-ca" : ""));
-        } else if (tls != null && text.matches(".*([Uu]nrecognized SSL message|plaintext connection).*")) {
+        } else if (problem.equals(TlsProblem.NO_TLS)) {
             return refused(server() + " does not speak TLS; if that is intended, begin the endpoint with http://");
-        } else if (text.matches("Tunnel failed, got: 40[13]")) {
-            return refused("access to " + server() + " is denied (" + text + ")");
-        } else if (text.contains("Invalid status line")) {
-            return notS3("without plain HTTP");
-        } else if (cause(failure, UnresolvedAddressException.class) != null) {
-            reason = "cannot be reached: its host name is unknown";
-        } else if (cause(failure, HttpConnectTimeoutException.class) != null) {
-            reason = "cannot be reached: connecting has timed out";
-        } else if (cause(failure, ConnectException.class) != null) {
-            reason = "cannot be reached: the connection is refused, or there is no route";
-        } else if (cause(failure, HttpTimeoutException.class) != null) {
-            reason = "does not respond: " + text;
-        } else if (failure instanceof SdkException && text.matches("(?i).*(XML|unmarshall|ParseError).*")) {
-            return notS3("with something other than XML");
-        } else if (cause(failure, IOException.class) != null) {
-            // A proxy may close the connection before its 413 is read.
-            boolean mayBeLimit = hasListed.get() && (action == Action.WRITE || action == Action.WRITE_PARTS);
-            return new Cause(
-                    Kind.UNAVAILABLE,
-                    "the transfer with " + server() + " has failed (" + text + ")"
-                            + (mayBeLimit ? "; if only large uploads fail, usually a proxy " + BODY_LIMIT : ""));
-        } else {
-            reason = "cannot be used (" + text + ")";
+        } else if (cause(failure, XMLStreamException.class) != null && cause(failure, IOException.class) == null) {
+            return notS3(Kind.REFUSED, "");
         }
-        boolean isFirstHop =
-                cause(failure, ConnectException.class) != null && cause(failure, HttpTimeoutException.class) == null;
+        // A proxy may close the connection before its 413 is read.
+        boolean mayBeLimit = (action == Action.WRITE || action == Action.WRITE_PARTS) && isConnectionDropped(failure);
         return new Cause(
                 Kind.UNAVAILABLE,
-                (isFirstHop ? Objects.toString(transport.route(), endpoint) : server()) + " " + reason);
+                "the connection to " + server() + " has failed" + quote(text(failure))
+                        + (mayBeLimit ? "; check " + PROXY_NEEDS : ""));
+    }
+
+    private String server() {
+        return endpoint + proxies.via();
+    }
+
+    /** Prepares a server's or library's text for a message: one short line in parentheses, with secrets masked. */
+    private String quote(String text) {
+        String safe = text;
+        for (String secret : secrets) {
+            safe = secret.length() < 4 ? safe : safe.replace(secret, "***");
+        }
+        safe = safe.replaceAll("[\\p{Cc}\\s]+", " ").strip();
+        return " (" + (safe.length() > 300 ? safe.substring(0, 300) + "..." : safe) + ")";
     }
 
     private static Cause refused(String text) {
@@ -258,24 +239,26 @@ record S3Failures(
         return cause(failure, IOException.class) != null
                 && cause(failure, BucketException.class) == null
                 && cause(failure, ConnectException.class) == null
-                && cause(failure, HttpTimeoutException.class) == null;
+                && cause(failure, UnknownHostException.class) == null
+                && cause(failure, InterruptedIOException.class) == null;
     }
 
     /** The server's error text, or else the message of the innermost cause that has one. It may contain secrets. */
-    static String text(Exception failure) {
+    private static String text(Exception failure) {
         if (failure instanceof AwsServiceException response) {
-            AwsErrorDetails details = response.awsErrorDetails();
-            return code(response).isEmpty()
-                    ? "HTTP status " + response.statusCode()
-                    : code(response) + ": " + Objects.requireNonNullElse(details.errorMessage(), "");
-        } else if (cause(failure, ConnectException.class) != null) {
-            return "its server cannot be reached";
+            String message =
+                    code(response).isEmpty() ? null : response.awsErrorDetails().errorMessage();
+            return status(response) + (message == null ? "" : ": " + message);
         }
         String text = failure.toString();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             text = Objects.requireNonNullElse(cause.getMessage(), text);
         }
         return text;
+    }
+
+    private static String status(AwsServiceException response) {
+        return code(response).isEmpty() ? "HTTP status " + response.statusCode() : code(response);
     }
 
     private static String code(AwsServiceException response) {
@@ -290,7 +273,7 @@ record S3Failures(
                 : details.sdkHttpResponse().firstMatchingHeader(name).orElse("");
     }
 
-    static <T extends Throwable> @Nullable T cause(Throwable failure, Class<T> type) {
+    private static <T extends Throwable> @Nullable T cause(Throwable failure, Class<T> type) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (type.isInstance(cause)) {
                 return type.cast(cause);

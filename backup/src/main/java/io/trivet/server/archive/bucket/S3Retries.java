@@ -52,7 +52,7 @@ final class S3Retries {
                 }
                 BucketException failure = failures.of(action, name, e);
                 boolean isTransient = hasResponded && failure.kind() == Kind.UNAVAILABLE;
-                if (!isTransient || failures.transport().isStopped() || System.nanoTime() - deadline >= 0) {
+                if (!isTransient || failures.isStopped() || System.nanoTime() - deadline >= 0) {
                     throw failure;
                 } else if (pauseMillis == 0) {
                     LOG.warn("{}; retrying for up to {} s", failure.getMessage(), maxOutage.toSeconds());

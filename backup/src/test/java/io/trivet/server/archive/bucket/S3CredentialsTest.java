@@ -3,6 +3,7 @@ package io.trivet.server.archive.bucket;
 import static io.trivet.server.archive.bucket.BucketContract.assertFails;
 import static io.trivet.server.archive.bucket.BucketContract.names;
 import static io.trivet.server.archive.bucket.MockS3.respond;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -87,17 +88,22 @@ class S3CredentialsTest extends MockedS3 {
         environment.put("AWS_PROFILE", "backup");
         environment.put("AWS_SHARED_CREDENTIALS_FILE", folder.resolve("keys").toString());
         write(".aws/config", "[profile backup]\nregion = eu-north-1\n");
-        write("keys", "\uFEFF[backup]\r\nAWS_ACCESS_KEY_ID = OLD \r\naws_secret_access_key=s\r\n");
+        write("keys", "\uFEFF[backup]\r\naws_access_key_id = OLD \r\naws_secret_access_key=s\r\n");
         try (Bucket bucket = open()) {
             names(bucket, "");
             write("keys", "[backup]\naws_access_key_id=NEW\naws_secret_access_key=s\naws_session_token=t\n");
+            names(bucket, "");
+            Files.writeString(
+                    folder.resolve("keys"),
+                    "\uFEFF[backup]\r\naws_access_key_id=WIDE\r\naws_secret_access_key=s\r\n",
+                    UTF_16LE);
             names(bucket, "");
         }
         environment.put("AWS_ACCESS_KEY_ID", "ENV\n");
         environment.put("AWS_SECRET_ACCESS_KEY", "s");
         environment.put("AWS_REGION", "auto");
         list();
-        assertEquals(List.of("OLD eu-north-1", "NEW eu-north-1", "ENV auto"), signers);
+        assertEquals(List.of("OLD eu-north-1", "NEW eu-north-1", "WIDE eu-north-1", "ENV auto"), signers);
     }
 
     @ParameterizedTest
@@ -128,22 +134,20 @@ class S3CredentialsTest extends MockedS3 {
         environment.put("AWS_REGION", "EU-CENTRAL-1");
         assertEquals(
                 "eu-central-1",
-                new AwsSettings(new S3Options(null, null, null, null, false, null, null, Duration.ZERO, environment))
-                        .region()
+                new S3Options(null, null, null, null, false, null, null, Duration.ZERO, environment)
+                        .resolveRegion()
                         .id());
     }
 
     @Test
     void when_settingsAreWrong_then_theMessageNamesTheCause() throws IOException {
         write(".aws/credentials", "[default]\n" + SECRET + "\n");
-        assertRefused("syntax error on line 2");
+        assertRefused("syntax error");
         write(".aws/credentials", "");
         environment.put("AWS_SECRET_ACCESS_KEY", SECRET);
-        assertRefused("but no AWS_ACCESS_KEY_ID");
-        environment.put("AWS_ACCESS_KEY_ID", "KEY\n" + SECRET);
-        assertRefused("invalid character");
+        assertRefused("set AWS_ACCESS_KEY_ID");
         environment.put("AWS_ENDPOINT_URL_S3", "http://key:" + SECRET + "@127.0.0.1");
-        assertRefused("has credentials");
+        assertRefused("without credentials");
         environment.put("AWS_ENDPOINT_URL_S3", "ftp://127.0.0.1");
         assertRefused("is not a URL like");
         environment.put("AWS_DEFAULT_REGION", "EU (Paris)");
@@ -170,9 +174,8 @@ class S3CredentialsTest extends MockedS3 {
     }
 
     private String endpoint(String option) throws IOException {
-        return String.valueOf(
-                new AwsSettings(new S3Options(option, null, null, null, false, null, null, Duration.ZERO, environment))
-                        .endpoint());
+        return String.valueOf(new S3Options(option, null, null, null, false, null, null, Duration.ZERO, environment)
+                .resolveEndpoint());
     }
 
     @Test

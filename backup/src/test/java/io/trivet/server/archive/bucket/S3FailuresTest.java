@@ -30,13 +30,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class S3FailuresTest extends MockedS3 {
     @ParameterizedTest
     @CsvSource({
-        "403, InvalidAccessKeyId, REFUSED, does not know the access key ID of the environment",
-        "403, SignatureDoesNotMatch, REFUSED, the secret access key of the environment is wrong",
-        "400, ExpiredToken, REFUSED, have expired",
+        "403, InvalidAccessKeyId, REFUSED, rejects the access key ID",
+        "403, SignatureDoesNotMatch, REFUSED, of the environment (SignatureDoesNotMatch",
+        "400, ExpiredToken, REFUSED, of the environment (ExpiredToken",
         "400, InvalidToken, REFUSED, the session token",
         "404, NoSuchBucket, REFUSED, has no bucket bucket",
-        "400, AuthorizationHeaderMalformed, REFUSED, check --s3-region",
-        "403, RequestTimeTooSkewed, REFUSED, the clocks",
+        "400, AuthorizationHeaderMalformed, REFUSED, rejects the region",
+        "403, RequestTimeTooSkewed, REFUSED, refuses it (RequestTimeTooSkewed",
         "403, AccessDenied, REFUSED, this needs s3:PutObject",
         "403, AccessDenied, REFUSED, --s3-sse",
         "400, KMS.ThrottlingException, UNAVAILABLE, Throttling",
@@ -58,9 +58,9 @@ class S3FailuresTest extends MockedS3 {
     @ParameterizedTest
     @CsvSource({
         "AccessDenied, Access Denied, 's3:GetObject, and kms:Decrypt'",
-        "AccessDenied, User: u is not authorized to perform: kms:Decrypt on resource: k, this needs kms:Decrypt",
-        "'', '', this needs s3:GetObject",
-        "InvalidObjectState, '', Glacier"
+        "AccessDenied, User: u is not authorized to perform: kms:Decrypt on resource: k, perform: kms:Decrypt",
+        "'', '', HTTP status 403",
+        "InvalidObjectState, '', InvalidObjectState"
     })
     void when_readingIsForbidden_then_theMessageNamesTheCause(String code, String text, String cause)
             throws IOException {
@@ -101,7 +101,7 @@ class S3FailuresTest extends MockedS3 {
                 exchange.getResponseHeaders().set("x-amz-bucket-region", "eu-west-3");
                 respond(exchange, 301, error("PermanentRedirect", other.url()));
             });
-            assertFails(Kind.REFUSED, "give --s3-region eu-west-3", () -> bucket.get("a"));
+            assertFails(Kind.REFUSED, "(eu-west-3); give it with --s3-region", () -> bucket.get("a"));
             assertEquals(List.of(), other.requests);
         }
     }
@@ -119,38 +119,18 @@ class S3FailuresTest extends MockedS3 {
             throws IOException {
         server.handle(exchange -> respond(exchange, status, page));
         try (Bucket bucket = open()) {
-            assertFails(Kind.REFUSED, "is not an S3 server", () -> names(bucket, ""));
-            assertFails(Kind.REFUSED, "is not an S3 server", () -> bucket.put("a", file(1)));
+            assertFails(Kind.REFUSED, "is not S3's", () -> names(bucket, ""));
+            assertFails(Kind.REFUSED, "is not S3's", () -> bucket.put("a", file(1)));
         }
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "413, REFUSED, client_max_body_size",
-        "401, REFUSED, credentials of its own",
-        "403, REFUSED, a firewall",
-        "404, REFUSED, all paths and methods",
-        "405, REFUSED, all paths and methods",
-        "418, REFUSED, check its log",
-        "504, UNAVAILABLE, its timeout"
-    })
-    void when_aProxyRefusesAnUploadAfterAListing_then_theStatusAndItsUsualCauseAreNamed(
-            int status, Kind kind, String cause) throws IOException {
+    @CsvSource({"413, REFUSED", "401, REFUSED", "403, REFUSED", "404, REFUSED", "429, UNAVAILABLE", "504, UNAVAILABLE"})
+    void when_aProxyRefusesAnUpload_then_theStatusAndTheLimitAreNamed(int status, Kind kind) throws IOException {
+        server.handle(exchange -> respond(exchange, status, "<html><body>No<hr></body></html>"));
         try (Bucket bucket = open()) {
-            names(bucket, "");
-            server.handle(exchange -> respond(exchange, status, "<html><body>No<hr></body></html>"));
-            String message = assertFails(kind, cause, () -> bucket.put("a", file(1)));
-            assertTrue(message.contains("status " + status) && !message.contains("not an S3 server"), message);
-        }
-    }
-
-    @Test
-    void when_aPageComesAfterAListing_then_aProxyIsSuspected() throws IOException {
-        try (Bucket bucket = open()) {
-            names(bucket, "");
-            server.handle(exchange -> respond(exchange, 200, "<!DOCTYPE html><p>Log in<br>"));
-            assertFails(Kind.REFUSED, "a proxy", () -> bucket.put("a", file(1)));
-            assertFails(Kind.REFUSED, "a proxy", () -> names(bucket, ""));
+            String message = assertFails(kind, "status " + status, () -> bucket.put("a", file(1)));
+            assertTrue(message.endsWith("a proxy forwards all requests, of up to 64 MiB"), message);
         }
     }
 
@@ -171,20 +151,20 @@ class S3FailuresTest extends MockedS3 {
                         200,
                         "<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>");
             });
-            assertFails(Kind.UNAVAILABLE, "client_max_body_size", () -> bucket.put("a", file(9 << 20)));
+            assertFails(Kind.UNAVAILABLE, "64 MiB", () -> bucket.put("a", file(9 << 20)));
         }
     }
 
     @Test
     void when_aListingIsTruncated_andCannotBeContinued_then_itFails() throws IOException {
         server.handle(exchange -> respond(exchange, 200, MockS3.EMPTY_LIST.replace("false", "true")));
-        assertListFails(Kind.REFUSED, "is not an S3 server");
+        assertListFails(Kind.REFUSED, "is not S3's");
     }
 
     @Test
     void when_nothingListens_then_itIsUnavailable() throws IOException {
         environment.put("AWS_ENDPOINT_URL", "http://127.0.0.1:" + FreePorts.one());
-        assertListFails(Kind.UNAVAILABLE, "cannot be reached");
+        assertListFails(Kind.UNAVAILABLE, "Connection refused");
     }
 
     @Test
@@ -200,7 +180,8 @@ class S3FailuresTest extends MockedS3 {
         while (!plain.isClosed()) {
             try (Socket socket = plain.accept()) {
                 socket.getInputStream().read();
-                socket.getOutputStream().write(("HTTP/1.1 " + status + " No\r\n\r\n").getBytes(UTF_8));
+                socket.getOutputStream()
+                        .write(("HTTP/1.1 " + status + " No\r\nContent-Length: 0\r\n\r\n").getBytes(UTF_8));
                 socket.getInputStream().transferTo(OutputStream.nullOutputStream());
             } catch (IOException e) {
                 // the client has gone, or the test has ended

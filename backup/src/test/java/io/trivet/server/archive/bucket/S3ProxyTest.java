@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.hc.client5.http.protocol.HttpClientContext;
+import org.apache.hc.core5.http.HttpHost;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,26 +62,26 @@ class S3ProxyTest extends MockedS3 {
         "[2001:db8::1]:80, [2001:db8::1], true",
         "'::/0,192.0.2.1/99,/,[,.,<local>,a/b', 192.0.2.1, false"
     })
-    void when_aServerIsExemptOrLocal_then_itIsDirect(String exempt, String host, boolean isDirect) {
+    void when_aServerIsExemptOrLocal_then_itIsDirect(String exempt, String host, boolean isDirect) throws Exception {
         environment.put("NO_PROXY", exempt);
         assertEquals(isDirect, route("http://" + host) == null);
     }
 
     @Test
-    void when_thereAreSeveralVariables_then_theSchemeAndLowerCaseDecide() {
+    void when_thereAreSeveralVariables_then_theSchemeAndLowerCaseDecide() throws Exception {
         assertEquals(null, route("https://s3.test"));
         environment.put("HTTPS_PROXY", "HTTP://my_proxy/");
-        assertEquals("the proxy my_proxy:80", route("https://s3.test").toString());
+        assertEquals("my_proxy:80", route("https://s3.test").toHostString());
         environment.put("https_proxy", "[::1]:3128");
-        assertEquals("the proxy [::1]:3128", route("https://s3.test").toString());
+        assertEquals("[::1]:3128", route("https://s3.test").toHostString());
         environment.put("https_proxy", "socks5://unused");
         environment.put("no_proxy", "test:443");
         assertEquals(null, route("https://s3.test"));
     }
 
-    private S3Proxy.Route route(String url) {
+    private HttpHost route(String url) throws Exception {
         S3Options options = new S3Options(null, null, null, null, false, null, null, Duration.ZERO, environment);
-        return new S3Proxy(new AwsSettings(options)).route(URI.create(url));
+        return new ProxyRoutes(options).determineProxy(HttpHost.create(URI.create(url)), HttpClientContext.create());
     }
 
     @Test
@@ -98,13 +100,38 @@ class S3ProxyTest extends MockedS3 {
         assertEquals(List.of("s3.invalid Basic " + basic, "null null"), sent);
     }
 
+    @Test
+    void when_theProxyDemandsAPassword_then_anUploadIsSentOnce() throws IOException {
+        server.handle(exchange -> {
+            if (exchange.getRequestHeaders().containsKey("Proxy-Authorization")) {
+                MockS3.stored(exchange);
+            } else {
+                exchange.getResponseHeaders().set("Proxy-Authenticate", "Basic realm=proxy");
+                respond(exchange, 407, "");
+            }
+        });
+        try (Bucket bucket = open()) {
+            bucket.put("a", file(8 << 20));
+        }
+        assertEquals(List.of("PUT http://s3.invalid/bucket/p/a"), server.requests);
+    }
+
+    /** Envoy, for one, refuses such a request. */
+    @Test
+    void when_aRequestIsPlain_then_itOffersNoUpgrade() throws IOException {
+        server.handle(exchange ->
+                respond(exchange, exchange.getRequestHeaders().containsKey("Upgrade") ? 403 : 200, MockS3.EMPTY_LIST));
+        list();
+    }
+
     @ParameterizedTest
-    @CsvSource({"407, REFUSED, requires a valid user", "403, REFUSED, is denied", "503, UNAVAILABLE, has failed"})
+    @CsvSource({"407, REFUSED, requires a valid user", "403, REFUSED, status 403", "503, UNAVAILABLE, status 503"})
     void when_theProxyRefuses_then_itIsNamed_withoutWaiting(int status, Kind kind, String cause) {
         maxOutage = Duration.ofSeconds(30);
         server.handle(exchange -> respond(exchange, status, "<html>No</html>"));
-        assertListFails(kind, "the proxy " + proxy + " " + cause);
+        assertListFails(kind, "the proxy " + proxy);
         assertTrue(server.requests.size() <= 3);
+        assertListFails(kind, cause);
     }
 
     @ParameterizedTest
@@ -115,7 +142,7 @@ class S3ProxyTest extends MockedS3 {
             environment.put("HTTPS_PROXY", "me:hunter2@127.0.0.1:" + plain.getLocalPort());
             environment.put("AWS_ENDPOINT_URL", "s3.invalid");
             String message = assertFails(kind, "via the proxy 127.0.0.1:", this::list);
-            assertTrue(message.endsWith(status + ")"), message);
+            assertTrue(message.contains(status + ")"), message);
         }
     }
 
@@ -123,7 +150,7 @@ class S3ProxyTest extends MockedS3 {
     void when_theProxyIsDownOrInvalid_then_theMessageSaysSo() {
         String down = "127.0.0.1:" + FreePorts.one();
         environment.put("HTTP_PROXY", "me:hunter2@" + down);
-        assertListFails(Kind.UNAVAILABLE, ": the proxy " + down + " cannot be reached");
+        assertListFails(Kind.UNAVAILABLE, "via the proxy " + down + " has failed");
         for (String url :
                 List.of("socks5://me:hunter2@" + down, "https://me:hunter2@" + down, "me:hunter2", "127.0.0.1:99999")) {
             environment.put("HTTP_PROXY", url);

@@ -60,7 +60,7 @@ class S3RetriesTest extends MockedS3 {
                 }
                 if (failure.equals(DOWN)) {
                     assertEquals(2, log.warningsOfThisThread().size());
-                    assertTrue(log.warningsOfThisThread().get(0).endsWith("503); retrying for up to 60 s"));
+                    assertTrue(log.warningsOfThisThread().get(0).matches(".*503.*; retrying for up to 60 s"));
                 }
             }
         }
@@ -96,10 +96,10 @@ class S3RetriesTest extends MockedS3 {
         try (Bucket bucket = open();
                 RecordedLog log = new RecordedLog(S3Retries.class)) {
             server.handle(exchange -> respond(exchange, 403, ""));
-            assertFails(Kind.REFUSED, "denied", () -> bucket.get("a"));
+            assertFails(Kind.REFUSED, "403", () -> bucket.get("a"));
             environment.put("AWS_ENDPOINT_URL", "http://127.0.0.1:" + FreePorts.one());
             try (Bucket mistyped = open()) {
-                assertFails(Kind.UNAVAILABLE, "cannot be reached", () -> names(mistyped, ""));
+                assertFails(Kind.UNAVAILABLE, "Connection refused", () -> names(mistyped, ""));
             }
             assertEquals(List.of(), log.warningsOfThisThread());
         }

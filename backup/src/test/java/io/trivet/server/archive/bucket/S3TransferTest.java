@@ -15,7 +15,7 @@ import io.trivet.testing.Poll;
 import io.trivet.testing.RecordedLog;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -118,7 +118,7 @@ class S3TransferTest extends MockedS3 {
     @Test
     void when_aFileIsHuge_then_itHasAThousandParts() throws IOException {
         long size = (900L << 30) + 1;
-        try (FileChannel file = FileChannel.open(file(0))) {
+        try (RandomAccessFile file = FilePart.open(file(0))) {
             List<FilePart> parts = new FilePart(file, 0, size).split(32 << 20);
             assertEquals(1_000, parts.size());
             assertEquals(size, parts.get(999).start() + parts.get(999).length());
@@ -210,12 +210,64 @@ class S3TransferTest extends MockedS3 {
     }
 
     @Test
+    void when_aPartIsSlowerThanItsLimit_butProgresses_then_itIsSentAgainWithMoreTime() throws IOException {
+        multipart(
+                exchange -> {
+                    while (exchange.getRequestBody().readNBytes(1 << 20).length > 0) {
+                        Thread.sleep(100); // 6.4 s in all
+                    }
+                    MockS3.stored(exchange);
+                },
+                COMPLETED);
+        try (Bucket bucket = open(Duration.ofSeconds(1), 2 * LARGE)) {
+            bucket.put("a", file(2 * LARGE + 1));
+        }
+        assertEquals(
+                2,
+                server.requests.stream()
+                        .filter(line -> line.contains("partNumber=1"))
+                        .count());
+    }
+
+    @Test
+    void when_aDownloadIsSlowerThanAnAttempt_butProgresses_then_itIsOneRequest() throws IOException {
+        server.handle(exchange -> {
+            exchange.sendResponseHeaders(200, 120);
+            for (int i = 0; i < 120; i++) { // for twelve timeouts
+                exchange.getResponseBody().write(i);
+                exchange.getResponseBody().flush();
+                Thread.sleep(70);
+            }
+        });
+        try (Bucket bucket = open(Duration.ofMillis(700), 1 << 30);
+                InputStream in = bucket.get("a")) {
+            assertEquals(120, in.readAllBytes().length);
+        }
+        assertEquals(1, server.requests.size());
+    }
+
+    @Test
+    void when_theServerIsSilentWhileItAssemblesParts_then_itHasMoreTime() throws IOException {
+        server.handle(exchange -> {
+            String query = exchange.getRequestURI().getQuery();
+            if (query.equals("uploadId=u")) {
+                Thread.sleep(2_000);
+            }
+            exchange.getResponseHeaders().set("ETag", "tag");
+            respond(exchange, 200, query.equals("uploads") ? BEGUN : query.equals("uploadId=u") ? COMPLETED : "");
+        });
+        try (Bucket bucket = open(Duration.ofSeconds(1), 100)) {
+            bucket.put("a", file(101));
+        }
+    }
+
+    @Test
     void when_theServerStopsReadingOrSending_then_callsTimeOut() throws IOException {
         try (Bucket bucket = open(Duration.ofMillis(300), 1 << 30)) {
             server.handle(exchange -> MockS3.hang());
-            assertFails(Kind.UNAVAILABLE, "does not respond", () -> bucket.put("a", file(LARGE)));
+            assertFails(Kind.UNAVAILABLE, "timeout", () -> bucket.put("a", file(LARGE)));
             server.handle(S3TransferTest::sendHalf);
-            assertFails(Kind.UNAVAILABLE, "does not respond", () -> names(bucket, ""));
+            assertFails(Kind.UNAVAILABLE, "timed out", () -> names(bucket, ""));
             assertFails(
                     Kind.UNAVAILABLE,
                     "cannot read s3://bucket/p/a",
@@ -230,33 +282,28 @@ class S3TransferTest extends MockedS3 {
         MockS3.hang();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void when_callsAreInterruptedOrClosed_then_theyEnd(boolean closes) throws Exception {
+    @Test
+    void when_theBucketIsClosed_then_stalledCallsEnd() throws Exception {
         Path file = file(LARGE);
         multipart(exchange -> MockS3.hang(), COMPLETED);
         Bucket writing = open(PATIENT, LARGE / 2);
-        assertEnds(
-                closes, writing, 2, () -> assertFails(Kind.UNAVAILABLE, "interrupted", () -> writing.put("a", file)));
-        assertEquals(!closes, server.requests.contains(ABORT));
+        assertEnds(writing, 2, () -> assertFails(Kind.UNAVAILABLE, "interrupted", () -> writing.put("a", file)));
 
         server.handle(S3TransferTest::sendHalf);
         Bucket reading = open();
         InputStream in = reading.get("a");
         assertEquals('<', in.read());
-        assertEnds(closes, reading, 1, () -> assertFails(Kind.UNAVAILABLE, "interrupted", in::read));
+        assertEnds(reading, 1, () -> assertFails(Kind.UNAVAILABLE, "interrupted", in::read));
     }
 
-    private void assertEnds(boolean closes, Bucket bucket, int requests, Runnable call) throws Exception {
+    private void assertEnds(Bucket bucket, int requests, Runnable call) throws Exception {
         FutureTask<Void> task = new FutureTask<>(call, null);
         Thread thread = new Thread(task);
         thread.start();
-        Poll.until(() -> server.requests.size() == requests && thread.getState() == Thread.State.TIMED_WAITING);
-        if (closes) {
-            bucket.close();
-        } else {
-            thread.interrupt();
-        }
+        Poll.until(() -> server.requests.size() == requests
+                && Arrays.stream(thread.getStackTrace())
+                        .anyMatch(frame -> frame.getClassName().startsWith("java.net.Socket")));
+        bucket.close();
         task.get(1, TimeUnit.MINUTES);
     }
 
@@ -269,7 +316,7 @@ class S3TransferTest extends MockedS3 {
             respond(exchange, 400, error("ExpiredToken", ""));
         });
         try (Bucket bucket = open()) {
-            assertFails(Kind.REFUSED, "have expired", () -> bucket.put("a", file(1 << 20)));
+            assertFails(Kind.REFUSED, "ExpiredToken", () -> bucket.put("a", file(1 << 20)));
         }
     }
 

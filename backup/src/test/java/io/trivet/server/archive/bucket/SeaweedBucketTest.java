@@ -60,8 +60,8 @@ class SeaweedBucketTest extends BucketContract {
 
     @Test
     void when_credentialsOrTheBucketAreWrong_then_theMessageNamesTheCause() throws IOException {
-        assertRefused("does not know the access key ID", SeaweedFs.BUCKET, Map.of("AWS_ACCESS_KEY_ID", "OTHER"));
-        assertRefused("the secret access key", SeaweedFs.BUCKET, Map.of("AWS_SECRET_ACCESS_KEY", "other"));
+        assertRefused("(InvalidAccessKeyId", SeaweedFs.BUCKET, Map.of("AWS_ACCESS_KEY_ID", "OTHER"));
+        assertRefused("(SignatureDoesNotMatch", SeaweedFs.BUCKET, Map.of("AWS_SECRET_ACCESS_KEY", "other"));
         try (Bucket missing = open("missing/prefix", Map.of())) { // this server creates it for an administrator's put
             assertFails(Kind.REFUSED, "has no bucket missing", () -> names(missing, ""));
             assertFails(Kind.REFUSED, "has no bucket missing", () -> missing.get("a"));

@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The JDK sends a password with CONNECT only if the launcher allows it. */
+/** The proxy of the process's own environment, which the SDK also reads. */
 @Tag("gate:backup")
 class S3ProxyIT {
     private final List<String> received = new CopyOnWriteArrayList<>();
@@ -41,7 +41,8 @@ class S3ProxyIT {
                             "secret"),
                     List.of("bin/trivet", "archive", "list", "s3://bucket", "--s3-endpoint=s3.invalid"));
             assertEquals(
-                    "trivet: the proxy " + address + " requires a valid user and password; give them in its URL\n",
+                    "trivet: cannot list s3://bucket: the proxy requires a valid user and password for https://s3.invalid"
+                            + " via the proxy " + address + "; give them in its URL\n",
                     listed.messages());
         }
         assertEquals("CONNECT s3.invalid:443 HTTP/1.1", received.get(0));
