@@ -50,6 +50,7 @@
     <surefire.timeout>1200</surefire.timeout>
     <failsafe.timeout>1200</failsafe.timeout>
 
+    <picocli.version>4.7.7</picocli.version>
     <aws-sdk.version>2.61.7</aws-sdk.version>
     <jagged.version>1.0.0</jagged.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -213,7 +214,7 @@
       <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
-        <version>4.7.7</version>
+        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

@@ -34,6 +34,12 @@
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>
     </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli-codegen</artifactId>
+      <version>${picocli.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -56,6 +62,30 @@
               <thirdPartyFilename>libraries.txt</thirdPartyFilename>
               <excludedGroups>io\.trivet</excludedGroups>
               <excludedScopes>test,provided</excludedScopes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.asciidoctor</groupId>
+        <artifactId>asciidoctor-maven-plugin</artifactId>
+        <version>3.3.0</version>
+        <executions>
+          <execution>
+            <id>man-pages</id>
+            <goals>
+              <goal>process-asciidoc</goal>
+            </goals>
+            <phase>process-resources</phase>
+            <configuration>
+              <backend>manpage</backend>
+              <sourceDirectory>${project.build.directory}/man-sources</sourceDirectory>
+              <outputDirectory>${project.build.directory}/man</outputDirectory>
+              <attributes>
+                <!-- Leaves out the date. -->
+                <reproducible>true</reproducible>
+                <mansource>Trivet ${project.version}</mansource>
+              </attributes>
             </configuration>
           </execution>
         </executions>
@@ -136,6 +166,23 @@
               <arguments>
                 <argument>stage</argument>
                 <argument>${project.build.outputTimestamp}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>man-sources</id>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <phase>generate-resources</phase>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <classpathScope>test</classpathScope>
+              <arguments>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>${project.basedir}/ManPages.java</argument>
+                <argument>${project.build.directory}/man-sources</argument>
               </arguments>
             </configuration>
           </execution>

@@ -6,7 +6,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The parts of picocli's model that man pages and completions show. */
+/** The parts of picocli's model that completions show. */
 final class CommandModel {
     private CommandModel() {}
 
@@ -24,12 +24,9 @@ final class CommandModel {
 
     /** The first sentence of the description, without its period. */
     static String summary(CommandSpec command) {
-        String description = text(command.usageMessage().description()).replace('\n', ' ');
-        return description.split("\\.( |$)", 2)[0];
-    }
-
-    /** Joins the lines of a description or footer. Picocli treats each as a format string. */
-    static String text(String[] lines) {
-        return String.format(Locale.ROOT, String.join("\n", lines), new Object[0]);
+        String format = String.join(" ", command.usageMessage().description()); // as picocli treats it
+        return String.format(Locale.ROOT, format, new Object[0])
+                .replace('\n', ' ')
+                .split("\\.( |$)", 2)[0];
     }
 }

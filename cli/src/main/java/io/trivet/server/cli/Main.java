@@ -51,7 +51,6 @@ import picocli.CommandLine.Model.CommandSpec;
             CertsCommand.class,
             DebugCommand.class,
             CompletionCommand.class,
-            ManPagesCommand.class,
             ClusterScriptCommand.class,
             TrainingCommand.class
         },
@@ -104,12 +103,7 @@ public final class Main extends CommandGroup {
 
     /** @param terminal the streams for commands that read input or write binary output */
     public static int run(Terminal terminal, PrintWriter out, PrintWriter err, String... arguments) {
-        List<Object> withTerminal = new ArrayList<>(RecordCommands.of(terminal));
-        withTerminal.add(new ExportCommand(terminal));
-        withTerminal.add(new ImportCommand(terminal));
-        withTerminal.add(new UsageCommand(terminal));
-        withTerminal.add(new TakeoverCommand(terminal));
-        CommandLine commandLine = commandLine(withTerminal, arguments);
+        CommandLine commandLine = commandLine(terminal, arguments);
         commandLine.setExecutionExceptionHandler((failure, command, parsed) -> {
             command.getErr().println(Journal.error("trivet: " + Failures.sentence(failure)));
             return Failures.exitCode(failure).code();
@@ -147,11 +141,21 @@ public final class Main extends CommandGroup {
         return ExitCode.STORAGE.code();
     }
 
+    /** Returns picocli's model of all commands, from which the build generates the man pages. */
+    public static CommandLine allCommands() {
+        return commandLine(Terminal.ofProcess());
+    }
+
     /**
      * Builds picocli's model with only the named command if possible: inspecting all commands takes longer than running
      * most of them.
      */
-    private static CommandLine commandLine(List<Object> withTerminal, String... arguments) {
+    private static CommandLine commandLine(Terminal terminal, String... arguments) {
+        List<Object> withTerminal = new ArrayList<>(RecordCommands.of(terminal));
+        withTerminal.add(new ExportCommand(terminal));
+        withTerminal.add(new ImportCommand(terminal));
+        withTerminal.add(new UsageCommand(terminal));
+        withTerminal.add(new TakeoverCommand(terminal));
         String named = arguments.length > 0 ? arguments[0] : "";
         for (Object command : withTerminal) {
             if (name(command.getClass()).equals(named)) {
@@ -159,7 +163,7 @@ public final class Main extends CommandGroup {
             }
         }
         for (Class<?> command : Main.class.getAnnotation(Command.class).subcommands()) {
-            boolean describesAll = command == CompletionCommand.class || command == ManPagesCommand.class;
+            boolean describesAll = command == CompletionCommand.class;
             if (name(command).equals(named) && !describesAll) {
                 return alone(command);
             }
