@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -51,11 +50,8 @@ final class AdminJson {
                 all(json.path("members"), AdminJson::member),
                 json.path("takeover").isObject() ? takeover(json.path("takeover")) : null,
                 all(json.path("alerts"), AdminJson::alert),
-                json.path("archive").isObject() ? archive(json.path("archive")) : null);
-    }
-
-    static Optional<AuthStatus> authStatus(CallResult response) {
-        return Optional.ofNullable(Json.body(response).get("auth")).map(AdminJson::authStatus);
+                json.path("archive").isObject() ? archive(json.path("archive")) : null,
+                json.has("auth") ? authStatus(json.path("auth")) : null);
     }
 
     private static AuthStatus authStatus(JsonNode json) {
@@ -70,12 +66,8 @@ final class AdminJson {
         String complete = json.path("complete").textValue();
         return new ClusterStatus.Archive(
                 complete == null ? null : Instant.parse(complete),
-                Duration.ofMillis(Math.round(json.path("age_seconds").asDouble() * 1000)));
-    }
-
-    static Optional<String> archiveTimeline(CallResult response) {
-        return Optional.ofNullable(
-                Json.body(response).path("archive").path("timeline").textValue());
+                Duration.ofMillis(Math.round(json.path("age_seconds").asDouble() * 1000)),
+                json.path("timeline").textValue());
     }
 
     private static ClusterStatus.Alert alert(JsonNode json) {
@@ -92,20 +84,18 @@ final class AdminJson {
 
     private static ClusterStatus.Member member(JsonNode json) {
         JsonNode behind = json.path("behind_seconds");
-        String role = json.path("role").asText();
-        boolean observer = json.path("observer").asBoolean();
         return new ClusterStatus.Member(
                 json.path("id").asText(),
                 json.path("raft").asText(),
                 json.path("http").asText(),
-                role,
+                json.path("role").asText(),
                 json.path("applied_index").asLong(),
                 json.path("committed_index").asLong(),
                 json.path("lag").asLong(),
                 json.path("version").asText(""),
                 json.path("level").asInt(),
                 json.path("shortage").asText(""),
-                observer,
+                json.path("observer").asBoolean(),
                 json.path("loaded_bytes").asLong(),
                 json.path("total_bytes").asLong(),
                 behind.isNumber() ? Duration.ofMillis(Math.round(behind.asDouble() * 1000)) : null,
@@ -114,7 +104,7 @@ final class AdminJson {
                         json.path("damaged").asBoolean(),
                         json.has("check") ? check(json.path("check")) : null,
                         json.has("repair") ? repair(json.path("repair")) : null),
-                json.path("votes").asBoolean(!observer && !role.equals("learner")), // older nodes omit it
+                json.path("votes").asBoolean(),
                 json.has("leader_priority") ? json.path("leader_priority").asInt() : null,
                 json.path("leads_because").asText(""));
     }

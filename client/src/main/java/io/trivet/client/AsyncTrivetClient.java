@@ -2,7 +2,6 @@ package io.trivet.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.trivet.client.admin.AuthStatus;
 import io.trivet.client.admin.ClusterHistory;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
@@ -479,13 +478,11 @@ public final class AsyncTrivetClient {
         return exchange(call, response -> AdminJson.status(ok(response)));
     }
 
-    public CompletableFuture<Optional<AuthStatus>> authStatus() {
-        return exchange(reading(CLUSTER).withoutTimeoutParameter(), response -> AdminJson.authStatus(ok(response)));
-    }
-
     public CompletableFuture<Optional<String>> archiveTimeline() {
         return exchange(
-                reading(CLUSTER).withoutTimeoutParameter(), response -> AdminJson.archiveTimeline(ok(response)));
+                reading(CLUSTER).withoutTimeoutParameter(),
+                response -> Optional.ofNullable(AdminJson.status(ok(response)).archive())
+                        .map(ClusterStatus.Archive::timeline));
     }
 
     public CompletableFuture<Void> addMember(String id, String raft, String http) {

@@ -41,7 +41,7 @@ public record Page(
      * A page that also says which of its records are locks.
      *
      * @param page the records
-     * @param locks the keys of those that are locks; empty from a node before 0.8.0
+     * @param locks the keys of those that are locks
      */
     public record WithLocks(Page page, Set<String> locks) {
         /** Copies the set. */

@@ -4,7 +4,6 @@ import static io.trivet.client.AsyncTrivetClient.filled;
 import static io.trivet.client.Blocking.read;
 import static io.trivet.client.Blocking.write;
 
-import io.trivet.client.admin.AuthStatus;
 import io.trivet.client.admin.ClusterHistory;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.LeaseStatus;
@@ -366,11 +365,6 @@ public final class TrivetClient implements AutoCloseable {
         return read(calls.status());
     }
 
-    /** Returns which members require tokens, as one node sees them, or empty from a node before 0.10.0. It needs no quorum. */
-    public Optional<AuthStatus> authStatus() {
-        return read(calls.authStatus());
-    }
-
     /** Returns the timeline that an archiver has last reported to the responding node, or empty if none has. It needs no quorum. */
     public Optional<String> archiveTimeline() {
         return read(calls.archiveTimeline());
@@ -406,7 +400,7 @@ public final class TrivetClient implements AutoCloseable {
         write(calls.demoteMember(id));
     }
 
-    /** Changes a member's advertised address for clients. All members must run 0.9.0 or later. */
+    /** Changes a member's advertised address for clients. */
     public void updateMember(String id, String http) {
         write(calls.updateMember(id, http));
     }
@@ -591,7 +585,7 @@ public final class TrivetClient implements AutoCloseable {
         write(calls.reportArchive(incarnation, age, timeout));
     }
 
-    /** Reports an archive's age, and also its timeline unless that is null. Nodes before 0.9.0 refuse a timeline with the status 400. */
+    /** Reports an archive's age, and also its timeline unless that is null. */
     public void reportArchive(String incarnation, @Nullable String timeline, @Nullable Duration age, Duration timeout) {
         write(calls.reportArchive(incarnation, timeline, age, timeout));
     }

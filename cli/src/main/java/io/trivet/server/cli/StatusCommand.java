@@ -17,7 +17,6 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
 import io.trivet.server.text.Durations;
 import io.trivet.server.text.Text;
-import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -44,12 +43,13 @@ final class StatusCommand extends ClusterCommand {
             throw new ClusterException("the cluster has no leader; it needs a quorum of its members, or "
                     + Installation.command("takeover") + " if that is lost for good");
         }
+        if (status.auth() != null) {
+            AuthText.of(status.auth(), status.level()).forEach(this::print);
+        }
         try (TrivetClient client = endpoints.connectTo(status.node())) {
-            client.authStatus()
-                    .ifPresent(auth -> AuthText.of(auth, status.level()).forEach(this::print));
             print(client.load());
         } catch (TrivetException e) {
-            // the token does not allow it, or the node is older
+            // the token does not allow it
         }
     }
 
@@ -60,7 +60,7 @@ final class StatusCommand extends ClusterCommand {
                 status.leader() == null ? "none" : status.leader(),
                 status.term(),
                 status.revision(),
-                level(status.level(), true),
+                status.level(),
                 status.node());
         boolean showsPriority = prioritiesDiffer(status);
         String row = column(status.members(), Member::id, 12) + "%-12s " + column(status.members(), Member::http, 22)
@@ -90,7 +90,7 @@ final class StatusCommand extends ClusterCommand {
                     figure(member, member.appliedIndex()),
                     figure(member, member.committedIndex()),
                     figure(member, member.lag()),
-                    level(member.level(), member.http().equals(status.node().getAuthority())),
+                    member.level() == 0 ? "-" : member.level(),
                     member.version().isEmpty() ? "-" : member.version(),
                     behind(member),
                     showsPriority ? priority(member) : ""));
@@ -120,10 +120,8 @@ final class StatusCommand extends ClusterCommand {
         ClusterStatus.Archive archive = status.archive();
         if (archive != null) {
             printf("%narchive: %s%n", describe(archive));
-            try (TrivetClient client = endpoints.connectTo(status.node())) {
-                client.archiveTimeline().ifPresent(timeline -> print("timeline: " + timeline));
-            } catch (TrivetException e) {
-                warn("cannot read the archive's timeline: " + e.getMessage());
+            if (archive.timeline() != null) {
+                print("timeline: " + archive.timeline());
             }
         }
         print(status.alerts().stream().filter(Alert::firing).toList());
@@ -192,20 +190,6 @@ final class StatusCommand extends ClusterCommand {
     /** Formats a member's figure, or a dash if the member is unreachable. */
     static String figure(Member member, long value) {
         return member.role().equals("unreachable") ? "-" : String.valueOf(value);
-    }
-
-    /**
-     * Formats a level. A node of the first release reports none; its own level and its cluster's are then both the
-     * oldest.
-     *
-     * @param own whether this is the level of the responding node or of its cluster, and not of another member, which
-     *     such a node does not know
-     */
-    private static String level(int level, boolean own) {
-        if (level == 0) {
-            return own ? String.valueOf(Level.OLDEST) : "-";
-        }
-        return String.valueOf(level);
     }
 
     /** The format string of a column that is wide enough for every member's text. */

@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param node the URL of the responding node
  * @param leader the leader's ID; null if there is no leader
  * @param revision the revision of the responding node
- * @param level the feature level that all members support; 0 from a node of release 0.1
+ * @param level the feature level that all members support
  * @param takeover the takeover that created this cluster; null if there was none
  * @param alerts the current problems, the most severe first
  * @param archive the archive's status; null if no member knows of an archive
+ * @param auth which members require tokens; null from a node before 0.10.0
  */
 public record ClusterStatus(
         URI node,
@@ -34,7 +35,8 @@ public record ClusterStatus(
         List<Member> members,
         @Nullable Takeover takeover,
         List<Alert> alerts,
-        @Nullable Archive archive) {
+        @Nullable Archive archive,
+        @Nullable AuthStatus auth) {
     /** Creates the record, with copies of the collections. */
     public ClusterStatus {
         Objects.requireNonNull(node, "node");
@@ -43,52 +45,17 @@ public record ClusterStatus(
         alerts = List.copyOf(alerts);
     }
 
-    /** Creates a status without an archive. */
-    public ClusterStatus(
-            URI node,
-            String clusterId,
-            @Nullable String leader,
-            long term,
-            long revision,
-            int level,
-            List<Member> members,
-            @Nullable Takeover takeover,
-            List<Alert> alerts) {
-        this(node, clusterId, leader, term, revision, level, members, takeover, alerts, null);
-    }
-
-    /** Creates a status without alerts. */
-    public ClusterStatus(
-            URI node,
-            String clusterId,
-            @Nullable String leader,
-            long term,
-            long revision,
-            int level,
-            List<Member> members,
-            @Nullable Takeover takeover) {
-        this(node, clusterId, leader, term, revision, level, members, takeover, List.of());
-    }
-
-    /** Creates a status without a takeover. */
-    public ClusterStatus(
-            URI node,
-            String clusterId,
-            @Nullable String leader,
-            long term,
-            long revision,
-            int level,
-            List<Member> members) {
-        this(node, clusterId, leader, term, revision, level, members, null);
-    }
-
     /**
      * The status that archivers have reported.
      *
      * @param complete every write that was acknowledged until then can be restored; null if no archiver guarantees that
      * @param age the time since it was last complete, or else since the first report
+     * @param timeline the timeline that an archiver has last reported to the responding node; null if none has
      */
-    public record Archive(@Nullable Instant complete, Duration age) {
+    public record Archive(
+            @Nullable Instant complete,
+            Duration age,
+            @Nullable String timeline) {
         /** Creates the record. Only components that are {@code @Nullable} may be null. */
         public Archive {
             Objects.requireNonNull(age, "age");
@@ -141,7 +108,7 @@ public record ClusterStatus(
      * @param behind the age of the oldest acknowledged write that it may lack, also while it is unreachable; null if that is unknown
      * @param fault a description of its hung disk or corrupt data; empty otherwise
      * @param votes whether it is a voter, even while it is unreachable
-     * @param leaderPriority its {@code raft.leader_priority}; null if it is unreachable, or the responding node is older than 0.7.0
+     * @param leaderPriority its {@code raft.leader_priority}; null if it is unreachable
      * @param leadsBecause why this leader does not hand over to a voter with a higher priority; empty otherwise
      */
     public record Member(
@@ -175,146 +142,6 @@ public record ClusterStatus(
             Objects.requireNonNull(fault, "fault");
             Objects.requireNonNull(integrity, "integrity");
             Objects.requireNonNull(leadsBecause, "leadsBecause");
-        }
-
-        /** Creates a member whose priority is unknown. */
-        public Member(
-                String id,
-                String raft,
-                String http,
-                String role,
-                long appliedIndex,
-                long committedIndex,
-                long lag,
-                String version,
-                int level,
-                String shortage,
-                boolean observer,
-                long loadedBytes,
-                long totalBytes,
-                @Nullable Duration behind,
-                String fault,
-                Integrity integrity,
-                boolean votes) {
-            this(
-                    id,
-                    raft,
-                    http,
-                    role,
-                    appliedIndex,
-                    committedIndex,
-                    lag,
-                    version,
-                    level,
-                    shortage,
-                    observer,
-                    loadedBytes,
-                    totalBytes,
-                    behind,
-                    fault,
-                    integrity,
-                    votes,
-                    null,
-                    "");
-        }
-
-        /** Creates a member without a fault. */
-        public Member(
-                String id,
-                String raft,
-                String http,
-                String role,
-                long appliedIndex,
-                long committedIndex,
-                long lag,
-                String version,
-                int level,
-                String shortage,
-                boolean observer,
-                long loadedBytes,
-                long totalBytes,
-                @Nullable Duration behind) {
-            this(
-                    id,
-                    raft,
-                    http,
-                    role,
-                    appliedIndex,
-                    committedIndex,
-                    lag,
-                    version,
-                    level,
-                    shortage,
-                    observer,
-                    loadedBytes,
-                    totalBytes,
-                    behind,
-                    "",
-                    Integrity.UNKNOWN,
-                    !observer && !role.equals("learner"));
-        }
-
-        /** Creates a member whose lag in time is unknown. */
-        public Member(
-                String id,
-                String raft,
-                String http,
-                String role,
-                long appliedIndex,
-                long committedIndex,
-                long lag,
-                String version,
-                int level,
-                String shortage,
-                boolean observer,
-                long loadedBytes,
-                long totalBytes) {
-            this(
-                    id,
-                    raft,
-                    http,
-                    role,
-                    appliedIndex,
-                    committedIndex,
-                    lag,
-                    version,
-                    level,
-                    shortage,
-                    observer,
-                    loadedBytes,
-                    totalBytes,
-                    null);
-        }
-
-        /** Creates a member that receives no snapshot. */
-        public Member(
-                String id,
-                String raft,
-                String http,
-                String role,
-                long appliedIndex,
-                long committedIndex,
-                long lag,
-                String version,
-                int level,
-                String shortage,
-                boolean observer) {
-            this(id, raft, http, role, appliedIndex, committedIndex, lag, version, level, shortage, observer, 0, 0);
-        }
-
-        /** Creates a voter. */
-        public Member(
-                String id,
-                String raft,
-                String http,
-                String role,
-                long appliedIndex,
-                long committedIndex,
-                long lag,
-                String version,
-                int level,
-                String shortage) {
-            this(id, raft, http, role, appliedIndex, committedIndex, lag, version, level, shortage, false);
         }
     }
 }

@@ -31,11 +31,6 @@ public record NodeLoad(
         slowRequests = List.copyOf(slowRequests);
     }
 
-    /** Creates a load without refused clients or slow requests. */
-    public NodeLoad(String node, List<Client> clients, List<Prefix> prefixes) {
-        this(node, clients, prefixes, List.of(), List.of(), null);
-    }
-
     /**
      * The request rate of one client.
      *

@@ -52,7 +52,7 @@ public record Permission(
         return new Permission("write", null, Objects.requireNonNull(prefix, "prefix"));
     }
 
-    /** Allows backups and archiving, which reveal all data. All members need 0.8.0 or later. */
+    /** Allows backups and archiving, which reveal all data. */
     public static Permission backup() {
         return new Permission("backup", null, null);
     }

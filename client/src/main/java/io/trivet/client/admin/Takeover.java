@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param age the staleness of that member's data at the time of the plan or decision; null if it is unknown
  * @param members the members of the new cluster, which are all voters
  * @param lost all other members, which are excluded for ever
- * @param reasons why each lost member could not be reached, by its ID; empty from a node of 0.5.0
+ * @param reasons why each lost member could not be reached, by its ID
  */
 public record Takeover(
         String id,
@@ -40,17 +40,5 @@ public record Takeover(
         members = List.copyOf(members);
         lost = List.copyOf(lost);
         reasons = Map.copyOf(reasons);
-    }
-
-    /** Creates a takeover without reasons. */
-    public Takeover(
-            String id,
-            @Nullable Instant time,
-            String newest,
-            long revision,
-            @Nullable Duration age,
-            List<String> members,
-            List<String> lost) {
-        this(id, time, newest, revision, age, members, lost, Map.of());
     }
 }

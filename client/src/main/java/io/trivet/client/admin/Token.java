@@ -33,11 +33,6 @@ public record Token(
         roles = List.copyOf(roles);
     }
 
-    /** Creates a token without roles. */
-    public Token(String id, String name, List<Permission> allow, @Nullable Duration ttl) {
-        this(id, name, allow, ttl, List.of());
-    }
-
     /**
      * A new token. Its secret cannot be retrieved later.
      *

@@ -35,7 +35,8 @@ record CopyProtection(SourceOptions source, Endpoints endpoints, Peer etcd, Peer
 
     /** Returns an empty text only if every member is known to require tokens. */
     private String whyOpen() {
-        AuthStatus auth = client.authStatus().orElse(null);
+        ClusterStatus status = client.status();
+        AuthStatus auth = status.auth();
         if (auth == null) {
             return "a node before 0.10.0 does not say whether all members require tokens";
         } else if (auth.usersEnabled() || auth.requirement().equals(TokenRequirement.STORED.word())) {
@@ -43,7 +44,7 @@ record CopyProtection(SourceOptions source, Endpoints endpoints, Peer etcd, Peer
         } else if (!auth.withoutRootToken().isEmpty()) {
             return "the cluster lets every client in at " + String.join(", ", auth.withoutRootToken());
         }
-        return client.status().members().stream()
+        return status.members().stream()
                 .map(ClusterStatus.Member::id)
                 .filter(id -> !auth.withRootToken().contains(id))
                 .findFirst()

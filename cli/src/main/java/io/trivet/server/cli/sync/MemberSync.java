@@ -10,7 +10,6 @@ import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.text.Durations;
 import io.trivet.server.text.Text;
-import io.trivet.statemachine.command.Level;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
@@ -161,9 +160,7 @@ final class MemberSync {
      * change, and until a new leader has applied all earlier changes.
      */
     private void requireSettled(ClusterStatus status) {
-        if (status.level() >= Level.OBSERVERS) {
-            nodes.at(status.node()).promoteMember(Objects.requireNonNull(status.leader()));
-        }
+        nodes.at(status.node()).promoteMember(Objects.requireNonNull(status.leader()));
     }
 
     private void take(Step step, TrivetClient client) throws ClusterException, InterruptedException {

@@ -91,11 +91,6 @@ public final class SyncCommand extends ClusterCommand {
             plan.otherObservers()
                     .forEach(observer -> show("the observer " + observer.id() + " stays; to remove it, run "
                             + Installation.command("member remove " + observer.id())));
-            if (!plan.isUpgraded()) {
-                plan.outdated()
-                        .forEach(member -> show(member.id() + " keeps the http address " + member.http()
-                                + " until all members are upgraded"));
-            }
         }
         if (plan.steps().isEmpty() && plan.obstacle().isEmpty()) {
             String voters = plan.status().members().stream()

@@ -8,7 +8,6 @@ import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.Settings;
-import io.trivet.statemachine.command.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -101,27 +100,16 @@ record SyncPlan(Goal goal, ClusterStatus status) {
         if (goal.scope() == Scope.ALL) {
             members(member -> isUnlistedObserver(member) && goal.drops(member.id(), member.raft()))
                     .forEach(member -> steps.add(leave(member)));
-            if (isUpgraded()) {
-                outdated().forEach(member -> steps.add(new Step(Change.UPDATE, member.id())));
-            }
+            outdated().forEach(member -> steps.add(new Step(Change.UPDATE, member.id())));
         }
         return steps;
     }
 
     /** The listed members whose HTTP address differs from the configured one. */
-    List<Member> outdated() {
+    private List<Member> outdated() {
         return members(member -> goal.voter(member.id())
                 .filter(listed -> !listed.http().toString().equals(member.http()))
                 .isPresent());
-    }
-
-    /**
-     * Whether all members support changing HTTP addresses. The cluster's level rises a moment after the last member's
-     * upgrade.
-     */
-    boolean isUpgraded() {
-        return status.level() >= Level.ADMIN_REQUESTS
-                || members(member -> member.level() < Level.ADMIN_REQUESTS).isEmpty();
     }
 
     /**

@@ -125,11 +125,10 @@ class SyncPlanTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ALL, 10, UPDATE 1", "ALL, 9, ''", "PREPARATION, 10, ''"})
-    void when_aMemberIsListedWithAnotherHttpAddress_then_anUpgradedClusterGetsIt(Scope scope, int level, String steps) {
+    @CsvSource({"ALL, UPDATE 1", "PREPARATION, ''"})
+    void when_aMemberIsListedWithAnotherHttpAddress_then_theClusterGetsIt(Scope scope, String steps) {
         NodeConfig.Member moved = new NodeConfig.Member("t-1", pod(1).raft(), new Address("t-1.nodes.ns.svc", 2));
-        ClusterStatus status = new ClusterStatus(
-                URI.create("http://node"), "c", "t-0", 1, 1, level, status("LF").members());
+        ClusterStatus status = status("LF");
 
         assertEquals(steps, steps(new SyncPlan(new Goal("c", List.of(pod(0), moved), List.of(), scope), status)));
     }
@@ -161,7 +160,17 @@ class SyncPlanTest {
                 .toList();
         int leader = roles.replace('l', 'L').indexOf('L');
         return new ClusterStatus(
-                URI.create("http://node"), "c", leader < 0 ? null : pod(leader).id(), 1, 1, 9, members);
+                URI.create("http://node"),
+                "c",
+                leader < 0 ? null : pod(leader).id(),
+                1,
+                1,
+                10,
+                members,
+                null,
+                List.of(),
+                null,
+                null);
     }
 
     private static Member member(NodeConfig.Member pod, char letter) {
@@ -181,7 +190,7 @@ class SyncPlanTest {
                 1,
                 letter == 'B' || letter == 'b' ? 5_000 : 0,
                 "",
-                9,
+                10,
                 letter == 'S' ? "full" : "",
                 observes,
                 0,
@@ -189,6 +198,8 @@ class SyncPlanTest {
                 null,
                 letter == 'H' ? "hangs" : "",
                 Integrity.UNKNOWN,
-                !observes && letter != 'J' && letter != 'N');
+                !observes && letter != 'J' && letter != 'N',
+                null,
+                "");
     }
 }

@@ -11,15 +11,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javassist.CtClass;
 import javassist.CtField;
 import javassist.Modifier;
 
-/** Finds the changes to the client's JAR with which a program stops compiling or linking. */
+/**
+ * Finds the changes to the client's JAR with which a program stops compiling or linking. The records that describe a
+ * cluster may gain components, because only the client creates them.
+ */
 final class ApiBreaks {
     /** Its Javadoc says that it may change at any time. */
     private static final String INTERNAL_PACKAGE = "io.trivet.client.http";
+
+    private static final Pattern REPORTS = Pattern.compile("io\\.trivet\\.client\\.admin\\.(?!Permission$).*");
 
     private ApiBreaks() {}
 
@@ -36,6 +42,11 @@ final class ApiBreaks {
         List<String> breaks = new ArrayList<>();
         for (JApiClass type : japicmp.compare(options.getOldArchives(), options.getNewArchives())) {
             Optional<List<String>> components = type.getOldClass().flatMap(ApiBreaks::components);
+            if (components.isPresent()
+                    && REPORTS.matcher(type.getFullyQualifiedName()).matches()) {
+                type.getConstructors().clear();
+                components = Optional.empty();
+            }
             // japicmp also counts package-private members. The report removes those from the type.
             String report = new StdoutOutputGenerator(options, new ArrayList<>(List.of(type))).generate();
             if (!type.isBinaryCompatible() || !type.isSourceCompatible()) {

@@ -57,6 +57,14 @@ class ClientCompatibilityIT {
         assertEquals(List.of(), ApiBreaks.between(jar(before), jar(after)));
     }
 
+    @Test
+    void when_aRecordDescribesTheCluster_then_itMayGainComponents_butLoseNone() throws IOException {
+        Path one = jar("io.trivet.client.admin", "record A(int x) {}");
+        Path two = jar("io.trivet.client.admin", "record A(int x, int y) {}");
+        assertEquals(List.of(), ApiBreaks.between(one, two));
+        assertTrue(ApiBreaks.between(two, one).toString().contains("REMOVED METHOD"));
+    }
+
     /** The JAR that the build uses. Its directory may also have those of earlier versions. */
     private static Path client(ProjectRoot build) throws IOException {
         Path lib = build.directory().resolve("cli/target/lib");
@@ -71,8 +79,12 @@ class ClientCompatibilityIT {
     }
 
     private Path jar(String type) throws IOException {
+        return jar("io.trivet.client", type);
+    }
+
+    private Path jar(String inPackage, String type) throws IOException {
         Path classes = Files.createTempDirectory(directory, "classes");
-        Path source = Files.writeString(directory.resolve("A.java"), "package io.trivet.client; public " + type);
+        Path source = Files.writeString(directory.resolve("A.java"), "package " + inPackage + "; public " + type);
         Path jar = Path.of(classes + ".jar");
         run("javac", "-proc:none", "--release", "17", "-d", classes.toString(), source.toString());
         run("jar", "--create", "--file", jar.toString(), "-C", classes.toString(), ".");
