@@ -119,12 +119,4 @@ class UsageCommandTest {
             assertEquals(400, node.send("GET", "/v1/usage?" + query, null).statusCode(), query);
         }
     }
-
-    @Test
-    void when_nodeLacksTheCall_then_theMessageSaysWhatToDo() {
-        try (PlayedNodes older = new PlayedNodes()) {
-            runAt(older.start(request -> new PlayedNodes.Answer(404, "{\"code\":\"no_such_route\"}")))
-                    .fails(9, "needs release 0.7.0");
-        }
-    }
 }

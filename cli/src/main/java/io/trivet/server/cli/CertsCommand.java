@@ -51,7 +51,7 @@ final class CertsCommand extends ToolCommand {
             paramLabel = "NAME",
             description =
                     "creates a certificate for this client; may be repeated. It lacks serverAuth, so it does not open"
-                            + " the Raft port, except on nodes before 0.7.0")
+                            + " the Raft port")
     private List<String> clients = List.of();
 
     @Option(

@@ -48,15 +48,9 @@ final class LeaderCommand extends ClusterCommand {
         }
     }
 
-    /**
-     * Whether only some members report a priority. A member that is down may return with a higher one. A node before
-     * 0.7.0 reports none at all.
-     */
+    /** Whether a member reports no priority: it is down, and may return with a higher one. */
     private static boolean lacksAPriority(ClusterStatus status) {
-        long known = status.members().stream()
-                .filter(member -> member.leaderPriority() != null)
-                .count();
-        return known > 0 && known < status.members().size();
+        return status.members().stream().anyMatch(member -> member.leaderPriority() == null);
     }
 
     private static void transfer(TrivetClient client, String to) throws ClusterException {

@@ -32,17 +32,9 @@ public final class NodeMember implements Member {
 
     private static final Duration RECONNECT_EVERY = Duration.ofSeconds(5);
 
-    /**
-     * How often to retry a report that a node does not support. A node of an earlier release writes each attempt to its
-     * audit log.
-     */
-    private static final Duration UNKNOWN_REPORT_EVERY = Duration.ofMinutes(1);
-
     private final URI node;
     private final Supplier<TrivetClient> connect;
     private volatile TrivetClient client;
-    private volatile long reportFrom = System.nanoTime();
-    private volatile long timelineFrom = System.nanoTime();
     private long reconnectFrom = System.nanoTime();
 
     /** @param connect reads the token and the certificates, and returns a client of this node alone */
@@ -60,8 +52,6 @@ public final class NodeMember implements Member {
             reconnectIfRefused(e);
             String sentence = ClientFailure.sentence(e);
             throw switch (e.status()) {
-                case 404 ->
-                    new MemberException(Kind.OTHER, node + " does not serve its log; upgrade it to 0.7.0 or later", e);
                 case 401, 403 ->
                     new MemberException(Kind.OTHER, sentence + "; the token needs the permission backup or operate", e);
                 case 410 -> new MemberException(Kind.COMPACTED, sentence, e);
@@ -99,20 +89,11 @@ public final class NodeMember implements Member {
 
     @Override
     public void report(String incarnation, @Nullable TimelineId timeline, @Nullable Duration age) {
-        if (System.nanoTime() - reportFrom < 0) {
-            return;
-        }
-        String named = timeline == null || System.nanoTime() - timelineFrom < 0 ? null : timeline.toString();
+        String named = timeline == null ? null : timeline.toString();
         client.async().reportArchive(incarnation, named, age, TIMEOUT).exceptionally(failure -> {
             LOG.debug("{} has missed a report: {}", node, failure.toString());
             if (failure.getCause() instanceof TrivetException e) {
                 reconnectIfRefused(e);
-                if (e.status() == 404) {
-                    reportFrom = System.nanoTime() + UNKNOWN_REPORT_EVERY.toNanos();
-                } else if (e.status() == 400 && named != null) { // releases before 0.9.0 refuse the field
-                    timelineFrom = System.nanoTime() + UNKNOWN_REPORT_EVERY.toNanos();
-                    report(incarnation, null, age);
-                }
             }
             return null;
         });

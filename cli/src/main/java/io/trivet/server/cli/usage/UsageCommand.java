@@ -2,7 +2,6 @@ package io.trivet.server.cli.usage;
 
 import io.trivet.client.Keys;
 import io.trivet.client.TrivetClient;
-import io.trivet.client.TrivetException;
 import io.trivet.client.admin.StoreUsage;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.BackupInput;
@@ -83,17 +82,8 @@ public final class UsageCommand extends RecordCommand {
         } else if (isStale && backup != null) {
             throw misuse("--stale does not go with --backup");
         }
-        try {
-            show(backup == null ? fromCluster(client) : fromBackup(backup));
-            return ExitCode.OK;
-        } catch (TrivetException e) {
-            if (!e.code().equals("no_such_route")) {
-                throw e;
-            }
-            warn("the node cannot report its usage, which needs release 0.7.0. Ask a newer node, or save a backup and"
-                    + " use --backup");
-            return ExitCode.CLUSTER;
-        }
+        show(backup == null ? fromCluster(client) : fromBackup(backup));
+        return ExitCode.OK;
     }
 
     @Override
