@@ -29,8 +29,8 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * A blocking gRPC client that sends the same frames (RFC 9113) as etcd's Go client. A library would add megabytes to
- * the packages, and the JVM would profile its code in place of the node's. It ignores the node's flow-control windows,
+ * A blocking gRPC client that sends the same frames (RFC 9113) as etcd's Go client. The JVM would archive
+ * and profile a library's code beside the node's, and grpc-netty's frames are not Go's. It ignores the node's flow-control windows,
  * which its few short requests never fill. Not thread-safe.
  */
 final class GrpcConnection implements Closeable {
