@@ -266,7 +266,7 @@
             <configuration>
               <crossModule>true</crossModule>
               <targetClasses>
-                <class>io.trivet.server.folder.Fence</class>
+                <class>io.trivet.server.directory.Fence</class>
                 <class>io.trivet.server.raft.FenceGuard</class>
                 <class>io.trivet.server.raft.peer.VoteRequestProcessor</class>
                 <class>io.trivet.server.raft.node.Voters</class>
@@ -276,7 +276,7 @@
                 <class>io.trivet.server.raft.read.LeaderRound</class>
                 <class>io.trivet.server.raft.read.ReadIndexes</class>
                 <class>io.trivet.server.raft.membership.Electorate</class>
-                <class>io.trivet.server.folder.IdentityRules</class>
+                <class>io.trivet.server.directory.IdentityRules</class>
                 <class>io.trivet.server.raft.join.JoinRules</class>
                 <class>io.trivet.server.raft.belonging.BelongingRules</class>
                 <class>io.trivet.server.raft.rejoin.Rejoins</class>

@@ -14,7 +14,7 @@ import io.trivet.server.backup.Restore;
 import io.trivet.server.backup.TokenChoice;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.embed.EmbeddedCluster;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.raft.OfflineLog;
 import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.server.upgrade.Formats;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.DataFiles;
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.statemachine.checkpoint.RestoredStore;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.storage.StoreOptions;

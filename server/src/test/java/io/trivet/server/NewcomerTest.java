@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.RawHttp.Answer;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.SystemScheduler;
-import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.raft.peer.AdminRequest;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest.Kind;

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.failure.Refusal;
-import io.trivet.server.folder.DataFiles;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.testing.Poll;

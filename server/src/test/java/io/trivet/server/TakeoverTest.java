@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.server.RawHttp.Answer;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.folder.NodeIdentity.State;
-import io.trivet.server.folder.Takeover;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity.State;
+import io.trivet.server.directory.Takeover;
 import io.trivet.server.raft.takeover.LogFork;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Member;

@@ -1,7 +1,7 @@
 package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
-import io.trivet.server.folder.Takeover;
+import io.trivet.server.directory.Takeover;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;

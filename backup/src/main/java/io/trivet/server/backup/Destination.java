@@ -2,12 +2,12 @@ package io.trivet.server.backup;
 
 import io.trivet.server.NodeUser;
 import io.trivet.server.backup.BackupException.Kind;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.DataRemoval;
-import io.trivet.server.folder.DirectoryContent;
-import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.DataFiles;
+import io.trivet.server.directory.DataRemoval;
+import io.trivet.server.directory.DirectoryContent;
+import io.trivet.server.directory.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity.State;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Meta;

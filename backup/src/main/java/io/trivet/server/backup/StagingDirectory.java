@@ -1,7 +1,7 @@
 package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.DataFiles;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.failure.Refusal;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.log.CorruptLogException;
 import io.trivet.server.raft.OfflineLog;
 import io.trivet.statemachine.Store;

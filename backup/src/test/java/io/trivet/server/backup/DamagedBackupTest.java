@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.directory.DataDirectory;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;

@@ -6,7 +6,7 @@ import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.InputStream;

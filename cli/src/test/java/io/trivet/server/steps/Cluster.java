@@ -10,7 +10,7 @@ import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.server.cli.Main;
 import io.trivet.server.client.CheckedMember;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.testing.Poll;
 import java.io.PrintWriter;

@@ -2,8 +2,8 @@ package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.IdentityRules;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.IdentityRules;
 import io.trivet.server.raft.join.ClusterJoin;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.MemberNetwork;

@@ -2,9 +2,9 @@ package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.failure.Refusal.Reason;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.belonging.BelongingPoll;
 import io.trivet.server.raft.belonging.BelongingRules;
 import io.trivet.server.raft.belonging.Report;

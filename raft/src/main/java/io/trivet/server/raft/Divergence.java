@@ -1,10 +1,10 @@
 package io.trivet.server.raft;
 
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.IdentityRules;
+import io.trivet.server.directory.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity.State;
 import io.trivet.server.failure.Refusal;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.IdentityRules;
-import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.folder.NodeIdentity.State;
 import io.trivet.server.raft.jraft.DivergenceCheck;
 import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.raft.node.RaftLog;

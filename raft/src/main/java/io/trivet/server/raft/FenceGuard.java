@@ -1,7 +1,7 @@
 package io.trivet.server.raft;
 
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.Fence;
+import io.trivet.server.directory.Fence;
 import io.trivet.server.raft.storage.RaftMeta;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;

@@ -1,11 +1,11 @@
 package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.folder.Corruption;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.Repair;
-import io.trivet.server.folder.RepairHistory;
+import io.trivet.server.directory.Corruption;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.DataFiles;
+import io.trivet.server.directory.Repair;
+import io.trivet.server.directory.RepairHistory;
 import io.trivet.server.raft.admin.ClusterAdmin;
 import io.trivet.server.raft.check.ReplicaCheck;
 import io.trivet.server.raft.check.Scrubber;

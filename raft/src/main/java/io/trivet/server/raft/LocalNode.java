@@ -4,7 +4,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.directory.DataDirectory;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.join.FormingOrder;
 import io.trivet.server.raft.peer.MemberNetwork;

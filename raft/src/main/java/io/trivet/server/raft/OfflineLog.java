@@ -1,6 +1,6 @@
 package io.trivet.server.raft;
 
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.log.RecordSource;
 import io.trivet.server.log.SalvagedLog;
 import io.trivet.server.log.SegmentedLog;

@@ -2,10 +2,10 @@ package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.admin.ClusterAdmin;
 import io.trivet.server.raft.join.ClusterJoin;
 import io.trivet.server.raft.join.FormingOrder;

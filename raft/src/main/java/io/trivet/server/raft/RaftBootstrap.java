@@ -1,7 +1,7 @@
 package io.trivet.server.raft;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.snapshot.StoredSnapshot;
 import io.trivet.server.raft.storage.NewRaftDirectory;

@@ -2,12 +2,12 @@ package io.trivet.server.raft;
 
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.directory.AgeBump;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.DataFiles;
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.failure.Refusal.Reason;
-import io.trivet.server.folder.AgeBump;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.join.ClusterJoin;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.MemberNetwork;

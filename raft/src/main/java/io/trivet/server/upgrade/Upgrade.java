@@ -1,6 +1,6 @@
 package io.trivet.server.upgrade;
 
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.statemachine.Store;
 import java.io.IOException;

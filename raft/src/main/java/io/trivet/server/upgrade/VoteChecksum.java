@@ -1,7 +1,7 @@
 package io.trivet.server.upgrade;
 
-import io.trivet.server.folder.CopyMarker;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.CopyMarker;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;

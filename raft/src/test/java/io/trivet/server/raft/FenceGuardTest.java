@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Fence;
+import io.trivet.server.directory.Fence;
 import org.junit.jupiter.api.Test;
 
 /** The node has joined at index 10 of term 3. */

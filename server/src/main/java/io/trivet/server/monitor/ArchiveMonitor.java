@@ -2,9 +2,9 @@ package io.trivet.server.monitor;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
+import io.trivet.server.directory.ArchiveNote;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.ArchiveNote;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.monitor.ArchiveProgress.State;
 import io.trivet.statemachine.disk.Disk;

@@ -45,7 +45,7 @@ enum Sabotage {
     UNNOTICED_LOSS(UnnoticedLoss.class, "io.trivet.server.raft.repair.Inspection", named("proofOfLoss")),
     ADMITTED_EARLY(AdmittedEarly.class, "io.trivet.server.raft.membership.VoterReconciler", named("countsOn")),
     LATE_VOTE(LateVote.class, "io.trivet.server.raft.membership.VoterReconciler", named("isVoter")),
-    NO_FENCE(NoFence.class, "io.trivet.server.folder.Fence", isConstructor()),
+    NO_FENCE(NoFence.class, "io.trivet.server.directory.Fence", isConstructor()),
     REMOVED_VOTER(RemovedVoter.class, "io.trivet.server.raft.membership.Members", named("standsWith")),
     UNARCHIVED_ENTRY(UnarchivedEntry.class, "io.trivet.client.admin.LogPage", isConstructor()),
     DIFFERENT_ARCHIVE(DifferentArchive.class, "io.trivet.client.admin.LogPage$Entry", isConstructor()),

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.trivet.client.Range;
 import io.trivet.server.Node;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.flow.NodeMemory;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.DataFiles;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.check.Scrubber;
 import io.trivet.server.raft.peer.MemberNetwork;

@@ -1,7 +1,7 @@
 package io.trivet.server.raft.belonging;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Incarnation;
+import io.trivet.server.directory.Incarnation;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.statemachine.command.Member;

@@ -1,7 +1,7 @@
 package io.trivet.server.raft.belonging;
 
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.Question;
 import io.trivet.statemachine.command.ByteReader;

@@ -1,6 +1,6 @@
 package io.trivet.server.raft.belonging;
 
-import io.trivet.server.folder.Incarnation;
+import io.trivet.server.directory.Incarnation;
 import io.trivet.statemachine.command.Membership;
 
 /** What {@link BelongingRules} concludes for this node. */

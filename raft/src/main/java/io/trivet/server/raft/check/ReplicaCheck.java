@@ -2,7 +2,7 @@ package io.trivet.server.raft.check;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
-import io.trivet.server.folder.Corruption;
+import io.trivet.server.directory.Corruption;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity.Check;
 import io.trivet.server.raft.storage.DiskHealth;

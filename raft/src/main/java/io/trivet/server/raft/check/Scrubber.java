@@ -1,8 +1,8 @@
 package io.trivet.server.raft.check;
 
-import io.trivet.server.folder.Corruption;
-import io.trivet.server.folder.CorruptionNote;
-import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.directory.Corruption;
+import io.trivet.server.directory.CorruptionNote;
+import io.trivet.server.directory.DataDirectory;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.RaftStorage;

@@ -2,7 +2,7 @@ package io.trivet.server.raft.health;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.Installation;
-import io.trivet.server.folder.Corruption;
+import io.trivet.server.directory.Corruption;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.storage.DiskHealth;

@@ -1,7 +1,7 @@
 package io.trivet.server.raft.health;
 
 import io.micrometer.core.instrument.Counter;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.leader.CachedRaftState;
 import io.trivet.server.raft.leader.Leadership;

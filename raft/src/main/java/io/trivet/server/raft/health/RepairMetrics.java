@@ -1,7 +1,7 @@
 package io.trivet.server.raft.health;
 
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.Repair;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.Repair;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.check.ReplicaCheck;
 import io.trivet.server.raft.check.Scrubber;

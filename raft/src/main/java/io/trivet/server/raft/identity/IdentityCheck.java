@@ -2,7 +2,7 @@ package io.trivet.server.raft.identity;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.transport.WrongPeerException;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;

@@ -7,7 +7,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.snapshot.Snapshots;
 import java.nio.file.Path;

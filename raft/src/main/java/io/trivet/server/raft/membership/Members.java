@@ -2,7 +2,7 @@ package io.trivet.server.raft.membership;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Incarnation;
+import io.trivet.server.directory.Incarnation;
 import io.trivet.server.raft.leader.Leadership;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Member;

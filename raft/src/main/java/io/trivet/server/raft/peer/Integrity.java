@@ -1,7 +1,7 @@
 package io.trivet.server.raft.peer;
 
-import io.trivet.server.folder.Corruption;
-import io.trivet.server.folder.Repair;
+import io.trivet.server.directory.Corruption;
+import io.trivet.server.directory.Repair;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public record Integrity(
      * @param isRunning whether it still reads, or waits for the digests of the others
      * @param progress how much it has read; the total is an estimate
      * @param digest the digest of its content; empty while it reads, and if it has failed
-     * @param isCopy see {@link io.trivet.server.folder.CopyMarker}
+     * @param isCopy see {@link io.trivet.server.directory.CopyMarker}
      * @param verdict the verdict of this check, or of the previous one while this one runs
      */
     public record Check(

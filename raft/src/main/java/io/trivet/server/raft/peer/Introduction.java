@@ -1,7 +1,7 @@
 package io.trivet.server.raft.peer;
 
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.trivet.server.raft.peer;
 
-import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.statemachine.command.Level;
 
 /**

@@ -1,9 +1,9 @@
 package io.trivet.server.raft.read;
 
+import io.trivet.server.directory.Corruption;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Corruption;
 import io.trivet.server.log.CorruptLogException;
 import io.trivet.server.log.RecordSource;
 import io.trivet.server.raft.node.RaftEntry;
@@ -57,7 +57,7 @@ public final class LogPages {
 
     /**
      * @param raftApplied how far Raft has applied the log, including its own entries
-     * @param firstTerm the first term of the node's {@link io.trivet.server.folder.Incarnation}
+     * @param firstTerm the first term of the node's {@link io.trivet.server.directory.Incarnation}
      * @param stopped whether this node must not serve reads any more
      */
     public LogPages(

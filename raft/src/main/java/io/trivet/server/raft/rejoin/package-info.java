@@ -8,7 +8,7 @@
  *   <li>One entry removes that instance, and keeps the member without one: {@code MemberChanges.vacate}.
  *   <li>The leader removes the vote of that address: {@code VoterReconciler}.
  *   <li>A later entry makes the newcomer the member's instance: {@code MemberChanges.join}.
- *   <li>The newcomer stores its {@link io.trivet.server.folder.Fence}, catches up, and gets the vote.
+ *   <li>The newcomer stores its {@link io.trivet.server.directory.Fence}, catches up, and gets the vote.
  * </ol>
  */
 @NullMarked

@@ -1,7 +1,7 @@
 package io.trivet.server.raft.repair;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Fence;
+import io.trivet.server.directory.Fence;
 import io.trivet.server.log.RecordSource;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.RaftLog;

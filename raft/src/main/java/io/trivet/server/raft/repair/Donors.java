@@ -4,7 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataDirectory;
+import io.trivet.server.directory.DataDirectory;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerTransport;

@@ -1,6 +1,6 @@
 package io.trivet.server.raft.repair;
 
-import io.trivet.server.folder.Corruption;
+import io.trivet.server.directory.Corruption;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.storage.RaftMeta;
 import org.jspecify.annotations.Nullable;

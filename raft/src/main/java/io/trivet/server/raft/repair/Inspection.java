@@ -1,10 +1,10 @@
 package io.trivet.server.raft.repair;
 
-import io.trivet.server.folder.Corruption;
-import io.trivet.server.folder.Corruption.Kind;
-import io.trivet.server.folder.CorruptionNote;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.Corruption;
+import io.trivet.server.directory.Corruption.Kind;
+import io.trivet.server.directory.CorruptionNote;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.log.CorruptLogException;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.snapshot.StoredSnapshot;

@@ -2,8 +2,8 @@ package io.trivet.server.raft.repair;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.Incarnation;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.Incarnation;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package io.trivet.server.raft.repair;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.SmallFile;
+import io.trivet.server.directory.DataFiles;
+import io.trivet.server.directory.SmallFile;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.disk.Disk;

@@ -1,8 +1,8 @@
 package io.trivet.server.raft.repair;
 
+import io.trivet.server.directory.IdentityRules;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.failure.Refusal.Reason;
-import io.trivet.server.folder.IdentityRules;
-import io.trivet.server.folder.NodeIdentity;
 import io.trivet.server.raft.node.EntryId;
 import java.nio.file.Path;
 

@@ -2,11 +2,11 @@ package io.trivet.server.raft.repair;
 
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.directory.Corruption;
+import io.trivet.server.directory.NodeIdentity;
+import io.trivet.server.directory.Repair;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
-import io.trivet.server.folder.Corruption;
-import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.folder.Repair;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

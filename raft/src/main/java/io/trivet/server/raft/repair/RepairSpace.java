@@ -2,8 +2,8 @@ package io.trivet.server.raft.repair;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.RepairDirectory;
+import io.trivet.server.directory.DataFiles;
+import io.trivet.server.directory.RepairDirectory;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.snapshot.StoredSnapshot;

@@ -1,7 +1,7 @@
 package io.trivet.server.raft.repair;
 
-import io.trivet.server.folder.Corruption.Kind;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.Corruption.Kind;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.log.SalvagedLog;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.RaftEntry;

@@ -1,10 +1,10 @@
 package io.trivet.server.raft.repair;
 
-import io.trivet.server.folder.Corruption;
-import io.trivet.server.folder.Corruption.Kind;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.Repair;
-import io.trivet.server.folder.RepairHistory;
+import io.trivet.server.directory.Corruption;
+import io.trivet.server.directory.Corruption.Kind;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.Repair;
+import io.trivet.server.directory.RepairHistory;
 import io.trivet.server.raft.storage.RaftMeta;
 import java.io.IOException;
 import java.time.Instant;

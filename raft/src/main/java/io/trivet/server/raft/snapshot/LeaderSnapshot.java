@@ -12,7 +12,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;

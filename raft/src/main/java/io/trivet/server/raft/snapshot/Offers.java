@@ -2,8 +2,8 @@ package io.trivet.server.raft.snapshot;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
-import io.trivet.server.folder.Corruption;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.Corruption;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;

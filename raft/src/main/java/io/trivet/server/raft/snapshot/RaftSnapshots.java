@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.storage.RaftStorage;

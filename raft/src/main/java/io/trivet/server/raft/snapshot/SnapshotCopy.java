@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.storage.InodeMonitor;

@@ -7,7 +7,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;

@@ -1,8 +1,8 @@
 package io.trivet.server.raft.status;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Corruption;
-import io.trivet.server.folder.Repair;
+import io.trivet.server.directory.Corruption;
+import io.trivet.server.directory.Repair;
 import io.trivet.server.raft.leader.CachedRaftState;
 import io.trivet.server.raft.leader.LeaderPlacement;
 import io.trivet.server.raft.leader.Leadership;

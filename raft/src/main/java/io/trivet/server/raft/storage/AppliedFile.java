@@ -2,8 +2,8 @@ package io.trivet.server.raft.storage;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
-import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.SmallFile;
+import io.trivet.server.directory.DataFiles;
+import io.trivet.server.directory.SmallFile;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;

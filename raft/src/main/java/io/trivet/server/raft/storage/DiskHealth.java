@@ -1,7 +1,7 @@
 package io.trivet.server.raft.storage;
 
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.folder.Corruption;
+import io.trivet.server.directory.Corruption;
 import io.trivet.server.log.RecordSource;
 import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.disk.Shortage;

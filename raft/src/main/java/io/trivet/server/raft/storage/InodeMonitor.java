@@ -1,7 +1,7 @@
 package io.trivet.server.raft.storage;
 
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.folder.Inodes;
+import io.trivet.server.directory.Inodes;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;

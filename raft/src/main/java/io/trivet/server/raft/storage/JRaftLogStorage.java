@@ -8,7 +8,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.folder.Corruption;
+import io.trivet.server.directory.Corruption;
 import io.trivet.server.log.CorruptLogException;
 import io.trivet.server.log.LogRecord;
 import io.trivet.server.log.SegmentedLog;

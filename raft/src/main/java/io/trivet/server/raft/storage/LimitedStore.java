@@ -2,8 +2,8 @@ package io.trivet.server.raft.storage;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.disk.StoreDisk;
 import io.trivet.statemachine.storage.StoreOptions;

@@ -1,6 +1,6 @@
 package io.trivet.server.raft.storage;
 
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.statemachine.disk.Disk;

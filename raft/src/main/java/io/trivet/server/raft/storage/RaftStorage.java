@@ -1,7 +1,7 @@
 package io.trivet.server.raft.storage;
 
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.node.RaftNode;

@@ -1,13 +1,13 @@
 package io.trivet.server.raft.takeover;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.DataFiles;
-import io.trivet.server.folder.IdentityRules;
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.folder.NodeIdentity.State;
-import io.trivet.server.folder.Takeover;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.DataFiles;
+import io.trivet.server.directory.IdentityRules;
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity.State;
+import io.trivet.server.directory.Takeover;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.node.EntryId;

@@ -2,9 +2,9 @@ package io.trivet.server.raft.takeover;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.DataFiles;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.RaftLog;
 import io.trivet.server.raft.node.Voters;

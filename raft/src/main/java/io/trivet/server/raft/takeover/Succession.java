@@ -1,10 +1,10 @@
 package io.trivet.server.raft.takeover;
 
-import io.trivet.server.folder.DataDirectory;
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.folder.NodeIdentity.State;
-import io.trivet.server.folder.Takeover;
+import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity.State;
+import io.trivet.server.directory.Takeover;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.Member;

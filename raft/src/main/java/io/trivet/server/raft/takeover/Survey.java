@@ -2,8 +2,8 @@ package io.trivet.server.raft.takeover;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.directory.Incarnation;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Incarnation;
 import io.trivet.server.raft.belonging.BelongingRules;
 import io.trivet.server.raft.belonging.Presence;
 import io.trivet.server.raft.belonging.Report;

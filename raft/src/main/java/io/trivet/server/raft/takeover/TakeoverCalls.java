@@ -3,7 +3,7 @@ package io.trivet.server.raft.takeover;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.raft.belonging.Presence;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;

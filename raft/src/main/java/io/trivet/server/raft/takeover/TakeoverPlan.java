@@ -1,11 +1,11 @@
 package io.trivet.server.raft.takeover;
 
 import io.trivet.server.config.Settings;
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.NodeIdentity;
+import io.trivet.server.directory.Takeover;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.folder.Takeover;
 import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;

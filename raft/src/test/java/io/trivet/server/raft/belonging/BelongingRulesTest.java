@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.folder.NodeIdentity.State;
-import io.trivet.server.folder.Takeover;
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity.State;
+import io.trivet.server.directory.Takeover;
 import io.trivet.server.raft.belonging.Report.Peer;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.statemachine.command.Level;

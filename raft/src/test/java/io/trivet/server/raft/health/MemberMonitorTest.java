@@ -8,7 +8,7 @@ import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Incarnation;
+import io.trivet.server.directory.Incarnation;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.leader.Proposer;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.common.primitives.Bytes;
+import io.trivet.server.directory.Corruption;
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.NodeIdentity;
+import io.trivet.server.directory.Repair;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Corruption;
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.folder.Repair;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.transport.OldPeerException;
 import io.trivet.statemachine.command.Member;

@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.google.protobuf.Message;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Fence;
+import io.trivet.server.directory.Fence;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.PreVote;
 import io.trivet.server.raft.node.PreVoteRules;

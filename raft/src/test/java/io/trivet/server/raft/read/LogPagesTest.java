@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.directory.Corruption;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Corruption;
 import io.trivet.server.log.LogRecord;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.node.EntryId;

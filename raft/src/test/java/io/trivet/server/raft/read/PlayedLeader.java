@@ -3,7 +3,7 @@ package io.trivet.server.raft.read;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Incarnation;
+import io.trivet.server.directory.Incarnation;
 import io.trivet.server.raft.leader.LeaderDrain;
 import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.membership.MemberSource;

@@ -3,8 +3,8 @@ package io.trivet.server.raft.repair;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.trivet.server.folder.Corruption;
-import io.trivet.server.folder.CorruptionNote;
+import io.trivet.server.directory.Corruption;
+import io.trivet.server.directory.CorruptionNote;
 import io.trivet.server.raft.node.EntryId;
 import java.time.Instant;
 import java.util.List;

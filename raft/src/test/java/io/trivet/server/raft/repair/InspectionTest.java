@@ -2,9 +2,9 @@ package io.trivet.server.raft.repair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.server.folder.Corruption;
-import io.trivet.server.folder.Corruption.Kind;
-import io.trivet.server.folder.CorruptionNote;
+import io.trivet.server.directory.Corruption;
+import io.trivet.server.directory.Corruption.Kind;
+import io.trivet.server.directory.CorruptionNote;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -22,7 +22,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.trivet.server.concurrent.ManualScheduler;
-import io.trivet.server.folder.DataFiles;
+import io.trivet.server.directory.DataFiles;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.Loading;
 import io.trivet.server.raft.storage.DiskHealth;

@@ -8,7 +8,7 @@ import com.alipay.sofa.jraft.Status;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
-import io.trivet.server.folder.Inodes;
+import io.trivet.server.directory.Inodes;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;

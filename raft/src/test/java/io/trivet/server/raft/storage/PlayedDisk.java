@@ -1,6 +1,6 @@
 package io.trivet.server.raft.storage;
 
-import io.trivet.server.folder.Inodes;
+import io.trivet.server.directory.Inodes;
 import java.io.IOException;
 
 /** A disk that a test fills. */

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.NodeIdentity;
-import io.trivet.server.folder.NodeIdentity.State;
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity.State;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.TestMembers;

@@ -1,9 +1,9 @@
 package io.trivet.server.http.access;
 
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.Takeover;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.Takeover;
 import io.trivet.server.http.message.Endpoint;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;

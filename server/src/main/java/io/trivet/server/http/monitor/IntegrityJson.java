@@ -1,7 +1,7 @@
 package io.trivet.server.http.monitor;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.trivet.server.folder.Repair;
+import io.trivet.server.directory.Repair;
 import io.trivet.server.raft.peer.Integrity;
 import java.util.Locale;
 

@@ -2,8 +2,8 @@ package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.auth.Authorization;
-import io.trivet.server.folder.Incarnation;
-import io.trivet.server.folder.Takeover;
+import io.trivet.server.directory.Incarnation;
+import io.trivet.server.directory.Takeover;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Request;

@@ -1,6 +1,6 @@
 package io.trivet.simulation.cluster;
 
-import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.simulation.raft.RaftFiles;
 
 /** The simulated data directory that a node starts from. */

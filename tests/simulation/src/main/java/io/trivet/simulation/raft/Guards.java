@@ -1,7 +1,7 @@
 package io.trivet.simulation.raft;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.NodeIdentity;
+import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.raft.read.Confirmations;
 
 /** The checks that a node adds to Raft, which cannot distinguish two instances at one address. */

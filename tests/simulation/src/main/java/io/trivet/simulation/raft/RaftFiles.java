@@ -1,8 +1,8 @@
 package io.trivet.simulation.raft;
 
-import io.trivet.server.folder.Corruption;
-import io.trivet.server.folder.Corruption.Kind;
-import io.trivet.server.folder.CorruptionNote;
+import io.trivet.server.directory.Corruption;
+import io.trivet.server.directory.Corruption.Kind;
+import io.trivet.server.directory.CorruptionNote;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.repair.HardState;
 import io.trivet.server.raft.repair.Inspection;

@@ -1,7 +1,7 @@
 package io.trivet.simulation.raft;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.folder.Fence;
+import io.trivet.server.directory.Fence;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.Voter;
 import io.trivet.server.raft.storage.LogState;

@@ -1,8 +1,0 @@
-/**
- * A node's data directory: which node it belongs to, whether it may take part in the cluster, and the lock against a
- * second process.
- */
-@NullMarked
-package io.trivet.server.folder;
-
-import org.jspecify.annotations.NullMarked;
