@@ -2,11 +2,11 @@ package io.trivet.server.http.v1;
 
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.http.access.Services;
-import io.trivet.server.http.answer.BackupResponse;
-import io.trivet.server.http.answer.ResponseLimits;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
+import io.trivet.server.http.response.BackupResponse;
+import io.trivet.server.http.response.ResponseLimits;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.BackupService.Backup;
 import io.trivet.server.service.ReadOptions.Consistency;

@@ -1,9 +1,9 @@
 package io.trivet.server.http.v1;
 
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.http.answer.MessageSender;
-import io.trivet.server.http.answer.ResponseLimits;
-import io.trivet.server.http.answer.Sender;
+import io.trivet.server.http.response.MessageSender;
+import io.trivet.server.http.response.ResponseLimits;
+import io.trivet.server.http.response.Sender;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;

@@ -1,11 +1,11 @@
 package io.trivet.server.http.websocket;
 
 import com.google.common.primitives.Bytes;
-import io.trivet.server.http.answer.ResponseLimits;
-import io.trivet.server.http.answer.Sender;
-import io.trivet.server.http.answer.Unread;
 import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.RequestEnd;
+import io.trivet.server.http.response.ResponseLimits;
+import io.trivet.server.http.response.Sender;
+import io.trivet.server.http.response.Unread;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.ImmediatePooledByteBuffer;
 import io.undertow.websockets.core.StreamSinkFrameChannel;

@@ -1,4 +1,4 @@
-package io.trivet.server.http.answer;
+package io.trivet.server.http.response;
 
 import java.util.ArrayDeque;
 import java.util.Queue;

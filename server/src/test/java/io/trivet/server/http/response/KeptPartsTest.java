@@ -1,9 +1,9 @@
-package io.trivet.server.http.answer;
+package io.trivet.server.http.response;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.server.http.answer.KeptParts.Encoded;
+import io.trivet.server.http.response.KeptParts.Encoded;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

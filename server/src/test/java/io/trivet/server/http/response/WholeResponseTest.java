@@ -1,4 +1,4 @@
-package io.trivet.server.http.answer;
+package io.trivet.server.http.response;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

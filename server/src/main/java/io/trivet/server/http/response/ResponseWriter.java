@@ -1,4 +1,4 @@
-package io.trivet.server.http.answer;
+package io.trivet.server.http.response;
 
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.Pool;
