@@ -2,10 +2,10 @@ package io.trivet.server.backup;
 
 import io.trivet.etcd.StoredAccounts;
 import io.trivet.server.backup.BackupException.Kind;
-import io.trivet.server.migration.EtcdFile;
-import io.trivet.server.migration.EtcdFileException;
-import io.trivet.server.migration.EtcdImport;
-import io.trivet.server.migration.RecordLimits;
+import io.trivet.server.etcdfile.EtcdFile;
+import io.trivet.server.etcdfile.EtcdFileException;
+import io.trivet.server.etcdfile.EtcdImport;
+import io.trivet.server.etcdfile.RecordLimits;
 import io.trivet.statemachine.AuditReport;
 import io.trivet.statemachine.Store;
 import java.io.IOException;

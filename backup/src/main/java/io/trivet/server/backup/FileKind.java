@@ -1,6 +1,6 @@
 package io.trivet.server.backup;
 
-import io.trivet.server.migration.EtcdFile;
+import io.trivet.server.etcdfile.EtcdFile;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;

@@ -1,7 +1,7 @@
 package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
-import io.trivet.server.migration.RecordLimits;
+import io.trivet.server.etcdfile.RecordLimits;
 import io.trivet.statemachine.AuditReport;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,8 +2,8 @@ package io.trivet.server.migrate;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.RangeResponse;
+import io.trivet.server.etcdfile.RecordLimits;
 import io.trivet.server.migrate.Mirror.MigrationOverException;
-import io.trivet.server.migration.RecordLimits;
 import org.jspecify.annotations.Nullable;
 
 /**

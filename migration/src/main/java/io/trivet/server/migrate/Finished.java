@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.MigrationStatus;
 import io.trivet.etcd.RangeResponse;
-import io.trivet.server.migration.RecordLimits;
+import io.trivet.server.etcdfile.RecordLimits;
 
 /** Reports on a migration that was already finished. Clients may be using the cluster by now, so nothing is changed. */
 final class Finished {

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.LeaseTimeToLiveResponse;
 import io.trivet.etcd.MigrationRequest;
-import io.trivet.server.migration.RecordLimits;
+import io.trivet.server.etcdfile.RecordLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RangeResponse;
+import io.trivet.server.etcdfile.RecordLimits;
 import io.trivet.server.migrate.CallException.Kind;
-import io.trivet.server.migration.RecordLimits;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

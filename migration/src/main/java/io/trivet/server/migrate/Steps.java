@@ -5,9 +5,9 @@ import io.trivet.etcd.KeyValue;
 import io.trivet.etcd.MigrationPosition;
 import io.trivet.etcd.MigrationRequest;
 import io.trivet.etcd.MigrationResponse.Result;
+import io.trivet.server.etcdfile.RecordLimits;
 import io.trivet.server.http.migration.MigrationCalls;
 import io.trivet.server.migrate.CallException.Kind;
-import io.trivet.server.migration.RecordLimits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.trivet.server.migration;
+package io.trivet.server.etcdfile;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.StoredAccounts;

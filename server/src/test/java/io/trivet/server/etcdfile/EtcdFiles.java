@@ -1,4 +1,4 @@
-package io.trivet.server.migration;
+package io.trivet.server.etcdfile;
 
 import static io.trivet.testing.Utf8.bytes;
 

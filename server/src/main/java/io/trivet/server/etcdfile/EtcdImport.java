@@ -1,8 +1,8 @@
-package io.trivet.server.migration;
+package io.trivet.server.etcdfile;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.KeyValue;
-import io.trivet.server.migration.EtcdFile.Version;
+import io.trivet.server.etcdfile.EtcdFile.Version;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.Command;

@@ -1,4 +1,4 @@
-package io.trivet.server.migration;
+package io.trivet.server.etcdfile;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

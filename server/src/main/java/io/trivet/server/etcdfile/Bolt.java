@@ -1,4 +1,4 @@
-package io.trivet.server.migration;
+package io.trivet.server.etcdfile;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
