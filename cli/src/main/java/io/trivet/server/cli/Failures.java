@@ -5,7 +5,7 @@ import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.bucket.BucketException;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.ClientFailure;
-import io.trivet.server.client.ClusterException;
+import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.failure.Refusal;

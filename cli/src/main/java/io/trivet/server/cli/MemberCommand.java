@@ -1,18 +1,18 @@
 package io.trivet.server.cli;
 
-import static io.trivet.server.client.MemberProgress.loaded;
+import static io.trivet.server.cli.cluster.MemberProgress.loaded;
 
 import io.trivet.client.OutcomeUnknownException;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.server.backup.ClientFailure;
+import io.trivet.server.cli.cluster.ClusterException;
+import io.trivet.server.cli.cluster.MemberProgress;
 import io.trivet.server.cli.options.CommandGroup;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.sync.SyncCommand;
-import io.trivet.server.client.ClusterException;
-import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
 import io.trivet.server.text.Durations;

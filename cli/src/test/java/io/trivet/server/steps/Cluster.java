@@ -9,7 +9,7 @@ import io.trivet.client.Range;
 import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.server.cli.Main;
-import io.trivet.server.client.CheckedMember;
+import io.trivet.server.cli.cluster.CheckedMember;
 import io.trivet.server.directory.DataFiles;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.testing.Poll;

@@ -2,8 +2,8 @@ package io.trivet.server.cli.sync;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.ClusterStatus;
+import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.cli.options.PollTimeout;
-import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.text.Text;

@@ -1,10 +1,10 @@
 package io.trivet.server.cli.sync;
 
+import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.sync.Goal.Scope;
 import io.trivet.server.cli.sync.MemberSync.Limit;
-import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.Installation;

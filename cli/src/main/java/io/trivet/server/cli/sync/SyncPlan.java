@@ -2,9 +2,9 @@ package io.trivet.server.cli.sync;
 
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
+import io.trivet.server.cli.cluster.MemberProgress;
 import io.trivet.server.cli.sync.Goal.Scope;
 import io.trivet.server.cli.sync.Step.Change;
-import io.trivet.server.client.MemberProgress;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.Settings;

@@ -1,7 +1,7 @@
 package io.trivet.server.cli.takeover;
 
 import io.trivet.client.admin.Takeover;
-import io.trivet.server.client.ClusterException;
+import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.text.Text;
 import java.io.BufferedReader;
 import java.io.IOException;

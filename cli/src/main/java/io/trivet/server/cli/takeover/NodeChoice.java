@@ -2,9 +2,9 @@ package io.trivet.server.cli.takeover;
 
 import io.trivet.client.http.CallResult;
 import io.trivet.server.backup.ClientFailure;
+import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.PollTimeout;
-import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import java.net.URI;
 import java.time.Duration;

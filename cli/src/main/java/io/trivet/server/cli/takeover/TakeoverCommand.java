@@ -2,10 +2,10 @@ package io.trivet.server.cli.takeover;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.Takeover;
+import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.cli.sync.PlannedTakeover;
-import io.trivet.server.client.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Settings;
 import io.trivet.server.text.Text;

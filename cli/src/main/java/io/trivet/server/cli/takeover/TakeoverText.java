@@ -2,7 +2,7 @@ package io.trivet.server.cli.takeover;
 
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Takeover;
-import io.trivet.server.client.MemberProgress;
+import io.trivet.server.cli.cluster.MemberProgress;
 import io.trivet.server.config.Installation;
 import io.trivet.server.text.Durations;
 import io.trivet.server.text.Text;

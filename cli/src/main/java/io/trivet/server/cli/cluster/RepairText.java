@@ -1,4 +1,4 @@
-package io.trivet.server.client;
+package io.trivet.server.cli.cluster;
 
 import io.trivet.client.admin.Integrity;
 import io.trivet.server.text.Durations;
