@@ -30,6 +30,7 @@ import io.trivet.server.http.response.ResponseLimits;
 import io.trivet.server.http.v1.ArchiveHandler;
 import io.trivet.server.http.v1.ClusterHandler;
 import io.trivet.server.http.v1.InitHandler;
+import io.trivet.server.http.v1.JsonKvHandler;
 import io.trivet.server.http.v1.KvHandler;
 import io.trivet.server.http.v1.LeaseHandler;
 import io.trivet.server.http.v1.ListHandler;

@@ -80,7 +80,7 @@ public final class KvHandler {
     }
 
     /** The headers of every response to a read. */
-    public static Map<String, String> readHeaders(KvRead read) {
+    static Map<String, String> readHeaders(KvRead read) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Kv-Revision", String.valueOf(read.revision()));
         KeyRecord record = read.record();

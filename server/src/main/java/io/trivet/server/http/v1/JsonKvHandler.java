@@ -1,4 +1,4 @@
-package io.trivet.server.http;
+package io.trivet.server.http.v1;
 
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.EntityTags;
@@ -11,7 +11,6 @@ import io.trivet.server.http.message.ReadConditions;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.Subject;
-import io.trivet.server.http.v1.KvHandler;
 import io.trivet.server.service.KvRead;
 import io.trivet.server.service.ReadService;
 import io.trivet.statemachine.command.Command;
@@ -26,18 +25,18 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code /get} and {@code /set}: the same keys in JSON, for values that are text. */
-final class JsonKvHandler {
+public final class JsonKvHandler {
     private static final String CONTENT_TYPE = "text/plain; charset=utf-8";
 
     private final ReadService reads;
     private final ClientWrites writes;
 
-    JsonKvHandler(ReadService reads, ClientWrites writes) {
+    public JsonKvHandler(ReadService reads, ClientWrites writes) {
         this.reads = reads;
         this.writes = writes;
     }
 
-    CompletableFuture<Response> get(Request request) {
+    public CompletableFuture<Response> get(Request request) {
         byte[] key = request.parameters().bytes("key");
         if (key == null) {
             throw ErrorResponses.badRequest("missing_parameter", "give the key as ?key=…");
