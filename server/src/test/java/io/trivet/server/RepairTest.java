@@ -12,6 +12,7 @@ import io.trivet.server.directory.DataFiles;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.failure.Refusal;
 import io.trivet.statemachine.storage.Database;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.testing.Poll;
 import java.io.IOException;
@@ -148,9 +149,9 @@ class RepairTest {
                         cluster.data(node).resolve("store"), new StoreOptions(1 << 20, 1 << 20, 1 << 20));
                 Database.Batch batch = database.batch()) {
             byte[] key = "edited".getBytes(StandardCharsets.US_ASCII);
-            byte[] row = database.get(Database.Family.LATEST, key);
+            byte[] row = database.get(Family.LATEST, key);
             row[row.length - 1]++;
-            batch.put(Database.Family.LATEST, key, row);
+            batch.put(Family.LATEST, key, row);
             database.write(batch);
             database.flush();
         }

@@ -6,7 +6,7 @@ import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RowSource;

@@ -7,7 +7,7 @@ import io.trivet.statemachine.list.RangeCounts;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.GarbageCollector;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RowCache;

@@ -2,8 +2,8 @@ package io.trivet.statemachine;
 
 import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.storage.Cursor;
-import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
+import io.trivet.statemachine.storage.Family;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;

@@ -9,7 +9,7 @@ import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.TokenRequirement;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

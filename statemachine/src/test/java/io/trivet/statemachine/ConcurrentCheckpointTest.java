@@ -9,7 +9,7 @@ import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Database;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.Meta;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -26,7 +26,7 @@ import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.CompactedDeletions;
 import io.trivet.statemachine.storage.Database;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;

@@ -26,7 +26,7 @@ import io.trivet.statemachine.list.ListRequest.Folding;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.Database;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.LongValues;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -17,7 +17,7 @@ import io.trivet.statemachine.list.ListRequest.Folding;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.OutcomeCodec;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordFields;

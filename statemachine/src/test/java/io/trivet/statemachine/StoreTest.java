@@ -27,7 +27,7 @@ import io.trivet.statemachine.disk.StoreDisk;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.RowCache;

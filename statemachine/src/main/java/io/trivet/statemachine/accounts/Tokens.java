@@ -14,7 +14,7 @@ import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.Meta;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;

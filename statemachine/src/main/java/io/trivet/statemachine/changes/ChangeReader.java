@@ -2,8 +2,8 @@ package io.trivet.statemachine.changes;
 
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Cursor;
-import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.History;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.LongValues;

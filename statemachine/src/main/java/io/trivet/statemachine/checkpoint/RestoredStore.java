@@ -8,7 +8,7 @@ import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.Migration;
 import io.trivet.statemachine.storage.StoreOptions;

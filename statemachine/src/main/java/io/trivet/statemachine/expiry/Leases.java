@@ -8,7 +8,7 @@ import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.KeyRecord.Holder;
 import io.trivet.statemachine.storage.Meta;

@@ -5,7 +5,7 @@ import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.Meta;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

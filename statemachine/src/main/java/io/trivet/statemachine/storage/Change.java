@@ -4,7 +4,6 @@ import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

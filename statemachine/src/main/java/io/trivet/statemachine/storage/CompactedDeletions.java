@@ -4,7 +4,6 @@ import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

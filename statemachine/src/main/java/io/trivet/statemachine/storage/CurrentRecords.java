@@ -1,7 +1,6 @@
 package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.Found;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,5 @@
 package io.trivet.statemachine.storage;
 
-import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.DeletedRanges.DeletedRange;
 import java.util.Arrays;
 import java.util.Objects;

@@ -18,7 +18,6 @@ import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -55,22 +54,6 @@ import org.rocksdb.WriteOptions;
 public final class Database implements RowSource, AutoCloseable {
     static {
         RocksDB.loadLibrary();
-    }
-
-    /** A column family. {@code StoreView.digest} hashes them in this order. */
-    public enum Family {
-        LATEST,
-        HISTORY,
-        CHANGES,
-        META,
-
-        /** The {@link LongValues}. It is RocksDB's default family, which earlier releases have too and leave empty. */
-        VALUES;
-
-        public byte[] rocksName() {
-            String name = this == VALUES ? "default" : name().toLowerCase(Locale.ROOT);
-            return name.getBytes(StandardCharsets.US_ASCII);
-        }
     }
 
     private final Path directory;

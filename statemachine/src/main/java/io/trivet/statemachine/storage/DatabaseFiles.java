@@ -4,7 +4,6 @@ import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.CompactionLimit;
 import io.trivet.statemachine.disk.WriteThrottle;
-import io.trivet.statemachine.storage.Database.Family;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,7 +3,6 @@ package io.trivet.statemachine.storage;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.DatabaseFiles.Blobs;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

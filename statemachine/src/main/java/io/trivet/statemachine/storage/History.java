@@ -1,7 +1,6 @@
 package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.command.StoreException;
-import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.RowSource.Row;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

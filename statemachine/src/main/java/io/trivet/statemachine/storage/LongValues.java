@@ -4,7 +4,6 @@ import io.trivet.statemachine.cache.ValueRef;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.ReadBudget;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -6,7 +6,6 @@ import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.NewerFormatException;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;

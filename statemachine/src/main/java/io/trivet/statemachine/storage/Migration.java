@@ -3,7 +3,6 @@ package io.trivet.statemachine.storage;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.trivet.statemachine.storage;
 
-import io.trivet.statemachine.storage.Database.Family;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

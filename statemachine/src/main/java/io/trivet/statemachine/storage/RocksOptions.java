@@ -1,7 +1,6 @@
 package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.disk.WriteThrottle.Triggers;
-import io.trivet.statemachine.storage.Database.Family;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;

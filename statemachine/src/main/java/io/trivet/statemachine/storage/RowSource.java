@@ -1,7 +1,6 @@
 package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.cache.ValueCache;
-import io.trivet.statemachine.storage.Database.Family;
 import org.jspecify.annotations.Nullable;
 
 /** A source of rows: the live database, or a view of it. */

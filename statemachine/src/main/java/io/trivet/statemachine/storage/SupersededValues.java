@@ -1,7 +1,6 @@
 package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

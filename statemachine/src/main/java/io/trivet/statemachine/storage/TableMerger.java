@@ -1,7 +1,6 @@
 package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.command.CorruptException;
-import io.trivet.statemachine.storage.Database.Family;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

@@ -11,7 +11,7 @@ import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.nio.file.Path;
 import java.util.Collections;

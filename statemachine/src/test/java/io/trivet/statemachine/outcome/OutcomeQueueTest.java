@@ -9,7 +9,7 @@ import io.trivet.statemachine.Rows;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.StoreOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

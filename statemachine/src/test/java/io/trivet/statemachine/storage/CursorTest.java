@@ -3,7 +3,6 @@ package io.trivet.statemachine.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.statemachine.storage.Database.View;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.trivet.statemachine.storage;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.trivet.statemachine.storage.Database.Family;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,6 @@
 package io.trivet.statemachine.storage;
 
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
 
 /** Writes rows without the store's encoding. */
 final class Rows {

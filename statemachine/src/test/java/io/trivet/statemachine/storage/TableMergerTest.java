@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.storage.Database.Batch;
-import io.trivet.statemachine.storage.Database.Family;
 import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.nio.file.Files;

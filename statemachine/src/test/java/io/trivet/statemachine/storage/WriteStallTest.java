@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.disk.WriteThrottle;
-import io.trivet.statemachine.storage.Database.Family;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
