@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 
-/** Writes a {@link Segment} incrementally. Not thread-safe. */
+/** Writes a {@link ArchiveSegment} incrementally. Not thread-safe. */
 public final class SegmentWriter implements Closeable {
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -23,8 +23,8 @@ public final class SegmentWriter implements Closeable {
     public SegmentWriter(OutputStream target, Stamp previous) throws IOException {
         OutputStream digested = new DigestOutputStream(new QuickGzip(target), digest);
         out = new DataOutputStream(new BufferedOutputStream(digested, BUFFER_BYTES));
-        out.write(Segment.MAGIC.getBytes(StandardCharsets.US_ASCII));
-        out.writeByte(Segment.VERSION);
+        out.write(ArchiveSegment.MAGIC.getBytes(StandardCharsets.US_ASCII));
+        out.writeByte(ArchiveSegment.VERSION);
         out.writeLong(previous.index());
         out.writeLong(previous.term());
         out.writeLong(previous.wallMillis());
@@ -41,7 +41,7 @@ public final class SegmentWriter implements Closeable {
 
     /** Completes the segment, and closes the target. */
     public void finish(ObjectName name) throws IOException {
-        out.writeLong(Segment.NO_MORE);
+        out.writeLong(ArchiveSegment.NO_MORE);
         out.writeUTF(name.plain());
         out.flush();
         out.write(digest.digest());

@@ -82,7 +82,7 @@ public final class BackupInput implements AutoCloseable {
     @Override
     public void close() {
         if (isCopy) {
-            Leftovers.delete(file);
+            TemporaryFiles.delete(file);
         }
     }
 }

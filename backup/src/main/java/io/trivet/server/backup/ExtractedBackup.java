@@ -57,7 +57,7 @@ public final class ExtractedBackup implements AutoCloseable {
             recreate(temporary);
             return extract(temporary.resolve("store"), backup, progress, file -> {}, temporary);
         } catch (BackupException | RuntimeException | Error e) {
-            Leftovers.delete(temporary);
+            TemporaryFiles.delete(temporary);
             throw e;
         }
     }
@@ -143,7 +143,7 @@ public final class ExtractedBackup implements AutoCloseable {
     public void close() {
         store.close();
         if (temporary != null) {
-            Leftovers.delete(temporary);
+            TemporaryFiles.delete(temporary);
         }
     }
 }

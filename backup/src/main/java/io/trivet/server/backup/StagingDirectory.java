@@ -57,7 +57,7 @@ final class StagingDirectory implements AutoCloseable {
         for (Path path : Disk.list(directory)) {
             String name = path.getFileName().toString();
             if (name.startsWith(prefix) && name.substring(prefix.length()).matches("(\\.[0-9]+)?")) {
-                Leftovers.delete(path);
+                TemporaryFiles.delete(path);
             }
         }
     }
@@ -85,6 +85,6 @@ final class StagingDirectory implements AutoCloseable {
     /** Deletes the directory with whatever is left in it. */
     @Override
     public void close() {
-        Leftovers.delete(path);
+        TemporaryFiles.delete(path);
     }
 }

@@ -60,7 +60,7 @@ public final class StoppedNode implements Source {
         } catch (StoreException e) {
             throw failed(String.valueOf(e.getMessage()), e);
         } finally {
-            Leftovers.delete(work);
+            TemporaryFiles.delete(work);
         }
     }
 
@@ -88,7 +88,7 @@ public final class StoppedNode implements Source {
         try {
             return replayed(directory, Store::revision);
         } finally {
-            Leftovers.delete(work);
+            TemporaryFiles.delete(work);
         }
     }
 

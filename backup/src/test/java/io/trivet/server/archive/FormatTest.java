@@ -56,8 +56,8 @@ class FormatTest {
         return bytes.toByteArray();
     }
 
-    private static Segment read(String name, byte[] bytes) throws IOException {
-        return Segment.read(ObjectName.parse(name), new ByteArrayInputStream(bytes));
+    private static ArchiveSegment read(String name, byte[] bytes) throws IOException {
+        return ArchiveSegment.read(ObjectName.parse(name), new ByteArrayInputStream(bytes));
     }
 
     private static byte[] unzipped() throws IOException {
@@ -113,7 +113,7 @@ class FormatTest {
 
     @Test
     void when_aSegmentIsRead_then_itHasItsEntries_alsoUnderItsDecryptedName() throws IOException {
-        Segment written = new Segment(point(4).stamp(), List.of(entry(5), entry(7)));
+        ArchiveSegment written = new ArchiveSegment(point(4).stamp(), List.of(entry(5), entry(7)));
         assertEquals(written, read(SEGMENT, segment()));
         assertEquals(written, read(SEGMENT.replace(".age", ""), segment()));
     }
@@ -136,7 +136,7 @@ class FormatTest {
     @Test
     void when_aSegmentIsNewer_then_itSaysSo() throws IOException {
         byte[] newer = unzipped();
-        newer[Segment.MAGIC.length()]++;
+        newer[ArchiveSegment.MAGIC.length()]++;
         assertThrows(NewerFormatException.class, () -> read(SEGMENT, zip(newer)));
     }
 

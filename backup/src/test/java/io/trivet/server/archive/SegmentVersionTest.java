@@ -9,6 +9,6 @@ import org.junit.jupiter.api.Test;
 class SegmentVersionTest {
     @Test
     void when_theVersionChanges_then_theTableOfFormatsHasIt() {
-        assertEquals(Segment.VERSION, Iterables.getLast(Formats.ALL).archive());
+        assertEquals(ArchiveSegment.VERSION, Iterables.getLast(Formats.ALL).archive());
     }
 }

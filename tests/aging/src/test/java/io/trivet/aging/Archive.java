@@ -8,9 +8,9 @@ import io.trivet.server.archive.age.Recipients;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.bucket.DirectoryBucket;
 import io.trivet.server.archive.run.Archiver;
+import io.trivet.server.archive.run.ArchiverPolicy;
 import io.trivet.server.archive.run.Member;
 import io.trivet.server.archive.run.NodeMember;
-import io.trivet.server.archive.run.Policy;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.Unchecked;
@@ -44,7 +44,7 @@ final class Archive {
         bucket = new DatedBucket(DirectoryBucket.create(root), calendar);
         List<Member> members =
                 cluster.veterans().stream().map(node -> member(node.endpoint())).toList();
-        Policy policy = new Policy(Recipients.NONE, UPLOAD_EVERY, BASE_EVERY, KEEP);
+        ArchiverPolicy policy = new ArchiverPolicy(Recipients.NONE, UPLOAD_EVERY, BASE_EVERY, KEEP);
         archiver = new Archiver(members, bucket, WorkDirectory.create(directory), policy);
         crash = archiver.start();
     }

@@ -2,8 +2,8 @@ package io.trivet.server.archive.replay;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.ArchiveSegment;
 import io.trivet.server.archive.ObjectName;
-import io.trivet.server.archive.Segment;
 import io.trivet.server.archive.age.AgeException;
 import io.trivet.server.archive.age.Identities;
 import io.trivet.server.archive.bucket.Bucket;
@@ -55,9 +55,9 @@ public final class Archive {
         }
     }
 
-    Segment segment(ObjectName name) throws UnusableObjectException, ArchiveException {
+    ArchiveSegment segment(ObjectName name) throws UnusableObjectException, ArchiveException {
         try {
-            Segment segment = read(name, decrypted -> Segment.read(name, decrypted));
+            ArchiveSegment segment = read(name, decrypted -> ArchiveSegment.read(name, decrypted));
             segment.entries().forEach(entry -> ProposalCodec.wallMillis(entry.data())); // fails for a newer format
             return segment;
         } catch (NewerFormatException e) {

@@ -6,7 +6,7 @@ import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.Timeline.Range;
 import io.trivet.server.archive.TimelineId;
-import io.trivet.server.archive.replay.Chain.Link;
+import io.trivet.server.archive.replay.EntryChain.Link;
 import io.trivet.server.archive.replay.UnusableObjectException.Kind;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.ChangeListener;
@@ -32,12 +32,12 @@ public final class ChangeLog {
         boolean flush();
     }
 
-    private final Session session;
+    private final ReplaySession session;
     private final Instant from;
     private final Instant to;
     private final Output output;
 
-    private Window window;
+    private TimeWindow window;
     private boolean hasBegun;
     private boolean isDone;
     private boolean hasNotedMigration;
@@ -50,11 +50,11 @@ public final class ChangeLog {
      *
      * @param to null for the end of the archive
      */
-    public ChangeLog(Session session, Instant from, @Nullable Instant to, Output output) {
+    public ChangeLog(ReplaySession session, Instant from, @Nullable Instant to, Output output) {
         this.session = session;
         this.from = from;
         this.to = to == null ? Instant.MAX : to;
-        this.window = new Window(from, this.to);
+        this.window = new TimeWindow(from, this.to);
         this.output = output;
     }
 
@@ -62,9 +62,9 @@ public final class ChangeLog {
      * @return the option that selects the timeline, with a leading space; empty if the archive has no other timeline
      * @throws ArchiveException also after the listing, if the window has a gap or crosses a fork
      */
-    public String run(Choice choice) throws ArchiveException {
-        View view = View.read(choice, shown -> {
-            window = new Window(from, to);
+    public String run(TimelineChoice choice) throws ArchiveException {
+        ArchiveView view = ArchiveView.read(choice, shown -> {
+            window = new TimeWindow(from, to);
             return Catalog.read(session.archive().bucket(), shown, (name, item) -> window.accept(name));
         });
         try {
@@ -74,11 +74,11 @@ public final class ChangeLog {
         }
     }
 
-    private String list(View view) throws ArchiveException {
+    private String list(ArchiveView view) throws ArchiveException {
         List<Timeline> timelines = view.timelines();
         List<Timeline> candidates = timelines.stream().filter(this::overlaps).toList();
         if (candidates.isEmpty()) {
-            throw Nearest.outside(view, new Goal.At(from), timelines)
+            throw NearestPoints.outside(view, new ExtractionGoal.At(from), timelines)
                     .refusal(
                             "the archive has nothing from " + Points.text(from)
                                     + (to.equals(Instant.MAX) ? " on" : " to " + Points.text(to)),

@@ -8,7 +8,7 @@ import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.Timeline.Range;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.bucket.Bucket;
-import io.trivet.server.archive.replay.Chain.Link;
+import io.trivet.server.archive.replay.EntryChain.Link;
 import io.trivet.server.archive.replay.UnusableObjectException.Kind;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.Source;
@@ -41,8 +41,8 @@ public final class Extraction {
      */
     public record Result(Saved saved, TimelineId timeline, Instant time, boolean mayMove) {}
 
-    private final Session session;
-    private final Goal goal;
+    private final ReplaySession session;
+    private final ExtractionGoal goal;
     private final Target target;
     private final String version;
 
@@ -50,16 +50,16 @@ public final class Extraction {
     private @Nullable TimeSearch times;
 
     /** @param version the version of this software, which is written into the backup */
-    public Extraction(Session session, Goal goal, Target target, String version) {
+    public Extraction(ReplaySession session, ExtractionGoal goal, Target target, String version) {
         this.session = session;
         this.goal = goal;
         this.target = target;
         this.version = version;
     }
 
-    public Result run(Choice choice) throws ArchiveException, BackupException {
+    public Result run(TimelineChoice choice) throws ArchiveException, BackupException {
         for (int listing = 1; ; listing++) {
-            View view = View.read(choice, this::list);
+            ArchiveView view = ArchiveView.read(choice, this::list);
             List<Timeline> timelines;
             try {
                 timelines = choose(view);
@@ -97,12 +97,14 @@ public final class Extraction {
 
     private Catalog list(Predicate<ObjectName> shown) throws ArchiveException {
         Bucket bucket = session.archive().bucket();
-        times = goal instanceof Goal.At at ? new TimeSearch(at, session.clock().instant()) : null;
+        times = goal instanceof ExtractionGoal.At at
+                ? new TimeSearch(at, session.clock().instant())
+                : null;
         return times == null ? Catalog.read(bucket, shown) : times.list(bucket, shown);
     }
 
-    private List<Timeline> choose(View view) throws ArchiveException {
-        boolean isLatest = goal instanceof Goal.Latest;
+    private List<Timeline> choose(ArchiveView view) throws ArchiveException {
+        boolean isLatest = goal instanceof ExtractionGoal.Latest;
         if (isLatest) {
             view.requireOne();
         }
@@ -111,7 +113,8 @@ public final class Extraction {
                 .filter(timeline -> rangeIn(timeline) != null && !(isLatest && view.endsAtFork(timeline)))
                 .toList();
         if (candidates.isEmpty()) {
-            throw Nearest.outside(view, goal, timelines).refusal(goal + " is not in the archive" + whyNot(view), null);
+            throw NearestPoints.outside(view, goal, timelines)
+                    .refusal(goal + " is not in the archive" + whyNot(view), null);
         }
         return view.choose(candidates, "have " + goal);
     }
@@ -120,7 +123,7 @@ public final class Extraction {
     private @Nullable Range rangeIn(Timeline timeline) {
         Range found = null;
         for (Range range : timeline.ranges()) {
-            boolean reaches = goal instanceof Goal.Latest
+            boolean reaches = goal instanceof ExtractionGoal.Latest
                     ? Gap.after(range, timeline) == null
                     : times != null
                             ? times.mayReach(timeline.id(), range.end())
@@ -135,7 +138,7 @@ public final class Extraction {
         return times == null ? position <= goal.position() : times.includes(base.timeline(), base.after(), position);
     }
 
-    private String whyNot(View view) {
+    private String whyNot(ArchiveView view) {
         List<Timeline> timelines = view.timelines();
         for (Timeline timeline : timelines) {
             for (Range range : timeline.ranges()) {
@@ -166,12 +169,12 @@ public final class Extraction {
      */
     private ArchiveException refusal(
             UnusableObjectException failure,
-            View view,
+            ArchiveView view,
             Timeline timeline,
             List<ObjectName> tried,
             @Nullable Point reached)
             throws ArchiveException {
-        Nearest nearest = new Nearest(view, goal);
+        NearestPoints nearest = new NearestPoints(view, goal);
         if (reached != null) {
             nearest.before(timeline, reached);
         }
@@ -186,7 +189,7 @@ public final class Extraction {
         return nearest.refusal(goal + " cannot be restored: " + failure.text(), failure);
     }
 
-    private boolean opens(View view, ObjectName base) throws ArchiveException {
+    private boolean opens(ArchiveView view, ObjectName base) throws ArchiveException {
         try {
             Replay.openBase(session, view.catalog(), base).close();
             return true;
@@ -195,12 +198,12 @@ public final class Extraction {
         }
     }
 
-    private Result extract(View view, Timeline timeline, Range range, Replay replay)
+    private Result extract(ArchiveView view, Timeline timeline, Range range, Replay replay)
             throws UnusableObjectException, ArchiveException, BackupException {
         Store store = replay.replica().store();
         Instant time;
         boolean mayMove = false;
-        if (goal instanceof Goal.Revision wanted) {
+        if (goal instanceof ExtractionGoal.Revision wanted) {
             reach(wanted.revision(), view, timeline, replay);
             Point end = Objects.requireNonNull(timeline.end());
             mayMove = end.revision() == wanted.revision();
@@ -269,7 +272,7 @@ public final class Extraction {
         }
     }
 
-    private void reach(long revision, View view, Timeline timeline, Replay replay)
+    private void reach(long revision, ArchiveView view, Timeline timeline, Replay replay)
             throws UnusableObjectException, ArchiveException {
         RevisionSearch search = new RevisionSearch(replay.replica(), revision);
         advance(replay, search::stopsIn, end -> end.revision() >= revision);
@@ -281,7 +284,7 @@ public final class Extraction {
                     "the cluster never had " + goal + "\nthe nearest points:\n  before: --revision " + reached + option
                             + "\n  after:  --revision " + search.skippedTo() + option);
         } else if (reached < revision) { // the range's last revision was an upper bound
-            Nearest nearest = new Nearest(view, goal);
+            NearestPoints nearest = new NearestPoints(view, goal);
             nearest.before(timeline, replay.reached());
             timeline.bases().stream()
                     .filter(base -> base.after() > replay.reached().index())

@@ -1,11 +1,11 @@
 package io.trivet.server.archive.replay;
 
 import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.ArchiveSegment;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Point;
-import io.trivet.server.archive.Segment;
 import io.trivet.server.archive.Timeline.Range;
-import io.trivet.server.archive.replay.Chain.Link;
+import io.trivet.server.archive.replay.EntryChain.Link;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,28 +17,28 @@ final class Replay implements AutoCloseable {
     /** Limits the warnings, because a second archiver with another key has thousands of objects. */
     private static final int MAX_NOTES = 10;
 
-    private final Session session;
+    private final ReplaySession session;
     private final long last;
     private final Replica replica;
-    private final Chain chain;
+    private final EntryChain chain;
     private final LongConsumer progress;
     private Point reached;
     private Point given;
     private long bytes;
     private int notes;
 
-    private Replay(Session session, Catalog catalog, Range range, ObjectName base, Replica replica) {
+    private Replay(ReplaySession session, Catalog catalog, Range range, ObjectName base, Replica replica) {
         this.session = session;
         this.last = range.end().index();
         this.replica = replica;
-        this.chain = new Chain(session.archive(), catalog, base, last, this::noteBypassed);
+        this.chain = new EntryChain(session.archive(), catalog, base, last, this::noteBypassed);
         this.progress = session.progress().begin("replayed");
         this.reached = base.end();
         this.given = reached;
     }
 
     /** @param bases oldest first, and at least one */
-    static Replay open(Session session, Catalog catalog, Range range, List<ObjectName> bases)
+    static Replay open(ReplaySession session, Catalog catalog, Range range, List<ObjectName> bases)
             throws UnusableObjectException, ArchiveException {
         Map<ObjectName, UnusableObjectException> failures = new LinkedHashMap<>();
         for (int i = bases.size() - 1; i >= 0; i--) {
@@ -56,9 +56,9 @@ final class Replay implements AutoCloseable {
         throw UnusableObjectException.ofAll(failures.values());
     }
 
-    static Replica openBase(Session session, Catalog catalog, ObjectName base)
+    static Replica openBase(ReplaySession session, Catalog catalog, ObjectName base)
             throws UnusableObjectException, ArchiveException {
-        Chain.requireUndisputed(session.archive(), catalog, base);
+        EntryChain.requireUndisputed(session.archive(), catalog, base);
         return Replica.open(session.archive(), base, session.work(), session.progress());
     }
 
@@ -72,14 +72,14 @@ final class Replay implements AutoCloseable {
     }
 
     /**
-     * Returns the next link, as {@link Chain#next} does. The caller must apply a whole link before it requests another.
+     * Returns the next link, as {@link EntryChain#next} does. The caller must apply a whole link before it requests another.
      */
     @Nullable Link next() throws UnusableObjectException, ArchiveException {
         reached = new Point(given.stamp(), replica.store().revision(), true, given.time());
         Link link = chain.next(last);
         if (link != null) {
             given = link.end();
-            bytes += link.entries().stream().mapToLong(Segment::size).sum();
+            bytes += link.entries().stream().mapToLong(ArchiveSegment::size).sum();
             progress.accept(bytes);
         }
         return link;

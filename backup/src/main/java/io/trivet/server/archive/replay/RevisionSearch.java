@@ -1,7 +1,7 @@
 package io.trivet.server.archive.replay;
 
 import io.trivet.server.archive.ArchiveException;
-import io.trivet.server.archive.replay.Chain.Link;
+import io.trivet.server.archive.replay.EntryChain.Link;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.CopiedRecord;
@@ -51,7 +51,7 @@ final class RevisionSearch {
             return false;
         }
         replica.rollBack();
-        replica.apply(link.segment(), Chain.between(link.entries(), 0, entry.index() - 1));
+        replica.apply(link.segment(), EntryChain.between(link.entries(), 0, entry.index() - 1));
         if (replica.store().revision() < revision) {
             split(entry);
         }

@@ -6,7 +6,7 @@ import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.bucket.Bucket;
-import io.trivet.server.archive.replay.Chain.Link;
+import io.trivet.server.archive.replay.EntryChain.Link;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.Store;
 import java.time.Duration;
@@ -43,26 +43,26 @@ final class TimeSearch {
         }
     }
 
-    private final Goal.At goal;
+    private final ExtractionGoal.At goal;
     private final long time;
 
     /** A time after this one can only come from a wrong clock. */
     private final long future;
 
     private final Map<TimelineId, Bounds> dated = new HashMap<>();
-    private Window window;
+    private TimeWindow window;
     private boolean isAmbiguous;
     private long newestApplied;
 
-    TimeSearch(Goal.At goal, Instant now) {
+    TimeSearch(ExtractionGoal.At goal, Instant now) {
         this.goal = goal;
         this.time = goal.position();
         this.future = Math.max(time, now.toEpochMilli()) + TOLERANCE_MILLIS;
         this.window = window(goal);
     }
 
-    private static Window window(Goal.At goal) {
-        return new Window(goal.time().plus(SKEW), goal.time().minus(SKEW));
+    private static TimeWindow window(ExtractionGoal.At goal) {
+        return new TimeWindow(goal.time().plus(SKEW), goal.time().minus(SKEW));
     }
 
     /** Lists the archive. Lists it again if the first pass has used names that turn out to be outside the bounds. */

@@ -6,7 +6,7 @@ import io.trivet.server.archive.Point;
 import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.Timeline.Range;
 import io.trivet.server.archive.TimelineId;
-import io.trivet.server.archive.replay.Chain.Link;
+import io.trivet.server.archive.replay.EntryChain.Link;
 import io.trivet.server.archive.replay.UnusableObjectException.Kind;
 import io.trivet.server.failure.ExitCode;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * use, not thread-safe.
  */
 public final class Verifier {
-    private final Session session;
+    private final ReplaySession session;
     private final Consumer<String> report;
 
     /** The failures for missing objects, by the index up to which each object is needed. */
@@ -37,7 +37,7 @@ public final class Verifier {
     private @Nullable Replica replica;
 
     /** @param report receives each line of the result */
-    public Verifier(Session session, Consumer<String> report) {
+    public Verifier(ReplaySession session, Consumer<String> report) {
         this.session = session;
         this.report = report;
     }
@@ -99,7 +99,7 @@ public final class Verifier {
         int before = problems + locked;
         ObjectName first = range.bases().get(0);
         compared = 0;
-        try (Chain chain = new Chain(
+        try (EntryChain chain = new EntryChain(
                 session.archive(),
                 catalog,
                 first,
@@ -121,7 +121,7 @@ public final class Verifier {
     }
 
     /** Replays the log up to a point. Without a replica, only reads it. */
-    private void replay(Chain chain, Point end) throws ArchiveException {
+    private void replay(EntryChain chain, Point end) throws ArchiveException {
         while (true) {
             try {
                 Link link = chain.next(end.index());

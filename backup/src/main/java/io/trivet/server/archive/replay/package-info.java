@@ -2,10 +2,10 @@
  * Reads an archive. Each command takes these steps:
  *
  * <ol>
- *   <li>{@code Catalog} lists the names, which reveal the timelines and their ranges. {@code View} hides objects that
+ *   <li>{@code Catalog} lists the names, which reveal the timelines and their ranges. {@code ArchiveView} hides objects that
  *       may come from a copy of the cluster.
  *   <li>{@code Replica} opens a base as a store.
- *   <li>{@code Segments} reads the log after it, and {@code Chain} proves that each segment continues the one before.
+ *   <li>{@code SegmentIterator} reads the log after it, and {@code EntryChain} proves that each segment continues the one before.
  *   <li>The store applies the entries, as a node did.
  * </ol>
  */

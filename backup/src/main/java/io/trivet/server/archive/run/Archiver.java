@@ -26,31 +26,31 @@ public final class Archiver {
 
     private final List<Member> members;
     private final Spool spool;
-    private final Follower follower;
+    private final LogFollower follower;
     private final Loop following;
     private final Loop uploading;
     private final List<Loop> others;
     private final CompletableFuture<Void> crash = new CompletableFuture<>();
     private boolean wasComplete;
 
-    public Archiver(List<Member> members, Bucket bucket, WorkDirectory work, Policy policy) {
+    public Archiver(List<Member> members, Bucket bucket, WorkDirectory work, ArchiverPolicy policy) {
         this(members, bucket, work, policy, Clocks.SYSTEM);
     }
 
-    Archiver(List<Member> members, Bucket bucket, WorkDirectory work, Policy policy, Clocks clocks) {
+    Archiver(List<Member> members, Bucket bucket, WorkDirectory work, ArchiverPolicy policy, Clocks clocks) {
         this.members = members;
         this.spool = new Spool(bucket);
-        this.follower = new Follower(members, bucket, spool, work, policy, clocks);
-        Bases bases = new Bases(members, follower, bucket, work, policy, clocks);
-        Inspector inspector = new Inspector(follower::session, bucket, clocks);
-        Lookout lookout = new Lookout(follower::session, bucket, policy, clocks);
-        Retention retention = new Retention(follower::session, bucket, policy, clocks);
+        this.follower = new LogFollower(members, bucket, spool, work, policy, clocks);
+        BaseTask bases = new BaseTask(members, follower, bucket, work, policy, clocks);
+        BucketCheckTask bucketCheck = new BucketCheckTask(follower::session, bucket, clocks);
+        ForkPoll forkPoll = new ForkPoll(follower::session, bucket, policy, clocks);
+        RetentionTask retention = new RetentionTask(follower::session, bucket, policy, clocks);
         this.following = new Loop("follow the log", follower::step, Duration.ofSeconds(1), clocks, crash);
         this.uploading = new Loop("upload the log", spool::step, Duration.ofSeconds(4), clocks, crash);
         this.others = List.of(
                 new Loop("store a base", bases::step, Duration.ofMinutes(4), clocks, crash).withBackoffFactor(4),
-                new Loop("check the archive", inspector::step, Duration.ofSeconds(30), clocks, crash),
-                new Loop("check for a fork", lookout::step, Duration.ofSeconds(10), clocks, crash),
+                new Loop("check the archive", bucketCheck::step, Duration.ofSeconds(30), clocks, crash),
+                new Loop("check for a fork", forkPoll::step, Duration.ofSeconds(10), clocks, crash),
                 new Loop("list the archive", retention::step, Duration.ofMinutes(10), clocks, crash),
                 new Loop("report", this::report, REPORT_EVERY, clocks, crash));
     }
@@ -88,11 +88,11 @@ public final class Archiver {
 
     private Duration report() {
         String incarnation = follower.incarnation();
-        Session session = follower.session();
+        TimelineSession session = follower.session();
         if (incarnation == null) {
             return Duration.ofMillis(250);
         }
-        Session own = session != null && session.id().incarnation().equals(incarnation) ? session : null;
+        TimelineSession own = session != null && session.id().incarnation().equals(incarnation) ? session : null;
         Duration age = own == null ? null : own.age();
         TimelineId timeline = own != null && own.history().wasConfirmed() ? own.id() : null;
         members.forEach(member -> member.report(incarnation, timeline, age));

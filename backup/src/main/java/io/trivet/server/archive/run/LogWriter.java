@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class LogWriter {
-    private final Session session;
+    private final TimelineSession session;
     private final Spool spool;
     private final WorkDirectory work;
-    private final Policy policy;
+    private final ArchiverPolicy policy;
     private final Clocks clocks;
 
     /** The last entry that was added. */
@@ -32,7 +32,13 @@ final class LogWriter {
     private @Nullable OpenSegment open;
     private long finishedAt;
 
-    LogWriter(Session session, Stamp position, Spool spool, WorkDirectory work, Policy policy, Clocks clocks) {
+    LogWriter(
+            TimelineSession session,
+            Stamp position,
+            Spool spool,
+            WorkDirectory work,
+            ArchiverPolicy policy,
+            Clocks clocks) {
         this.session = session;
         this.position = position;
         this.scanned = position.index();
@@ -44,7 +50,7 @@ final class LogWriter {
         session.beginAfter(position);
     }
 
-    Session session() {
+    TimelineSession session() {
         return session;
     }
 

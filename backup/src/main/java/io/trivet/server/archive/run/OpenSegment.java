@@ -1,8 +1,8 @@
 package io.trivet.server.archive.run;
 
+import io.trivet.server.archive.ArchiveSegment;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Point;
-import io.trivet.server.archive.Segment;
 import io.trivet.server.archive.SegmentWriter;
 import io.trivet.server.archive.Stamp;
 import io.trivet.statemachine.command.Entry;
@@ -20,14 +20,14 @@ final class OpenSegment {
 
     private final Path file;
     private final Stamp previous;
-    private final Policy policy;
+    private final ArchiverPolicy policy;
     private final OutputStream out;
     private final SegmentWriter writer;
     private Point end;
     private long bytes;
 
     /** @param end the end of the first entries that will be added */
-    OpenSegment(Path file, Stamp previous, Point end, Policy policy) throws IOException {
+    OpenSegment(Path file, Stamp previous, Point end, ArchiverPolicy policy) throws IOException {
         this.file = file;
         this.previous = previous;
         this.end = end;
@@ -50,16 +50,16 @@ final class OpenSegment {
     void add(List<Entry> entries, Point newEnd) throws IOException {
         for (Entry entry : entries) {
             writer.add(entry);
-            bytes += Segment.size(entry);
+            bytes += ArchiveSegment.size(entry);
         }
         end = end.max(newEnd);
     }
 
     boolean isFull() {
-        return bytes >= Segment.FULL_BYTES;
+        return bytes >= ArchiveSegment.FULL_BYTES;
     }
 
-    void finish(Session session, Spool spool) throws IOException {
+    void finish(TimelineSession session, Spool spool) throws IOException {
         ObjectName name = session.withWriter(policy.segment(session.id(), previous.index(), end));
         writer.finish(name);
         spool.add(session, name, file);

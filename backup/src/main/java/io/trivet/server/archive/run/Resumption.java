@@ -43,7 +43,12 @@ record Resumption(
      *     or 0. A timeline that ends earlier is not resumed: it may be that of a cluster that lacks those entries
      */
     static Resumption find(
-            Bucket bucket, Policy policy, Member member, LogPage head, @Nullable Session left, long claimed)
+            Bucket bucket,
+            ArchiverPolicy policy,
+            Member member,
+            LogPage head,
+            @Nullable TimelineSession left,
+            long claimed)
             throws IOException, MemberException {
         NavigableMap<Integer, Point> ends = new TreeMap<>();
         Map<Integer, Point> ownEnds = new HashMap<>();
@@ -55,7 +60,7 @@ record Resumption(
                 ObjectName.listing(
                         (name, item) -> {
                             int number = name.timeline().number();
-                            if (Follower.isOf(name.timeline(), head) && number >= minNumber) {
+                            if (LogFollower.isOf(name.timeline(), head) && number >= minNumber) {
                                 ends.merge(number, name.end(), Point::max);
                                 if (policy.owns(name)) {
                                     ownEnds.merge(number, name.end(), Point::max);
@@ -63,8 +68,8 @@ record Resumption(
                             }
                         },
                         forks::add));
-        forks.removeIf(fork -> !Follower.isOf(fork.timeline(), head));
-        Stamp last = Follower.previous(head);
+        forks.removeIf(fork -> !LogFollower.isOf(fork.timeline(), head));
+        Stamp last = LogFollower.previous(head);
         boolean isOnlyOne = left == null && ends.size() == 1 && forks.isEmpty();
         List<Map.Entry<Integer, Point>> furthestFirst =
                 new ArrayList<>(ends.descendingMap().entrySet());
@@ -73,7 +78,7 @@ record Resumption(
             TimelineId timeline = id(head, found.getKey());
             Stamp end = found.getValue().stamp();
             boolean mayResume = end.index() >= claimed && isOpen(timeline, end, last, forks);
-            if (isOnlyOne || (mayResume && Proof.of(member, end) == Proof.HAS)) {
+            if (isOnlyOne || (mayResume && EntryEvidence.of(member, end) == EntryEvidence.HAS)) {
                 return new Resumption(
                         timeline,
                         ownEnds.getOrDefault(found.getKey(), found.getValue()).stamp(),

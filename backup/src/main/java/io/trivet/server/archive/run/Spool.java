@@ -22,7 +22,7 @@ final class Spool {
     /** The spool's limit. Together with the open segment, that is about 64 MiB. */
     private static final long FULL_BYTES = 48 << 20;
 
-    private record Waiting(Session session, ObjectName name, Path file, long bytes) {}
+    private record Waiting(TimelineSession session, ObjectName name, Path file, long bytes) {}
 
     private final Bucket bucket;
     private final Queue<Waiting> queue = new ConcurrentLinkedQueue<>();
@@ -32,7 +32,7 @@ final class Spool {
     }
 
     /** @param file is deleted after the upload */
-    void add(Session session, ObjectName name, Path file) throws IOException {
+    void add(TimelineSession session, ObjectName name, Path file) throws IOException {
         queue.add(new Waiting(session, name, file, Files.size(file)));
     }
 

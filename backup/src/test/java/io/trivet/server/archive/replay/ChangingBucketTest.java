@@ -61,7 +61,7 @@ class ChangingBucketTest {
         history.close();
     }
 
-    private Session session(Fault fault) {
+    private ReplaySession session(Fault fault) {
         Bucket real = new DirectoryBucket(directory.resolve("archive"));
         Bucket faulty = new Bucket() {
             @Override
@@ -92,14 +92,14 @@ class ChangingBucketTest {
             @Override
             public void close() {}
         };
-        return new Session(
+        return new ReplaySession(
                 new Archive(faulty, Identities.NONE), work, Progress.NONE, lines::add, InstantSource.system());
     }
 
-    private String extract(Goal goal, Fault fault) throws Exception {
+    private String extract(ExtractionGoal goal, Fault fault) throws Exception {
         Path file = directory.resolve("out.trivet");
         Extraction.Result result =
-                new Extraction(session(fault), goal, new FileTarget(file, true), "test").run(Choice.NONE);
+                new Extraction(session(fault), goal, new FileTarget(file, true), "test").run(TimelineChoice.NONE);
         return Verification.run(result.saved().file(), directory, Progress.NONE).content();
     }
 
@@ -138,7 +138,7 @@ class ChangingBucketTest {
                     }
                 };
 
-        ArchiveException e = assertThrows(ArchiveException.class, () -> extract(new Goal.Latest(), breaking));
+        ArchiveException e = assertThrows(ArchiveException.class, () -> extract(new ExtractionGoal.Latest(), breaking));
 
         assertTrue(e.getMessage().startsWith("the latest point cannot be restored: reset"), e.getMessage());
         assertEquals(ExitCode.STORAGE, e.exitCode());
@@ -148,7 +148,7 @@ class ChangingBucketTest {
     void when_theBucketRefuses_then_noObjectIsBlamed() {
         ArchiveException e = assertThrows(
                 ArchiveException.class,
-                () -> extract(new Goal.Latest(), (name, real) -> {
+                () -> extract(new ExtractionGoal.Latest(), (name, real) -> {
                     throw new BucketException(BucketException.Kind.REFUSED, "wrong credentials", null);
                 }));
 
@@ -158,14 +158,15 @@ class ChangingBucketTest {
 
     @Test
     void when_theBaseExpiresMeanwhile_then_theLatestPointComesFromTheNextOne() throws Exception {
-        String extracted = extract(new Goal.Latest(), retention());
+        String extracted = extract(new ExtractionGoal.Latest(), retention());
 
         assertEquals(history.digest(4), extracted);
     }
 
     @Test
     void when_thePointExpiresMeanwhile_then_theNewStartIsNamed() {
-        ArchiveException e = assertThrows(ArchiveException.class, () -> extract(new Goal.Revision(2), retention()));
+        ArchiveException e =
+                assertThrows(ArchiveException.class, () -> extract(new ExtractionGoal.Revision(2), retention()));
 
         assertTrue(e.getMessage().contains("after:  --revision 3 "), e.getMessage());
     }

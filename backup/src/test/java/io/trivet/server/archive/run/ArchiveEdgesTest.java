@@ -13,10 +13,10 @@ import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.age.Identities;
 import io.trivet.server.archive.replay.Archive;
 import io.trivet.server.archive.replay.ChangeLog;
-import io.trivet.server.archive.replay.Choice;
 import io.trivet.server.archive.replay.Extraction;
-import io.trivet.server.archive.replay.Goal;
-import io.trivet.server.archive.replay.Session;
+import io.trivet.server.archive.replay.ExtractionGoal;
+import io.trivet.server.archive.replay.ReplaySession;
+import io.trivet.server.archive.replay.TimelineChoice;
 import io.trivet.server.archive.run.ArchiveWorld.Event;
 import io.trivet.server.archive.run.ArchiveWorld.KeyPair;
 import io.trivet.server.backup.FileTarget;
@@ -63,7 +63,7 @@ class ArchiveEdgesTest {
         apply(Event.WRITE, Event.MINUTES, Event.MINUTES);
 
         assertTrue(isComplete());
-        assertEquals(lastWrite(world.production), extract(new Goal.Latest()));
+        assertEquals(lastWrite(world.production), extract(new ExtractionGoal.Latest()));
     }
 
     @Test
@@ -89,7 +89,7 @@ class ArchiveEdgesTest {
         world.production.put("later");
         world.apply(Event.MINUTES);
 
-        assertNotEquals(lastWrite(copy), extract(new Goal.Revision(revision)));
+        assertNotEquals(lastWrite(copy), extract(new ExtractionGoal.Revision(revision)));
     }
 
     @Test
@@ -106,7 +106,7 @@ class ArchiveEdgesTest {
     @Test
     void when_theLogIsCompactedAfterADrill_then_theTimelineOfTheCopyIsNotResumed() {
         PlayedCluster copy = new PlayedCluster(world.production);
-        Policy policy = world.archivers.get("first").policy;
+        ArchiverPolicy policy = world.archivers.get("first").policy;
         apply(Event.WRITE, Event.KILL);
         copy.put("drill");
         new PlayedArchiver(copy, world.bucket, work, policy).run(Duration.ofSeconds(20));
@@ -123,16 +123,16 @@ class ArchiveEdgesTest {
         String wanted = lastWrite(world.production);
         world.production.pass(Duration.ofHours(20)); // that revision is current until here
         apply(Event.WRITE, Event.HEAL, Event.CUT_BASE, Event.MINUTES, Event.DAY);
-        assertEquals(wanted, extract(new Goal.Revision(revision)));
+        assertEquals(wanted, extract(new ExtractionGoal.Revision(revision)));
         world.production.pass(Duration.ofHours(6));
         apply(Event.WRITE);
 
-        assertEquals(wanted, extract(new Goal.Revision(revision)));
+        assertEquals(wanted, extract(new ExtractionGoal.Revision(revision)));
     }
 
     @Test
     void when_anotherKeyReturnsBetweenTwoListings_then_itsNewBaseStays() throws Exception {
-        Policy policy = world.archivers.get("first").policy;
+        ArchiverPolicy policy = world.archivers.get("first").policy;
         apply(Event.SECOND_KEY, Event.SECOND_ENDS, Event.WRITE);
         world.bucket.isWriteOnce = true;
         apply(Event.DAY, Event.DAY, Event.DAY, Event.DAY);
@@ -142,8 +142,8 @@ class ArchiveEdgesTest {
             world.bucket.objects.put(fresh.toString(), new byte[1]);
             world.bucket.afterListing = () -> {};
         };
-        var session = new io.trivet.server.archive.run.Session(fresh.timeline(), world.production);
-        new Retention(() -> session, world.bucket, policy, world.production).step();
+        var session = new io.trivet.server.archive.run.TimelineSession(fresh.timeline(), world.production);
+        new RetentionTask(() -> session, world.bucket, policy, world.production).step();
 
         assertTrue(world.bucket.objects.containsKey(fresh.toString()));
     }
@@ -157,11 +157,11 @@ class ArchiveEdgesTest {
         world.production.put("real");
         world.run(Duration.ofSeconds(5));
 
-        assertTrue(extract(new Goal.Latest()).startsWith("2 timelines"));
-        Goal drill = new Goal.Revision(copy.entries.size());
+        assertTrue(extract(new ExtractionGoal.Latest()).startsWith("2 timelines"));
+        ExtractionGoal drill = new ExtractionGoal.Revision(copy.entries.size());
         assertTrue(extract(drill).contains("shop/aa-1 has forked"));
-        assertTrue(extract(drill, new Choice("shop/aa-1", false)).contains("shop/aa-1 has forked"));
-        assertEquals(lastWrite(copy), extract(drill, new Choice("shop/aa-1", true)));
+        assertTrue(extract(drill, new TimelineChoice("shop/aa-1", false)).contains("shop/aa-1 has forked"));
+        assertEquals(lastWrite(copy), extract(drill, new TimelineChoice("shop/aa-1", true)));
         assertTrue(notes.toString().contains("those of a copy"), notes::toString);
     }
 
@@ -170,11 +170,14 @@ class ArchiveEdgesTest {
         world.bucket.isWriteOnce = true;
         for (int drill = 0; drill < 2; drill++) {
             apply(Event.WRITE);
-            Choice old = new Choice(world.archivers.get("first").timeline.toString(), false);
+            TimelineChoice old =
+                    new TimelineChoice(world.archivers.get("first").timeline.toString(), false);
             apply(Event.KILL, Event.CLONE, Event.CLONE_WRITES, Event.SECOND_ENDS, Event.RESTART);
 
-            assertTrue(extract(new Goal.Latest(), old).contains("has forked"));
-            assertEquals(lastWrite(world.production), extract(new Goal.Revision(world.production.entries.size()), old));
+            assertTrue(extract(new ExtractionGoal.Latest(), old).contains("has forked"));
+            assertEquals(
+                    lastWrite(world.production),
+                    extract(new ExtractionGoal.Revision(world.production.entries.size()), old));
         }
     }
 
@@ -184,7 +187,8 @@ class ArchiveEdgesTest {
 
         for (PlayedArchiver side : world.archivers.values()) {
             assertEquals(
-                    lastWrite(side.cluster), extract(new Goal.Latest(), new Choice(side.timeline.toString(), false)));
+                    lastWrite(side.cluster),
+                    extract(new ExtractionGoal.Latest(), new TimelineChoice(side.timeline.toString(), false)));
         }
         assertEquals(List.of(), notes);
     }
@@ -211,7 +215,7 @@ class ArchiveEdgesTest {
     void when_theOriginalOutlivesTheStartOfARestoredCopy_then_thatCopyMustBeNamed() throws Exception {
         apply(Event.CLONE_RESTORED, Event.WRITE, Event.CLONE_WRITES);
 
-        assertTrue(extract(new Goal.At(newest().end().time())).contains("may be the timeline of a copy"));
+        assertTrue(extract(new ExtractionGoal.At(newest().end().time())).contains("may be the timeline of a copy"));
     }
 
     @Test
@@ -222,21 +226,21 @@ class ArchiveEdgesTest {
         PlayedCluster copy = new PlayedCluster(world.production);
         world.production.put("real");
         world.run(Duration.ofSeconds(2));
-        Goal.At time = new Goal.At(world.production.realTime());
+        ExtractionGoal.At time = new ExtractionGoal.At(world.production.realTime());
         world.archivers.put("clone", new PlayedArchiver(copy, world.bucket, work, world.archivers.get("first").policy));
         apply(Event.MINUTES);
 
         assertTrue(extract(time).contains("the nearest point is --revision " + copy.entries.size()));
         assertEquals(lastWrite(world.production), extract(time, inStatus()));
         ChangeLog changes = new ChangeLog(session(), start, time.time(), new Discarded());
-        assertTrue(assertThrows(ArchiveException.class, () -> changes.run(Choice.NONE))
+        assertTrue(assertThrows(ArchiveException.class, () -> changes.run(TimelineChoice.NONE))
                 .getMessage()
                 .contains("incomplete"));
     }
 
     @Test
     void when_theOriginalWasQuietUntilAFork_then_itsTimelineHasThatTime() throws Exception {
-        Goal time = new Goal.At(world.production.realTime());
+        ExtractionGoal time = new ExtractionGoal.At(world.production.realTime());
         apply(Event.CLONE, Event.CLONE_WRITES);
 
         assertEquals(lastWrite(world.production), extract(time, inStatus()));
@@ -244,7 +248,7 @@ class ArchiveEdgesTest {
 
     @Test
     void when_aPointIsBeforeARollback_then_theRefusalMentionsTheEarlierTimeline() throws Exception {
-        Goal early = new Goal.Revision(world.production.entries.size());
+        ExtractionGoal early = new ExtractionGoal.Revision(world.production.entries.size());
         apply(Event.WRITE, Event.WRITE, Event.WRITE, Event.WRITE, Event.ROLL_BACK);
 
         assertTrue(extract(early, inStatus()).contains("an earlier timeline"));
@@ -258,7 +262,7 @@ class ArchiveEdgesTest {
         world.archivers.put("clone", clone);
         apply(Event.MINUTES, Event.WRITE);
 
-        extract(new Goal.Latest(), new Choice(clone.timeline.toString(), false));
+        extract(new ExtractionGoal.Latest(), new TimelineChoice(clone.timeline.toString(), false));
 
         assertTrue(notes.stream().anyMatch(note -> note.contains("may be a copy's")), notes::toString);
     }
@@ -271,13 +275,13 @@ class ArchiveEdgesTest {
         apply(Event.CLONE_WRITES);
 
         assertEquals(1, world.forks().size());
-        assertNotEquals(lastWrite(copy), extract(new Goal.Revision(copy.entries.size()), inStatus()));
+        assertNotEquals(lastWrite(copy), extract(new ExtractionGoal.Revision(copy.entries.size()), inStatus()));
     }
 
     @Test
     void when_twoArchiversOfACopyJoinATimelineInTurn_then_itsForkHidesWhatTheSecondHasClaimed() throws Exception {
         PlayedCluster copy = new PlayedCluster(world.production);
-        Policy policy = world.archivers.get("first").policy;
+        ArchiverPolicy policy = world.archivers.get("first").policy;
         PlayedArchiver early = new PlayedArchiver(copy, world.bucket, work, policy);
         PlayedArchiver late = new PlayedArchiver(copy, world.bucket, work, policy);
         PlayedArchiver.run(copy, List.of(early, late), Duration.ofSeconds(5));
@@ -286,7 +290,7 @@ class ArchiveEdgesTest {
         world.run(Duration.ofSeconds(20));
         world.production.rollBack(common);
         world.run(Duration.ofSeconds(20));
-        Choice joined = inStatus();
+        TimelineChoice joined = inStatus();
         early.run(Duration.ofSeconds(20));
         copy.put("drill");
         early.run(Duration.ofSeconds(20));
@@ -294,13 +298,15 @@ class ArchiveEdgesTest {
         assertEquals(joined.timeline(), late.timeline.toString());
         world.run(Duration.ofSeconds(20));
 
-        assertTrue(extract(new Goal.Revision(common + 1), joined).contains("has forked"));
-        assertEquals(lastWrite(world.production), extract(new Goal.Revision(common), joined));
-        assertEquals(lastWrite(copy), extract(new Goal.Revision(common + 1), new Choice(joined.timeline(), true)));
+        assertTrue(extract(new ExtractionGoal.Revision(common + 1), joined).contains("has forked"));
+        assertEquals(lastWrite(world.production), extract(new ExtractionGoal.Revision(common), joined));
+        assertEquals(
+                lastWrite(copy),
+                extract(new ExtractionGoal.Revision(common + 1), new TimelineChoice(joined.timeline(), true)));
     }
 
-    private Choice inStatus() {
-        return new Choice(world.archivers.get("first").timeline.toString(), false);
+    private TimelineChoice inStatus() {
+        return new TimelineChoice(world.archivers.get("first").timeline.toString(), false);
     }
 
     private static final class Discarded implements ChangeLog.Output {
@@ -335,17 +341,17 @@ class ArchiveEdgesTest {
     }
 
     /** As {@link #lastWrite}, or the refusal. */
-    private String extract(Goal goal) throws Exception {
-        return extract(goal, Choice.NONE);
+    private String extract(ExtractionGoal goal) throws Exception {
+        return extract(goal, TimelineChoice.NONE);
     }
 
-    private Session session() throws Exception {
+    private ReplaySession session() throws Exception {
         Path key = Files.writeString(work.newFile(), KeyPair.FIRST.secret);
         Archive archive = new Archive(world.bucket, Identities.read(List.of(key), System.in));
-        return new Session(archive, work, Progress.NONE, notes::add, world.production::realTime);
+        return new ReplaySession(archive, work, Progress.NONE, notes::add, world.production::realTime);
     }
 
-    private String extract(Goal goal, Choice choice) throws Exception {
+    private String extract(ExtractionGoal goal, TimelineChoice choice) throws Exception {
         try {
             return "the write at "
                     + new Extraction(session(), goal, new FileTarget(work.newFile(), true), "test")

@@ -9,10 +9,10 @@ import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.age.Identities;
 import io.trivet.server.archive.replay.Archive;
-import io.trivet.server.archive.replay.Choice;
 import io.trivet.server.archive.replay.Extraction;
-import io.trivet.server.archive.replay.Goal;
-import io.trivet.server.archive.replay.Session;
+import io.trivet.server.archive.replay.ExtractionGoal;
+import io.trivet.server.archive.replay.ReplaySession;
+import io.trivet.server.archive.replay.TimelineChoice;
 import io.trivet.server.archive.replay.Verifier;
 import io.trivet.server.archive.run.ArchiveWorld.KeyPair;
 import io.trivet.server.archive.run.ArchiveWorld.State;
@@ -112,18 +112,18 @@ final class ArchiveRules {
             if (world.drills.contains(name.end().stamp())
                     && name.timeline().incarnation().equals(world.production.incarnation)
                     && checked.add(name + " " + archiver.timeline)) {
-                Set<Choice> choices = new LinkedHashSet<>(List.of(choice(archiver.timeline), choice(before)));
+                Set<TimelineChoice> choices = new LinkedHashSet<>(List.of(choice(archiver.timeline), choice(before)));
                 if (objects(archiver.timeline).findAny().isPresent()) {
-                    choices.add(Choice.NONE);
+                    choices.add(TimelineChoice.NONE);
                 }
                 world.forks().stream()
                         .filter(fork -> fork.successor().equals(archiver.timeline))
                         .forEach(fork -> choices.add(choice(fork.timeline())));
-                for (Choice choice : choices) {
-                    for (Goal goal : List.of(
-                            new Goal.Latest(),
-                            new Goal.Revision(name.end().revision()),
-                            new Goal.At(name.end().time()))) {
+                for (TimelineChoice choice : choices) {
+                    for (ExtractionGoal goal : List.of(
+                            new ExtractionGoal.Latest(),
+                            new ExtractionGoal.Revision(name.end().revision()),
+                            new ExtractionGoal.At(name.end().time()))) {
                         State state = extract(choice, key(name), goal).state();
                         require(
                                 state == null || !world.drills.contains(state.stamp()),
@@ -150,7 +150,9 @@ final class ArchiveRules {
                     for (Stamp write : writes.subList(Math.max(0, writes.size() - 3), writes.size())) {
                         if (own.contains(write)) {
                             Outcome outcome = extract(
-                                    choice(fork.successor()), key, new Goal.Revision(writes.indexOf(write) + 1L));
+                                    choice(fork.successor()),
+                                    key,
+                                    new ExtractionGoal.Revision(writes.indexOf(write) + 1L));
                             require(
                                     world.states.get(write).equals(outcome.state()),
                                     "3: " + fork + " loses " + write + ": " + outcome);
@@ -161,8 +163,8 @@ final class ArchiveRules {
         }
     }
 
-    private static Choice choice(TimelineId timeline) {
-        return new Choice(timeline.toString(), false);
+    private static TimelineChoice choice(TimelineId timeline) {
+        return new TimelineChoice(timeline.toString(), false);
     }
 
     void checkNewest() throws Exception {
@@ -184,14 +186,14 @@ final class ArchiveRules {
                                 && (name.end().stamp().equals(current.stamp())
                                         || uploaded(name).isAfter(due))),
                 "2: complete without a recent base");
-        Outcome latest = extract(choice(archiver.timeline), key, new Goal.Latest());
+        Outcome latest = extract(choice(archiver.timeline), key, new ExtractionGoal.Latest());
         require(current.equals(latest.state()), "2: complete, but --latest gives " + latest);
     }
 
     private void checkRevision(ObjectName name) throws Exception {
         List<Stamp> writes = state(name).writes();
         int revision = Math.max(1, writes.size() - random.nextInt(3) / 2);
-        Outcome outcome = extract(name.timeline(), key(name), new Goal.Revision(revision));
+        Outcome outcome = extract(name.timeline(), key(name), new ExtractionGoal.Revision(revision));
         if (outcome.state() == null) {
             require(
                     !isOneHistory(name.timeline())
@@ -205,7 +207,7 @@ final class ArchiveRules {
     private void checkTime(ObjectName name) throws Exception {
         boolean isPlain = !name.isBase() && name.end().time().equals(uploaded(name)) && hasRightClocksAround(name);
         Instant time = isPlain ? uploaded(name) : uploaded(name).minusSeconds(random.nextInt(30));
-        Outcome outcome = extract(name.timeline(), key(name), new Goal.At(time));
+        Outcome outcome = extract(name.timeline(), key(name), new ExtractionGoal.At(time));
         if (outcome.state() == null) {
             require(
                     !isPlain
@@ -256,9 +258,9 @@ final class ArchiveRules {
                 !points.isEmpty() || restorable(name.timeline(), key(name)).isEmpty(),
                 "3: no point is named: " + refusal);
         for (MatchResult point : points) {
-            Goal goal = point.group(1).equals("at")
-                    ? new Goal.At(Instant.parse(point.group(2)))
-                    : new Goal.Revision(Long.parseLong(point.group(2)));
+            ExtractionGoal goal = point.group(1).equals("at")
+                    ? new ExtractionGoal.At(Instant.parse(point.group(2)))
+                    : new ExtractionGoal.Revision(Long.parseLong(point.group(2)));
             Outcome outcome = extract(name.timeline(), key(name), goal);
             if (outcome.state() == null
                     && mayTrustNames
@@ -380,11 +382,11 @@ final class ArchiveRules {
         return reached;
     }
 
-    private Session session(KeyPair... keys) throws IOException {
+    private ReplaySession session(KeyPair... keys) throws IOException {
         Path file = Files.write(
                 work.path().resolve("keys"),
                 Stream.of(keys).map(key -> key.secret).toList());
-        return new Session(
+        return new ReplaySession(
                 new Archive(world.bucket, Identities.read(List.of(file), System.in)),
                 work,
                 Progress.NONE,
@@ -393,12 +395,12 @@ final class ArchiveRules {
     }
 
     /** Reads the whole timeline, also past a fork. */
-    private Outcome extract(TimelineId timeline, KeyPair key, Goal goal) throws Exception {
-        return extract(new Choice(timeline.toString(), true), key, goal);
+    private Outcome extract(TimelineId timeline, KeyPair key, ExtractionGoal goal) throws Exception {
+        return extract(new TimelineChoice(timeline.toString(), true), key, goal);
     }
 
     /** Requires each extract to be a store that a cluster has had. */
-    private Outcome extract(Choice choice, KeyPair key, Goal goal) throws Exception {
+    private Outcome extract(TimelineChoice choice, KeyPair key, ExtractionGoal goal) throws Exception {
         Path file = work.path().resolve("extract");
         Path directory = work.newFile();
         try {
@@ -418,7 +420,7 @@ final class ArchiveRules {
                                             != null),
                     "1: no cluster had the extract of " + goal);
             require(
-                    !(goal instanceof Goal.Revision wanted) || wanted.revision() == store.revision(),
+                    !(goal instanceof ExtractionGoal.Revision wanted) || wanted.revision() == store.revision(),
                     "1: the extract is not of " + goal);
             return new Outcome(state, "");
         } finally {

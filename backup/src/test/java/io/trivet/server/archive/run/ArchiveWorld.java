@@ -216,7 +216,8 @@ final class ArchiveWorld {
     }
 
     private void start(String name, PlayedCluster cluster, KeyPair key) {
-        Policy policy = new Policy(Recipients.of(List.of(key.recipient)), Duration.ofSeconds(10), BASE_EVERY, KEEP);
+        ArchiverPolicy policy =
+                new ArchiverPolicy(Recipients.of(List.of(key.recipient)), Duration.ofSeconds(10), BASE_EVERY, KEEP);
         archivers.put(name, new PlayedArchiver(cluster, bucket, work, policy));
     }
 

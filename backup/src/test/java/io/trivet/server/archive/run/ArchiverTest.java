@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.ArchiveSegment;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Point;
-import io.trivet.server.archive.Segment;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.WorkDirectory;
@@ -37,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ArchiverTest {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration TICK = Duration.ofMillis(500);
-    private static final Policy POLICY = new Policy(Recipients.NONE, INTERVAL, Duration.ofDays(1), null);
+    private static final ArchiverPolicy POLICY =
+            new ArchiverPolicy(Recipients.NONE, INTERVAL, Duration.ofDays(1), null);
 
     private static final String KEY = "age1emqwhc24m27vq6q6jvaupqt7jaflwr0jcf3zhzuhsn2lnkq2xqhq70wcv2";
     private static final String OTHER_KEY = "age1eaqtp45m6fecrqxy8ryhyztswfaftd2lszeruhh6lkagcx4ngplssygwd8";
@@ -48,21 +49,21 @@ class ArchiverTest {
     private final MemoryBucket bucket = new MemoryBucket();
     private PlayedCluster cluster;
     private WorkDirectory work;
-    private Policy policy = POLICY;
+    private ArchiverPolicy policy = POLICY;
     private Parts archiver;
 
     private final class Parts {
         final List<Member> members = List.copyOf(cluster.nodes);
         final Spool spool = new Spool(bucket);
-        final Follower follower = new Follower(members, bucket, spool, work, policy, cluster);
-        final Bases bases = new Bases(members, follower, bucket, work, policy, cluster);
+        final LogFollower follower = new LogFollower(members, bucket, spool, work, policy, cluster);
+        final BaseTask bases = new BaseTask(members, follower, bucket, work, policy, cluster);
 
-        final Inspector inspector = new Inspector(follower::session, bucket, cluster);
+        final BucketCheckTask bucketCheck = new BucketCheckTask(follower::session, bucket, cluster);
 
         void run(Duration time) {
             for (long i = 0; i < time.dividedBy(TICK); i++) {
                 cluster.pass(TICK);
-                for (Loop.Step step : List.<Loop.Step>of(follower::step, spool::step, bases::step, inspector::step)) {
+                for (Loop.Step step : List.<Loop.Step>of(follower::step, spool::step, bases::step, bucketCheck::step)) {
                     try {
                         for (Duration pause = Duration.ZERO; pause.isZero(); ) {
                             pause = step.run();
@@ -118,7 +119,7 @@ class ArchiverTest {
     private void assertWholeLog() throws IOException {
         TreeMap<Long, Entry> archived = new TreeMap<>();
         for (ObjectName name : segments()) {
-            Segment.read(name, bucket.get(name.toString()))
+            ArchiveSegment.read(name, bucket.get(name.toString()))
                     .entries()
                     .forEach(entry -> archived.put(entry.index(), entry));
         }
@@ -183,7 +184,7 @@ class ArchiverTest {
         assertEquals(Duration.ZERO, archiver.age());
         assertEquals(1, cluster.backups);
         bucket.objects.clear();
-        cluster.pass(Inspector.EVERY);
+        cluster.pass(BucketCheckTask.EVERY);
         settle();
         assertEquals(2, cluster.backups);
     }
@@ -194,7 +195,7 @@ class ArchiverTest {
         cluster.put("one");
         settle();
         bucket.modified.replaceAll((name, time) -> time.plusSeconds(1));
-        cluster.pass(Inspector.EVERY);
+        cluster.pass(BucketCheckTask.EVERY);
         bucket.unreadable.addAll(bucket.objects.keySet());
         archiver.run(TICK);
         bucket.unreadable.clear();
@@ -223,16 +224,16 @@ class ArchiverTest {
 
     @Test
     void when_theLogOutgrowsAGibibyteAndTheBase_then_aBaseIsDue() {
-        Session session = new Session(new TimelineId("shop", "aa", 1), cluster);
-        session.uploaded(new Session.Base(upload(session, 1, 1, 100), cluster.nanoTime(), true));
+        TimelineSession session = new TimelineSession(new TimelineId("shop", "aa", 1), cluster);
+        session.uploaded(new TimelineSession.Base(upload(session, 1, 1, 100), cluster.nanoTime(), true));
         session.uploaded(upload(session, 1, 2, (1L << 30) + 1));
         assertTrue(session.needsBase(INTERVAL));
-        session.uploaded(new Session.Base(upload(session, 2, 2, 3L << 30), cluster.nanoTime(), true));
+        session.uploaded(new TimelineSession.Base(upload(session, 2, 2, 3L << 30), cluster.nanoTime(), true));
         session.uploaded(upload(session, 2, 3, 2L << 30));
         assertFalse(session.needsBase(INTERVAL));
     }
 
-    private static Upload upload(Session session, long after, long last, long bytes) {
+    private static Upload upload(TimelineSession session, long after, long last, long bytes) {
         return new Upload(
                 POLICY.segment(session.id(), after, new Point(new Stamp(last, 1, 0), last, true, Instant.EPOCH)),
                 bytes,
@@ -249,7 +250,7 @@ class ArchiverTest {
         cluster.put("two");
         cluster.put("three");
         cluster.nodes.get(1).compact();
-        archiver.run(Follower.GRACE.minus(TICK));
+        archiver.run(LogFollower.GRACE.minus(TICK));
         cluster.nodes.get(0).isDown = false;
         settle();
         assertWholeLog();
@@ -275,8 +276,8 @@ class ArchiverTest {
         cluster.put("lost");
         cluster.put("lost too");
         cluster.nodes.forEach(node -> node.compactBefore(4));
-        archiver.run(Follower.GRACE);
-        assertTrue(archiver.age().compareTo(Follower.GRACE) >= 0);
+        archiver.run(LogFollower.GRACE);
+        assertTrue(archiver.age().compareTo(LogFollower.GRACE) >= 0);
         settle();
         cluster.put("after");
         settle();
@@ -483,14 +484,14 @@ class ArchiverTest {
         cluster.put("one");
         settle();
         bucket.objects.clear();
-        cluster.pass(Inspector.EVERY);
+        cluster.pass(BucketCheckTask.EVERY);
 
         settle();
         assertEquals(List.of("aa-1 2..2"), ranges());
     }
 
     private void restartWith(String... keys) {
-        policy = new Policy(Recipients.of(List.of(keys)), INTERVAL, POLICY.baseEvery(), null);
+        policy = new ArchiverPolicy(Recipients.of(List.of(keys)), INTERVAL, POLICY.baseEvery(), null);
         archiver = new Parts();
     }
 

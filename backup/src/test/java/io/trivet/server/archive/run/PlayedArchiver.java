@@ -17,14 +17,14 @@ final class PlayedArchiver {
     private static final Duration TICK = Duration.ofMillis(500);
 
     final PlayedCluster cluster;
-    final Policy policy;
+    final ArchiverPolicy policy;
     private final Map<Loop, Instant> due = new LinkedHashMap<>();
     private Duration reported;
 
     /** The timeline that status shows. */
     TimelineId timeline;
 
-    PlayedArchiver(PlayedCluster cluster, MemoryBucket bucket, WorkDirectory work, Policy policy) {
+    PlayedArchiver(PlayedCluster cluster, MemoryBucket bucket, WorkDirectory work, ArchiverPolicy policy) {
         this.cluster = cluster;
         this.policy = policy;
         List<Member> members = cluster.nodes.stream().map(this::listening).toList();

@@ -5,7 +5,7 @@ import io.trivet.client.Keys;
 import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.replay.ChangeLog;
 import io.trivet.server.archive.replay.Points;
-import io.trivet.server.archive.replay.Session;
+import io.trivet.server.archive.replay.ReplaySession;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.server.text.Text;
@@ -65,7 +65,7 @@ final class ChangesCommand extends ReplayCommand {
     }
 
     @Override
-    void run(Session session, @Nullable String timeline) throws ArchiveException {
+    void run(ReplaySession session, @Nullable String timeline) throws ArchiveException {
         Lines lines = new Lines();
         String option = new ChangeLog(session, from, to, lines).run(fork.choice(timeline));
         if (isJson || out().checkError()) {

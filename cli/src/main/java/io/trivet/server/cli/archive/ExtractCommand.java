@@ -3,9 +3,9 @@ package io.trivet.server.cli.archive;
 import io.trivet.server.Version;
 import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.replay.Extraction;
-import io.trivet.server.archive.replay.Goal;
+import io.trivet.server.archive.replay.ExtractionGoal;
 import io.trivet.server.archive.replay.Points;
-import io.trivet.server.archive.replay.Session;
+import io.trivet.server.archive.replay.ReplaySession;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.FileTarget;
 import io.trivet.server.backup.Target;
@@ -76,8 +76,9 @@ final class ExtractCommand extends ReplayCommand {
     }
 
     @Override
-    void run(Session session, @Nullable String timeline) throws ArchiveException, BackupException {
-        Goal goal = isLatest ? new Goal.Latest() : point.goals().get(0);
+    void run(ReplaySession session, @Nullable String timeline) throws ArchiveException, BackupException {
+        ExtractionGoal goal =
+                isLatest ? new ExtractionGoal.Latest() : point.goals().get(0);
         Target hidden = target.through(workDirectory(Disk.parent(file)).path());
         Extraction.Result result = new Extraction(session, goal, hidden, Version.current()).run(fork.choice(timeline));
         session.progress().begin("").accept(0); // closes the last pass before the result is printed

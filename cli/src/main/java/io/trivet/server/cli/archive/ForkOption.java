@@ -1,7 +1,7 @@
 package io.trivet.server.cli.archive;
 
 import io.trivet.server.archive.ArchiveException;
-import io.trivet.server.archive.replay.Choice;
+import io.trivet.server.archive.replay.TimelineChoice;
 import io.trivet.server.failure.ExitCode;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -13,10 +13,10 @@ final class ForkOption {
             description = "reads the --timeline past its fork, where the data may be that of a copy of the cluster")
     private boolean ignoresFork;
 
-    Choice choice(@Nullable String timeline) throws ArchiveException {
+    TimelineChoice choice(@Nullable String timeline) throws ArchiveException {
         if (ignoresFork && timeline == null) {
             throw new ArchiveException(ExitCode.CONFIGURATION, "--ignore-fork needs --timeline");
         }
-        return new Choice(timeline, ignoresFork);
+        return new TimelineChoice(timeline, ignoresFork);
     }
 }

@@ -8,11 +8,11 @@ import io.trivet.server.archive.Timeline;
 import io.trivet.server.archive.Timeline.Range;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.bucket.BucketException;
+import io.trivet.server.archive.replay.ArchiveView;
 import io.trivet.server.archive.replay.Catalog;
-import io.trivet.server.archive.replay.Choice;
 import io.trivet.server.archive.replay.Gap;
 import io.trivet.server.archive.replay.Points;
-import io.trivet.server.archive.replay.View;
+import io.trivet.server.archive.replay.TimelineChoice;
 import io.trivet.server.cli.options.ToolCommand;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.text.Sizes;
@@ -38,8 +38,8 @@ final class ListCommand extends ToolCommand {
     protected void run() throws ArchiveException, BucketException {
         Catalog catalog;
         try (Bucket bucket = location.open()) {
-            catalog =
-                    View.read(Choice.NONE, shown -> Catalog.read(bucket, shown)).catalog();
+            catalog = ArchiveView.read(TimelineChoice.NONE, shown -> Catalog.read(bucket, shown))
+                    .catalog();
         }
         if (isJson) {
             ObjectNode json = Json.object();

@@ -1,6 +1,6 @@
 package io.trivet.server.cli.archive;
 
-import io.trivet.server.archive.replay.Goal;
+import io.trivet.server.archive.replay.ExtractionGoal;
 import io.trivet.server.cli.options.FlagConverter;
 import java.time.Instant;
 import java.util.List;
@@ -36,10 +36,10 @@ final class PointOptions {
     }
 
     /** One goal for each option that is given. */
-    List<Goal> goals() {
-        return Stream.<Goal>concat(
-                        Stream.ofNullable(at).map(Goal.At::new),
-                        Stream.ofNullable(revision).map(Goal.Revision::new))
+    List<ExtractionGoal> goals() {
+        return Stream.<ExtractionGoal>concat(
+                        Stream.ofNullable(at).map(ExtractionGoal.At::new),
+                        Stream.ofNullable(revision).map(ExtractionGoal.Revision::new))
                 .toList();
     }
 }

@@ -6,7 +6,7 @@ import io.trivet.server.archive.age.Identities;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.bucket.BucketException;
 import io.trivet.server.archive.replay.Archive;
-import io.trivet.server.archive.replay.Session;
+import io.trivet.server.archive.replay.ReplaySession;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.Progress;
 import io.trivet.server.cli.options.ProgressLine;
@@ -70,7 +70,7 @@ abstract class ReplayCommand extends ToolCommand {
     }
 
     /** @param timeline null if the command line names none */
-    abstract void run(Session session, @Nullable String timeline) throws ArchiveException, BackupException;
+    abstract void run(ReplaySession session, @Nullable String timeline) throws ArchiveException, BackupException;
 
     Path defaultTemporary() {
         return WorkDirectory.defaultParent();
@@ -95,7 +95,8 @@ abstract class ReplayCommand extends ToolCommand {
             WorkDirectory work = workDirectory(temporary == null ? defaultTemporary() : temporary);
             Progress progress = showsProgress() ? line : Progress.NONE;
             run(
-                    new Session(new Archive(bucket, identities), work, progress, this::warn, InstantSource.system()),
+                    new ReplaySession(
+                            new Archive(bucket, identities), work, progress, this::warn, InstantSource.system()),
                     timeline);
         } finally {
             deleteDirectories();

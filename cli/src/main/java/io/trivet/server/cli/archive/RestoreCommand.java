@@ -3,8 +3,8 @@ package io.trivet.server.cli.archive;
 import io.trivet.server.Version;
 import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.replay.Extraction;
-import io.trivet.server.archive.replay.Goal;
-import io.trivet.server.archive.replay.Session;
+import io.trivet.server.archive.replay.ExtractionGoal;
+import io.trivet.server.archive.replay.ReplaySession;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.FileTarget;
 import io.trivet.server.backup.Restore;
@@ -81,8 +81,8 @@ final class RestoreCommand extends ReplayCommand {
     }
 
     @Override
-    void run(Session session, @Nullable String timeline) throws ArchiveException, BackupException {
-        Goal goal = point.goals().get(0);
+    void run(ReplaySession session, @Nullable String timeline) throws ArchiveException, BackupException {
+        ExtractionGoal goal = point.goals().get(0);
         Path file = session.work().path().resolve("extract.trivet");
         Extraction.Result extract = new Extraction(session, goal, new FileTarget(file, false), Version.current())
                 .run(fork.choice(timeline));

@@ -5,9 +5,9 @@ import io.trivet.server.archive.WorkDirectory;
 import io.trivet.server.archive.age.Recipients;
 import io.trivet.server.archive.bucket.Bucket;
 import io.trivet.server.archive.run.Archiver;
+import io.trivet.server.archive.run.ArchiverPolicy;
 import io.trivet.server.archive.run.Member;
 import io.trivet.server.archive.run.NodeMember;
-import io.trivet.server.archive.run.Policy;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
@@ -76,7 +76,8 @@ final class RunCommand extends ClusterCommand {
     @Override
     protected void run() throws ArchiveException, ConfigException, IOException {
         Journal.install();
-        Policy policy = new Policy(recipients(), interval, duration(baseEvery, "--base-every must be"), keep());
+        ArchiverPolicy policy =
+                new ArchiverPolicy(recipients(), interval, duration(baseEvery, "--base-every must be"), keep());
         List<Member> members = new ArrayList<>();
         for (URI node : endpoints.all()) {
             members.add(new NodeMember(node, () -> endpoints.connectTo(node)));

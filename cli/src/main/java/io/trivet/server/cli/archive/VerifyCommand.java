@@ -1,7 +1,7 @@
 package io.trivet.server.cli.archive;
 
 import io.trivet.server.archive.ArchiveException;
-import io.trivet.server.archive.replay.Session;
+import io.trivet.server.archive.replay.ReplaySession;
 import io.trivet.server.archive.replay.Verifier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
         })
 final class VerifyCommand extends ReplayCommand {
     @Override
-    void run(Session session, @Nullable String timeline) throws ArchiveException {
+    void run(ReplaySession session, @Nullable String timeline) throws ArchiveException {
         new Verifier(session, this::print).run(timeline);
     }
 }

@@ -36,7 +36,7 @@ import java.util.zip.ZipException;
  * @param previous the entry before the first
  * @param entries at least one
  */
-public record Segment(Stamp previous, List<Entry> entries) {
+public record ArchiveSegment(Stamp previous, List<Entry> entries) {
     /**
      * An archiver finishes a segment after the log page that brings the total {@link #size} of its entries to this
      * limit.
@@ -66,7 +66,7 @@ public record Segment(Stamp previous, List<Entry> entries) {
      * @throws CorruptException when it is not the segment of this name
      * @throws NewerFormatException when a later release has written it
      */
-    public static Segment read(ObjectName name, InputStream decrypted) throws IOException {
+    public static ArchiveSegment read(ObjectName name, InputStream decrypted) throws IOException {
         MessageDigest digest = Sha256.digest();
         try (decrypted;
                 InputStream plain =
@@ -91,7 +91,7 @@ public record Segment(Stamp previous, List<Entry> entries) {
                             && Stamp.of(entries.get(entries.size() - 1))
                                     .equals(name.end().stamp()),
                     "its name does not describe its entries");
-            return new Segment(previous, entries);
+            return new ArchiveSegment(previous, entries);
         } catch (EOFException e) {
             throw new CorruptException("it ends early", e);
         } catch (ZipException | UTFDataFormatException e) {

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Takes a base when one is due. It needs twice the size of the store in the work directory. Not thread-safe. */
-final class Bases {
+final class BaseTask {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final Duration IDLE = Duration.ofMillis(250);
 
@@ -38,20 +38,26 @@ final class Bases {
      *
      * @param savedAt when its download from the node finished, by the monotonic clock
      */
-    private record Ready(Session session, ObjectName name, Path file, long savedAt) {}
+    private record Ready(TimelineSession session, ObjectName name, Path file, long savedAt) {}
 
     private final List<Member> members;
-    private final Follower follower;
+    private final LogFollower follower;
     private final Bucket bucket;
     private final WorkDirectory work;
-    private final Policy policy;
+    private final ArchiverPolicy policy;
     private final Clocks clocks;
     private @Nullable Ready ready;
 
     /** The name of the last base, with its session as the writer. */
     private @Nullable ObjectName lastName;
 
-    Bases(List<Member> members, Follower follower, Bucket bucket, WorkDirectory work, Policy policy, Clocks clocks) {
+    BaseTask(
+            List<Member> members,
+            LogFollower follower,
+            Bucket bucket,
+            WorkDirectory work,
+            ArchiverPolicy policy,
+            Clocks clocks) {
         this.members = members;
         this.follower = follower;
         this.bucket = bucket;
@@ -61,7 +67,7 @@ final class Bases {
     }
 
     Duration step() throws IOException {
-        Session session = follower.session();
+        TimelineSession session = follower.session();
         if (session == null) {
             return IDLE;
         }
@@ -86,7 +92,7 @@ final class Bases {
      * quorum confirms that the cluster still had the timeline's history after the download.
      */
     private boolean upload(Ready base) throws IOException {
-        Session session = base.session();
+        TimelineSession session = base.session();
         Point end = base.name().end();
         if (Files.notExists(base.file())) {
             return true;
@@ -99,7 +105,7 @@ final class Bases {
         }
         Upload upload = Upload.put(bucket, base.name(), base.file());
         LOG.info("stored a base of {} at revision {}", Sizes.format(upload.bytes()), end.revision());
-        session.uploaded(new Session.Base(upload, base.savedAt(), mayRead(base.name())));
+        session.uploaded(new TimelineSession.Base(upload, base.savedAt(), mayRead(base.name())));
         return true;
     }
 
@@ -115,7 +121,7 @@ final class Bases {
         return true;
     }
 
-    private Ready fromAnyMember(Session session) throws IOException {
+    private Ready fromAnyMember(TimelineSession session) throws IOException {
         List<String> failures = new ArrayList<>();
         int first = follower.current();
         for (int i = 0; i < members.size(); i++) {
@@ -148,12 +154,12 @@ final class Bases {
      * Whether a member belongs to the timeline's incarnation. A backup does not name its incarnation, so this is
      * checked before and after the download.
      */
-    private static boolean serves(Member member, Session session) throws MemberException {
-        return Follower.isOf(session.id(), member.log(OptionalLong.empty(), true));
+    private static boolean serves(Member member, TimelineSession session) throws MemberException {
+        return LogFollower.isOf(session.id(), member.log(OptionalLong.empty(), true));
     }
 
     /** @param requestedAt the backup has every write that was acknowledged before this time */
-    private Ready encrypt(Session session, Saved saved, Instant requestedAt) throws IOException {
+    private Ready encrypt(TimelineSession session, Saved saved, Instant requestedAt) throws IOException {
         long savedAt = clocks.nanoTime();
         CheckpointManifest manifest = saved.backup().manifest();
         Stamp stamp = new Stamp(manifest.index(), manifest.term(), saved.wallMillis());
@@ -176,7 +182,7 @@ final class Bases {
      * Returns a name that no earlier base has. Two bases have the same end if the cluster is idle and its last write is
      * dated in the future. The later one then keeps a random writer.
      */
-    private ObjectName name(Session session, Point end) {
+    private ObjectName name(TimelineSession session, Point end) {
         ObjectName random = policy.base(session.id(), end);
         ObjectName own = session.withWriter(random);
         boolean isTaken = own.equals(lastName);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *       nothing, and retention deletes a timeline's beginning. So any two timelines may overlap, whatever their objects show.
  * </ol>
  */
-public final class View {
+public final class ArchiveView {
     /** Lists an archive, and discards any state from an earlier listing. */
     public interface Lister {
         Catalog list(Predicate<ObjectName> shown) throws ArchiveException;
@@ -35,7 +35,7 @@ public final class View {
     private final @Nullable TimelineId chosen;
     private final boolean ignoresFork;
 
-    private View(Catalog catalog, Choice choice) throws ArchiveException {
+    private ArchiveView(Catalog catalog, TimelineChoice choice) throws ArchiveException {
         String wanted = choice.timeline();
         this.catalog = catalog;
         this.chosen = wanted == null ? null : catalog.find(wanted);
@@ -43,12 +43,12 @@ public final class View {
     }
 
     /** Lists once, and again if there are forks: their records come after the objects that they concern. */
-    public static View read(Choice choice, Lister lister) throws ArchiveException {
-        View view = new View(lister.list(name -> true), choice);
+    public static ArchiveView read(TimelineChoice choice, Lister lister) throws ArchiveException {
+        ArchiveView view = new ArchiveView(lister.list(name -> true), choice);
         List<Fork> applied = List.of();
         while (!view.catalog.forks().equals(applied)) {
             applied = view.catalog.forks();
-            view = new View(lister.list(view::shows), choice);
+            view = new ArchiveView(lister.list(view::shows), choice);
         }
         return view;
     }
@@ -159,7 +159,7 @@ public final class View {
      * Warns if the last writes of a timeline are read although a cluster has left it, or if it began while another was
      * still being archived.
      */
-    void warn(Timeline timeline, Session session) {
+    void warn(Timeline timeline, ReplaySession session) {
         List<TimelineId> recorded =
                 catalog.forks().stream().map(Fork::successor).toList();
         boolean isLeft = !catalog.successors(timeline.id()).isEmpty()

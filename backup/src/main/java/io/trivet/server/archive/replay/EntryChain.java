@@ -1,9 +1,9 @@
 package io.trivet.server.archive.replay;
 
 import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.ArchiveSegment;
 import io.trivet.server.archive.ObjectName;
 import io.trivet.server.archive.Point;
-import io.trivet.server.archive.Segment;
 import io.trivet.server.archive.Stamp;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.replay.UnusableObjectException.Kind;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * that entry continues the previous one, and all usable segments agree on it. It skips an unusable segment only if
  * others contain its entries. Not thread-safe.
  */
-final class Chain implements AutoCloseable {
+final class EntryChain implements AutoCloseable {
     /** The next entries of the chain, and the segment that they come from. */
     record Link(ObjectName segment, List<Entry> entries) {
         /** The point after the last of these entries. Its revision may be an upper bound. */
@@ -37,10 +37,10 @@ final class Chain implements AutoCloseable {
         }
     }
 
-    private record Furthest(ObjectName name, Segment segment) {}
+    private record Furthest(ObjectName name, ArchiveSegment segment) {}
 
     private final TimelineId timeline;
-    private final Segments segments;
+    private final SegmentIterator segments;
     private final BiConsumer<ObjectName, UnusableObjectException> observer;
 
     /** The unusable objects that end after {@link #passed}, each with its reason. */
@@ -55,14 +55,14 @@ final class Chain implements AutoCloseable {
     private long count;
 
     /** @param observer receives each unusable object that the chain has passed */
-    Chain(
+    EntryChain(
             Archive archive,
             Catalog catalog,
             ObjectName base,
             long last,
             BiConsumer<ObjectName, UnusableObjectException> observer) {
         this.timeline = base.timeline();
-        this.segments = new Segments(archive, catalog, timeline, base.after(), last);
+        this.segments = new SegmentIterator(archive, catalog, timeline, base.after(), last);
         this.observer = observer;
         this.reached = base.end().stamp();
         this.passed = base.after();
@@ -106,10 +106,11 @@ final class Chain implements AutoCloseable {
      */
     static void requireUndisputed(Archive archive, Catalog catalog, ObjectName base)
             throws UnusableObjectException, ArchiveException {
-        try (Segments covering = new Segments(archive, catalog, base.timeline(), base.after() - 1, base.after())) {
+        try (SegmentIterator covering =
+                new SegmentIterator(archive, catalog, base.timeline(), base.after() - 1, base.after())) {
             while (covering.nextAfter() < base.after()) {
-                Segments.Pending next = covering.next();
-                Segment segment;
+                SegmentIterator.Pending next = covering.next();
+                ArchiveSegment segment;
                 try {
                     segment = next.await();
                 } catch (UnusableObjectException e) {
@@ -129,14 +130,14 @@ final class Chain implements AutoCloseable {
                         + " have different entries at the same index; has a copy of the cluster archived here?");
     }
 
-    private static Stamp lastUpTo(Segment segment, long index) {
+    private static Stamp lastUpTo(ArchiveSegment segment, long index) {
         int count = countUpTo(segment.entries(), index);
         return count == 0 ? segment.previous() : Stamp.of(segment.entries().get(count - 1));
     }
 
-    private void add(Segments.Pending pending) throws UnusableObjectException, ArchiveException {
+    private void add(SegmentIterator.Pending pending) throws UnusableObjectException, ArchiveException {
         ObjectName name = pending.name();
-        Segment segment;
+        ArchiveSegment segment;
         count++;
         try {
             segment = pending.await();
@@ -159,7 +160,7 @@ final class Chain implements AutoCloseable {
         furthest = name.end().index() > shared ? new Furthest(name, segment) : known;
     }
 
-    private void requireLink(ObjectName name, Segment segment) throws UnusableObjectException {
+    private void requireLink(ObjectName name, ArchiveSegment segment) throws UnusableObjectException {
         if (!reached.equals(lastUpTo(segment, passed))) {
             throw new UnusableObjectException(
                     Kind.CORRUPT,

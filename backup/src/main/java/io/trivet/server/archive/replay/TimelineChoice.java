@@ -8,6 +8,6 @@ import org.jspecify.annotations.Nullable;
  * @param timeline a timeline ID, or a substring of exactly one; null if none was chosen
  * @param ignoresFork whether to read that timeline's objects after its fork, whichever cluster has written them
  */
-public record Choice(@Nullable String timeline, boolean ignoresFork) {
-    public static final Choice NONE = new Choice(null, false);
+public record TimelineChoice(@Nullable String timeline, boolean ignoresFork) {
+    public static final TimelineChoice NONE = new TimelineChoice(null, false);
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * rolled back or an old copy, and the timeline stays that writer's. Otherwise a copy may have used the timeline while
  * this cluster's archiver was down.
  */
-final class Departure {
+final class ForkFinder {
     /** The part of a timeline that is the leaving cluster's: a {@link Fork} whose successor is not chosen yet. */
     record Claim(TimelineId timeline, long proved, long last, String writer) {
         Fork to(TimelineId successor) {
@@ -40,7 +40,7 @@ final class Departure {
     private final TimelineId timeline;
     private final Member member;
     private final Stamp last;
-    private final @Nullable Session session;
+    private final @Nullable TimelineSession session;
 
     /** The writers of the objects whose last entry the cluster lacks, or may lack. */
     private final Set<String> others = new HashSet<>();
@@ -54,7 +54,7 @@ final class Departure {
      * @param last the cluster's last entry
      * @param session the session that wrote the timeline; null unless the cluster still has all of its entries
      */
-    Departure(Bucket bucket, TimelineId timeline, Member member, Stamp last, @Nullable Session session) {
+    ForkFinder(Bucket bucket, TimelineId timeline, Member member, Stamp last, @Nullable TimelineSession session) {
         this.bucket = bucket;
         this.timeline = timeline;
         this.member = member;
@@ -82,10 +82,10 @@ final class Departure {
         for (List<ObjectName> names : candidates().descendingMap().values()) {
             List<ObjectName> own = new ArrayList<>();
             for (ObjectName name : names) {
-                Proof proof = name.end().index() > limit ? Proof.NONE : prove(name);
-                if (proof == Proof.HAS) {
+                EntryEvidence evidence = name.end().index() > limit ? EntryEvidence.NONE : prove(name);
+                if (evidence == EntryEvidence.HAS) {
                     own.add(name);
-                } else if (proof == Proof.LACKS) {
+                } else if (evidence == EntryEvidence.LACKS) {
                     exclude(name);
                 }
             }
@@ -137,9 +137,9 @@ final class Departure {
                                 || session.history().hasMissed(end.index())));
     }
 
-    private Proof prove(ObjectName name) throws MemberException {
+    private EntryEvidence prove(ObjectName name) throws MemberException {
         Stamp end = name.end().stamp();
-        return session != null && session.history().has(end) ? Proof.HAS : Proof.of(member, end);
+        return session != null && session.history().has(end) ? EntryEvidence.HAS : EntryEvidence.of(member, end);
     }
 
     private void exclude(ObjectName name) {

@@ -10,5 +10,5 @@ import java.util.function.Consumer;
  *
  * @param notes receives warnings for the operator, each a sentence
  */
-public record Session(
+public record ReplaySession(
         Archive archive, WorkDirectory work, Progress progress, Consumer<String> notes, InstantSource clock) {}

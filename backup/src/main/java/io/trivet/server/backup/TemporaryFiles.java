@@ -7,10 +7,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Deletes temporary files. A failure is only a warning, as it does not affect a backup or a restore. Stateless. */
-final class Leftovers {
-    private static final Logger LOG = LoggerFactory.getLogger(Leftovers.class);
+final class TemporaryFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(TemporaryFiles.class);
 
-    private Leftovers() {}
+    private TemporaryFiles() {}
 
     /** Deletes a file or a directory with its content, if it exists. */
     static void delete(Path path) {

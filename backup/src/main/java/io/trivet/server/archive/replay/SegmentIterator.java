@@ -1,8 +1,8 @@
 package io.trivet.server.archive.replay;
 
 import io.trivet.server.archive.ArchiveException;
+import io.trivet.server.archive.ArchiveSegment;
 import io.trivet.server.archive.ObjectName;
-import io.trivet.server.archive.Segment;
 import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.replay.Catalog.Day;
 import io.trivet.server.concurrent.Threads;
@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
  * Iterates over the segments with entries between two indexes, ordered by their start. Background threads prefetch and
  * decode the next ones. Only the names of the current days are in memory. Not thread-safe.
  */
-final class Segments implements AutoCloseable {
+final class SegmentIterator implements AutoCloseable {
     private static final int THREADS = 4;
     private static final int MAX_AHEAD = 16;
 
     /** Bounds a segment's decoded size by its stored size: deflate compresses by this ratio at most. */
     private static final long MAX_INFLATION = 1032;
 
-    private static final long MAX_DECODED_BYTES = 2L * Segment.FULL_BYTES;
-    private static final long MAX_AHEAD_BYTES = 3L * Segment.FULL_BYTES;
+    private static final long MAX_DECODED_BYTES = 2L * ArchiveSegment.FULL_BYTES;
+    private static final long MAX_AHEAD_BYTES = 3L * ArchiveSegment.FULL_BYTES;
 
     private record Listed(ObjectName name, long decodedBytes) {}
 
     /** A segment that is being read. */
-    record Pending(ObjectName name, long decodedBytes, Future<Segment> result) {
-        Segment await() throws UnusableObjectException, ArchiveException {
+    record Pending(ObjectName name, long decodedBytes, Future<ArchiveSegment> result) {
+        ArchiveSegment await() throws UnusableObjectException, ArchiveException {
             try {
                 return result.get();
             } catch (InterruptedException e) {
@@ -63,7 +63,7 @@ final class Segments implements AutoCloseable {
     private final ExecutorService readers = Threads.pool("archive-reader", THREADS);
 
     /** Selects the segments that end after index {@code after} and begin before {@code last}. */
-    Segments(Archive archive, Catalog catalog, TimelineId timeline, long after, long last) {
+    SegmentIterator(Archive archive, Catalog catalog, TimelineId timeline, long after, long last) {
         this.archive = archive;
         this.catalog = catalog;
         this.after = after;

@@ -12,23 +12,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The restorable points on both sides of one that is not restorable. */
-final class Nearest {
+final class NearestPoints {
     private record Candidate(Timeline timeline, Point point) {}
 
-    private final View view;
+    private final ArchiveView view;
     private final Comparator<Candidate> order;
     private final List<Candidate> before = new ArrayList<>();
     private final List<Candidate> after = new ArrayList<>();
 
-    Nearest(View view, Goal goal) {
+    NearestPoints(ArchiveView view, ExtractionGoal goal) {
         this.view = view;
         this.order = Comparator.comparingLong((Candidate candidate) -> goal.positionOf(candidate.point()))
                 .thenComparing(candidate -> Points.time(candidate.point()));
     }
 
     /** Finds the nearest points to a goal that lies in no range of these timelines. */
-    static Nearest outside(View view, Goal goal, List<Timeline> timelines) {
-        Nearest nearest = new Nearest(view, goal);
+    static NearestPoints outside(ArchiveView view, ExtractionGoal goal, List<Timeline> timelines) {
+        NearestPoints nearest = new NearestPoints(view, goal);
         for (Timeline timeline : timelines) {
             for (Range range : timeline.ranges()) {
                 if (goal.positionOf(range.start()) > goal.position()) {

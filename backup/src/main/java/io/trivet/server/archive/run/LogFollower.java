@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * restarts at the end of the cluster's log: after a gap, or in another timeline. Only a response from a member with a
  * quorum can cause that. One thread runs it; any thread may ask for the session.
  */
-final class Follower {
+final class LogFollower {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
 
     /** Short enough, because even under the heaviest load a node keeps several seconds of its log. */
@@ -38,7 +38,7 @@ final class Follower {
     private final Bucket bucket;
     private final Spool spool;
     private final WorkDirectory work;
-    private final Policy policy;
+    private final ArchiverPolicy policy;
     private final Clocks clocks;
 
     private volatile int current;
@@ -50,7 +50,13 @@ final class Follower {
 
     private boolean isRolledBack;
 
-    Follower(List<Member> members, Bucket bucket, Spool spool, WorkDirectory work, Policy policy, Clocks clocks) {
+    LogFollower(
+            List<Member> members,
+            Bucket bucket,
+            Spool spool,
+            WorkDirectory work,
+            ArchiverPolicy policy,
+            Clocks clocks) {
         this.members = members;
         this.bucket = bucket;
         this.spool = spool;
@@ -60,7 +66,7 @@ final class Follower {
     }
 
     /** The current session. Null until the cluster and the bucket have responded. */
-    @Nullable Session session() {
+    @Nullable TimelineSession session() {
         LogWriter log = writer;
         return log == null ? null : log.session();
     }
@@ -206,7 +212,7 @@ final class Follower {
         if (old == null || !isOf(old.session().id(), head)) {
             Resumption found = Resumption.find(bucket, policy, member, head, null, 0);
             for (TimelineId passed : found.passed()) {
-                record(new Departure(bucket, passed, member, previous(head), null).claim(false), found.timeline());
+                record(new ForkFinder(bucket, passed, member, previous(head), null).claim(false), found.timeline());
             }
             resume(found);
         } else if (isRolledBack || old.session().history().isForked()) {
@@ -225,13 +231,13 @@ final class Follower {
      * Moves to another timeline. The fork is recorded before that timeline has an object, so a crash in between cannot
      * lose the record.
      */
-    private void leave(Session left, Member member, LogPage head) throws IOException, MemberException {
+    private void leave(TimelineSession left, Member member, LogPage head) throws IOException, MemberException {
         boolean isForked = left.history().isForked();
         boolean hasSeenRollback = !isForked && left.history().wasConfirmed();
-        Session intact = left.history().wasConfirmed() && !isRolledBack ? left : null;
-        Departure.Claim claim = hasSeenRollback
+        TimelineSession intact = left.history().wasConfirmed() && !isRolledBack ? left : null;
+        ForkFinder.Claim claim = hasSeenRollback
                 ? null
-                : new Departure(bucket, left.id(), member, previous(head), intact).claim(isForked);
+                : new ForkFinder(bucket, left.id(), member, previous(head), intact).claim(isForked);
         Resumption found = Resumption.find(bucket, policy, member, head, left, claim == null ? 0 : claim.last());
         record(claim, found.timeline());
         resume(found);
@@ -242,7 +248,7 @@ final class Follower {
         }
     }
 
-    private void record(Departure.@Nullable Claim claim, TimelineId successor) throws IOException {
+    private void record(ForkFinder.@Nullable Claim claim, TimelineId successor) throws IOException {
         if (claim == null) {
             return;
         }
@@ -268,7 +274,7 @@ final class Follower {
                 found.timeline(),
                 bucket,
                 found.position().index());
-        Session session = new Session(found.timeline(), clocks);
+        TimelineSession session = new TimelineSession(found.timeline(), clocks);
         writer = new LogWriter(session, found.position(), spool, work, policy, clocks);
         if (end != null) {
             session.history().listed(end, clocks.nanoTime());

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Checks that the bucket still has the objects that the latest point needs, and no other history. Only {@code verify}
  * finds silent corruption. Not thread-safe.
  */
-final class Inspector {
+final class BucketCheckTask {
     static final Duration EVERY = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
@@ -31,21 +31,21 @@ final class Inspector {
     /** Failed checks before an object counts as lost: a listing may lag, and a read may fail transiently. */
     private static final int ATTEMPTS = 4;
 
-    private final Supplier<@Nullable Session> current;
+    private final Supplier<@Nullable TimelineSession> current;
     private final Bucket bucket;
     private final Clocks clocks;
     private @Nullable Upload suspect;
     private int attempts;
 
-    Inspector(Supplier<@Nullable Session> current, Bucket bucket, Clocks clocks) {
+    BucketCheckTask(Supplier<@Nullable TimelineSession> current, Bucket bucket, Clocks clocks) {
         this.current = current;
         this.bucket = bucket;
         this.clocks = clocks;
     }
 
     Duration step() throws IOException {
-        Session session = current.get();
-        Session.Base base = session == null ? null : session.base();
+        TimelineSession session = current.get();
+        TimelineSession.Base base = session == null ? null : session.base();
         if (session == null || base == null || !session.needsInspection()) {
             return IDLE;
         }
@@ -83,7 +83,7 @@ final class Inspector {
     }
 
     /** Lists the bases from the needed one on, and the log from the first day that is needed. */
-    private Map<ObjectName, Item> list(Session session, List<Upload> needed) throws IOException {
+    private Map<ObjectName, Item> list(TimelineSession session, List<Upload> needed) throws IOException {
         Map<ObjectName, Item> found = new HashMap<>();
         Instant first = clocks.now();
         for (Upload upload : needed) {

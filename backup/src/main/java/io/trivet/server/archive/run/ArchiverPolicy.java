@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param baseEvery the age of a base at which a new one is taken, if there were writes since
  * @param keep how far back points stay restorable; null to keep them for ever
  */
-public record Policy(
+public record ArchiverPolicy(
         Recipients recipients,
         Duration interval,
         Duration baseEvery,

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Lists the end of the timeline's log with one request. This detects within seconds a copy of the cluster that archives
  * there, even while this cluster is idle or has no base. Not thread-safe.
  */
-final class Lookout {
+final class ForkPoll {
     private static final Duration EVERY = Duration.ofSeconds(10);
 
-    private final Supplier<@Nullable Session> current;
+    private final Supplier<@Nullable TimelineSession> current;
     private final Bucket bucket;
     private final Duration pause;
     private final Clocks clocks;
@@ -26,7 +26,7 @@ final class Lookout {
     /** The session's tail at the last listing. A copy's segment may begin before the uploads since then. */
     private @Nullable Stamp seen;
 
-    Lookout(Supplier<@Nullable Session> current, Bucket bucket, Policy policy, Clocks clocks) {
+    ForkPoll(Supplier<@Nullable TimelineSession> current, Bucket bucket, ArchiverPolicy policy, Clocks clocks) {
         this.current = current;
         this.bucket = bucket;
         this.pause = Collections.max(List.of(EVERY, policy.interval()));
@@ -34,7 +34,7 @@ final class Lookout {
     }
 
     Duration step() throws IOException {
-        Session session = current.get();
+        TimelineSession session = current.get();
         if (session != null) {
             Stamp tail = session.tail();
             Stamp from = seen != null && seen.index() < tail.index() ? seen : tail;

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The timeline that the archiver writes, and the only place that decides whether it is complete. The archiver vouches
  * only for its own uploads: a base, and the segments after it without a gap. All loops share a session, so its mutable
- * state must be accessed only under its monitor; the {@link History} has its own.
+ * state must be accessed only under its monitor; the {@link RecentEntryHashes} has its own.
  */
-final class Session {
+final class TimelineSession {
     /**
      * A new base is due when the log since the last one exceeds both this size and the base's. Replaying more would
      * take longer than a new base is worth.
@@ -56,7 +56,7 @@ final class Session {
 
     private final TimelineId id;
     private final Clocks clocks;
-    private final History history = new History();
+    private final RecentEntryHashes history = new RecentEntryHashes();
     private final String writer = ObjectName.newWriter();
 
     /** The newest base. Null unless the segments continue it. */
@@ -87,7 +87,7 @@ final class Session {
     private long inspectedAt;
     private boolean hasBaseFailed;
 
-    Session(TimelineId id, Clocks clocks) {
+    TimelineSession(TimelineId id, Clocks clocks) {
         this.id = id;
         this.clocks = clocks;
         this.uploadedAt = clocks.nanoTime();
@@ -127,7 +127,7 @@ final class Session {
         skipTo(position.index());
     }
 
-    History history() {
+    RecentEntryHashes history() {
         return history;
     }
 
@@ -197,7 +197,7 @@ final class Session {
     }
 
     synchronized boolean needsInspection() {
-        return isDoubted || clocks.hasPassed(Inspector.EVERY, inspectedAt);
+        return isDoubted || clocks.hasPassed(BucketCheckTask.EVERY, inspectedAt);
     }
 
     synchronized void inspected() {
@@ -240,7 +240,7 @@ final class Session {
         } else if (newest != null
                 && !hasBaseFailed
                 && !isDoubted
-                && !clocks.hasPassed(Inspector.EVERY.multipliedBy(2), inspectedAt)) {
+                && !clocks.hasPassed(BucketCheckTask.EVERY.multipliedBy(2), inspectedAt)) {
             completeAt = newest.getValue();
             caughtUp.headMap(newest.getKey(), true).clear();
         }

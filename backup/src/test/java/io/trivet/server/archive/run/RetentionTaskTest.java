@@ -18,10 +18,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Here the entry with the index N is written N days after the epoch. */
-class RetentionTest {
+class RetentionTaskTest {
     private static final TimelineId OWN = new TimelineId("shop", "aa", 1);
     private static final Duration WEEK = Duration.ofDays(7);
-    private static final Policy POLICY = new Policy(Recipients.NONE, WEEK, WEEK, null);
+    private static final ArchiverPolicy POLICY = new ArchiverPolicy(Recipients.NONE, WEEK, WEEK, null);
 
     private final MemoryBucket bucket = new MemoryBucket();
 
@@ -48,8 +48,8 @@ class RetentionTest {
         return bucket.timelines(OWN.prefix()).get(0);
     }
 
-    private static Session session(int today) {
-        return new Session(OWN, clocks(today));
+    private static TimelineSession session(int today) {
+        return new TimelineSession(OWN, clocks(today));
     }
 
     private static Clocks clocks(int today) {
@@ -66,8 +66,9 @@ class RetentionTest {
         };
     }
 
-    private void expire(Session session, int today, Duration keep) throws IOException {
-        new Retention(() -> session, bucket, new Policy(Recipients.NONE, WEEK, WEEK, keep), clocks(today)).step();
+    private void expire(TimelineSession session, int today, Duration keep) throws IOException {
+        new RetentionTask(() -> session, bucket, new ArchiverPolicy(Recipients.NONE, WEEK, WEEK, keep), clocks(today))
+                .step();
     }
 
     /** Returns the days of the bases that stay, once it is sure that one range and nothing else is left. */
@@ -115,7 +116,7 @@ class RetentionTest {
     @Test
     void when_theBucketRefusesDeletes_then_oneIsTried_andTheArchiveStaysWhole() throws IOException {
         fill(OWN, 30, 1, 2, 3, 29);
-        Session session = session(30);
+        TimelineSession session = session(30);
         bucket.isWriteOnce = true;
         bucket.calls = 0;
         expire(session, 30, WEEK);
@@ -143,7 +144,7 @@ class RetentionTest {
     @Test
     void when_aLossIsOld_then_itIsRememberedOnlyForAListedBase() throws IOException {
         PlayedCluster clocks = new PlayedCluster(Path.of("unused"));
-        Session session = new Session(OWN, clocks);
+        TimelineSession session = new TimelineSession(OWN, clocks);
         ObjectName cut = POLICY.base(OWN, point(1));
         ObjectName gone = POLICY.base(OWN, point(2));
         store(cut);

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * Locates two times in each timeline, using the names of its objects. After a leader with a wrong clock, the log passes
  * a time more than once. A replay sees only one of those places. Not thread-safe.
  */
-final class Window implements Consumer<ObjectName> {
+final class TimeWindow implements Consumer<ObjectName> {
     private final Instant from;
     private final Instant to;
     private final Map<TimelineId, Point> firsts = new HashMap<>();
     private final Map<TimelineId, Point> lasts = new HashMap<>();
 
-    Window(Instant from, Instant to) {
+    TimeWindow(Instant from, Instant to) {
         this.from = from;
         this.to = to;
     }

@@ -4,7 +4,7 @@ import io.trivet.server.archive.Point;
 import java.time.Instant;
 
 /** The point to extract. Its {@code toString} names it for the operator. */
-public sealed interface Goal {
+public sealed interface ExtractionGoal {
     /** The goal's position on its own scale: a revision, or a time in milliseconds. */
     long position();
 
@@ -12,7 +12,7 @@ public sealed interface Goal {
     long positionOf(Point point);
 
     /** The state before the first entry that a leader proposed after a time. */
-    record At(Instant time) implements Goal {
+    record At(Instant time) implements ExtractionGoal {
         @Override
         public long position() {
             return time.toEpochMilli();
@@ -33,7 +33,7 @@ public sealed interface Goal {
      * The last state that has a given revision, which is the moment before the next change. Leases, tokens and users
      * change without a new revision, so several states may share one.
      */
-    record Revision(long revision) implements Goal {
+    record Revision(long revision) implements ExtractionGoal {
         @Override
         public long position() {
             return revision;
@@ -51,7 +51,7 @@ public sealed interface Goal {
     }
 
     /** The end of the timeline. */
-    record Latest() implements Goal {
+    record Latest() implements ExtractionGoal {
         @Override
         public long position() {
             return Long.MAX_VALUE;

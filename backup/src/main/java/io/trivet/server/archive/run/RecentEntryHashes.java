@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Hashes of the cluster's recent entries. They distinguish a second archiver's objects from those of a copy of the
  * cluster. Thread-safe.
  */
-final class History {
+final class RecentEntryHashes {
     /** Enough entries for several minutes of the heaviest load, in 4 MiB. */
     private static final int SIZE = 1 << 20;
 

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * recipients, it must keep the newest base before the retention window, everything after that, and at least two bases.
  * The objects for other recipients expire together, once they end before that base. Not thread-safe.
  */
-final class Retention {
+final class RetentionTask {
     private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration IDLE = Duration.ofSeconds(1);
@@ -36,15 +36,15 @@ final class Retention {
     /** A base with its two timestamps: the one in its name, and the bucket's. Either may be wrong. */
     private record Base(ObjectName name, Instant earlier, Instant later) {}
 
-    private final Supplier<@Nullable Session> current;
+    private final Supplier<@Nullable TimelineSession> current;
     private final Bucket bucket;
-    private final Policy policy;
+    private final ArchiverPolicy policy;
     private final Clocks clocks;
     private @Nullable Base seen;
     private long seenAt;
     private @Nullable TimelineId cleaned;
 
-    Retention(Supplier<@Nullable Session> current, Bucket bucket, Policy policy, Clocks clocks) {
+    RetentionTask(Supplier<@Nullable TimelineSession> current, Bucket bucket, ArchiverPolicy policy, Clocks clocks) {
         this.current = current;
         this.bucket = bucket;
         this.policy = policy;
@@ -52,7 +52,7 @@ final class Retention {
     }
 
     Duration step() throws IOException {
-        Session session = current.get();
+        TimelineSession session = current.get();
         if (session == null) {
             return IDLE;
         }
@@ -84,7 +84,7 @@ final class Retention {
         }
     }
 
-    private void expire(Session session, Duration keep) throws IOException {
+    private void expire(TimelineSession session, Duration keep) throws IOException {
         String prefix = session.id().prefix();
         List<Base> bases = new ArrayList<>();
         Map<String, Long> ends = new HashMap<>();
@@ -123,7 +123,7 @@ final class Retention {
      * both its timestamps. The window ends at the newest base, but at most two base intervals after the one before it,
      * and then advances by the monotonic clock. So a single base taken under wrong clocks cannot expire much.
      */
-    private int oldestKept(Session session, List<Base> bases, Duration keep) {
+    private int oldestKept(TimelineSession session, List<Base> bases, Duration keep) {
         int last = bases.size() - MIN_BASES;
         if (last < 0) {
             return -1;
