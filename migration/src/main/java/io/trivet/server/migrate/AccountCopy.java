@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class AccountCopy {
     private static final Duration SNAPSHOT_READ_TIMEOUT = Duration.ofSeconds(60);
 
-    private final Reads etcd;
+    private final EtcdApiReads etcd;
 
     /** A directory with space for the snapshot; null to skip users and roles. */
     private final @Nullable Path temporary;
@@ -33,7 +33,7 @@ final class AccountCopy {
     private StoredAccounts accounts = StoredAccounts.getDefaultInstance();
     private int waitingTokens;
 
-    AccountCopy(Reads etcd, @Nullable Path temporary) {
+    AccountCopy(EtcdApiReads etcd, @Nullable Path temporary) {
         this.etcd = etcd;
         this.temporary = temporary;
     }
@@ -87,7 +87,7 @@ final class AccountCopy {
      * Reads the users and roles from a snapshot in a temporary file. Only its owner can read the file, and it is
      * unlinked as soon as it is open.
      */
-    private static StoredAccounts fromSnapshot(Reads etcd, Path temporary)
+    private static StoredAccounts fromSnapshot(EtcdApiReads etcd, Path temporary)
             throws CallException, InterruptedException, IOException {
         Path path = Files.createTempFile(temporary, ".trivet-etcd-", "");
         try (FileChannel file = FileChannel.open(

@@ -21,10 +21,10 @@ final class Changes implements AutoCloseable {
      */
     private static final long MAX_REVISIONS_OF_SMALL = 10_000;
 
-    private final Reads etcd;
+    private final EtcdApiReads etcd;
     private @Nullable Watch watch;
 
-    Changes(Reads etcd) {
+    Changes(EtcdApiReads etcd) {
         this.etcd = etcd;
     }
 

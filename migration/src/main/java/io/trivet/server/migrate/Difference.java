@@ -25,7 +25,7 @@ record Difference(List<KeyValue> records, @Nullable ByteString next, long keys) 
      *
      * @param maxKeyBytes the cluster's limit; it refuses range bounds that are much longer
      */
-    static Difference read(RangeResponse theirs, Reads cluster, ByteString start, int maxKeyBytes)
+    static Difference read(RangeResponse theirs, EtcdApiReads cluster, ByteString start, int maxKeyBytes)
             throws CallException, InterruptedException {
         ByteString end = Pages.next(theirs);
         return of(
@@ -37,7 +37,7 @@ record Difference(List<KeyValue> records, @Nullable ByteString next, long keys) 
     private static ByteString shortened(ByteString bound, int maxKeyBytes) {
         return bound.size() <= maxKeyBytes
                 ? bound
-                : bound.substring(0, maxKeyBytes).concat(Reads.ZERO);
+                : bound.substring(0, maxKeyBytes).concat(EtcdApiReads.ZERO);
     }
 
     /** Compares two pages that have the same start, as far as both reach. */

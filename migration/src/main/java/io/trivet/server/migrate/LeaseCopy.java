@@ -30,14 +30,14 @@ final class LeaseCopy {
      */
     private static final int PAUSE_PER_WORK = 20;
 
-    private final Reads etcd;
+    private final EtcdApiReads etcd;
     private final Target target;
     private final MigrationReport report;
     private final Set<Long> copied = new HashSet<>();
     private long dueAt = System.nanoTime();
     private boolean hasWarned;
 
-    LeaseCopy(Reads etcd, Target target, MigrationReport report) {
+    LeaseCopy(EtcdApiReads etcd, Target target, MigrationReport report) {
         this.etcd = etcd;
         this.target = target;
         this.report = report;
@@ -59,7 +59,7 @@ final class LeaseCopy {
      *
      * @param quiet checks that each lease is untouched; null while clients may still use leases
      */
-    List<Long> copyAll(@Nullable Quiet quiet) throws CallException, InterruptedException {
+    List<Long> copyAll(@Nullable ClientWriteDetector quiet) throws CallException, InterruptedException {
         long begun = System.nanoTime();
         List<Long> theirs = etcd.leases();
         List<Long> negative = theirs.stream().filter(id -> id < 0).toList();
@@ -106,13 +106,14 @@ final class LeaseCopy {
      * Copies leases, and returns those that etcd does not have. If the migration is over, these steps change nothing,
      * and the next step of {@link Mirror} notices it.
      */
-    private List<Long> copy(Stream<Long> ids, @Nullable Quiet quiet) throws CallException, InterruptedException {
+    private List<Long> copy(Stream<Long> ids, @Nullable ClientWriteDetector quiet)
+            throws CallException, InterruptedException {
         List<Long> goneLeases = new ArrayList<>();
         for (List<Long> step :
                 Lists.partition(ids.filter(id -> id > 0).distinct().toList(), LEASES_PER_STEP)) {
             MigrationRequest.Leases.Builder leases = MigrationRequest.Leases.newBuilder();
             for (List<Long> calls : Lists.partition(step, CONCURRENT_CALLS)) {
-                long requestedAt = Quiet.millis();
+                long requestedAt = ClientWriteDetector.millis();
                 for (LeaseTimeToLiveResponse lease : etcd.timesToLive(calls)) {
                     if (quiet != null) {
                         quiet.requireUntouched(lease, requestedAt);

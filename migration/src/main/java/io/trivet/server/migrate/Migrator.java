@@ -66,7 +66,7 @@ public final class Migrator implements AutoCloseable {
     public void migrate(Peer from, boolean skipsV2, Precondition precondition, @Nullable Cutover cutover)
             throws CallException, InterruptedException {
         try (Connection connection = new Connection(from)) {
-            Reads etcd = new Reads(connection);
+            EtcdApiReads etcd = new EtcdApiReads(connection);
             if (isFinished(from, etcd, cutover != null)) {
                 return;
             }
@@ -76,7 +76,7 @@ public final class Migrator implements AutoCloseable {
             }
             LeaseCopy leases = new LeaseCopy(etcd, target, report);
             try (Mirror mirror = new Mirror(etcd, target, leases, report);
-                    Witness witness = new Witness(from, etcd, report)) {
+                    SecondEtcdMember witness = new SecondEtcdMember(from, etcd, report)) {
                 mirror.check();
                 etcd.requireIntact();
                 if (cutover != null) {
@@ -98,7 +98,8 @@ public final class Migrator implements AutoCloseable {
      * Connects to both sides, and reports if the migration is already finished. A failure now is most likely a mistake
      * on the command line, so nothing is retried.
      */
-    private boolean isFinished(Peer from, Reads etcd, boolean finishes) throws CallException, InterruptedException {
+    private boolean isFinished(Peer from, EtcdApiReads etcd, boolean finishes)
+            throws CallException, InterruptedException {
         MigrationStatus status;
         try {
             status = target.status();
@@ -106,12 +107,12 @@ public final class Migrator implements AutoCloseable {
         } catch (CallException e) {
             status = statusAsUserOf(from, e);
         }
-        Finished finished = new Finished(status, report);
+        FinishedReport finished = new FinishedReport(status, report);
         long keys;
         try {
             keys = etcd.count(ByteString.EMPTY);
         } catch (CallException e) {
-            if (!finishes || !Finished.is(status) || e.kind() != CallException.Kind.UNAVAILABLE) {
+            if (!finishes || !FinishedReport.is(status) || e.kind() != CallException.Kind.UNAVAILABLE) {
                 throw e;
             }
             finished.reportWithoutEtcd(e);
@@ -119,7 +120,7 @@ public final class Migrator implements AutoCloseable {
         }
         if (etcd.clusterId() == target.reads().clusterId()) {
             throw CallException.refused("--from and --endpoint name the same cluster");
-        } else if (!Finished.is(status) || finished.allowsAnother(keys)) {
+        } else if (!FinishedReport.is(status) || finished.allowsAnother(keys)) {
             return false;
         }
         finished.report(etcd);
@@ -140,7 +141,7 @@ public final class Migrator implements AutoCloseable {
                 && (cluster.isEncrypted() || !from.isEncrypted())) {
             try (Connection connection = new Connection(asUser)) {
                 MigrationStatus status = new Target(connection).status();
-                if (Finished.is(status)) {
+                if (FinishedReport.is(status)) {
                     return status;
                 }
             } catch (CallException e) {
@@ -150,7 +151,7 @@ public final class Migrator implements AutoCloseable {
         throw refusal;
     }
 
-    private void follow(Reads etcd, Mirror mirror, LeaseCopy leases)
+    private void follow(EtcdApiReads etcd, Mirror mirror, LeaseCopy leases)
             throws CallException, MigrationOverException, InterruptedException {
         Retries retries = new Retries(report, null);
         long checkedAt = System.nanoTime();
@@ -175,10 +176,10 @@ public final class Migrator implements AutoCloseable {
         }
     }
 
-    private void finish(Reads etcd, Mirror mirror, LeaseCopy leases, Witness witness, Cutover cutover)
+    private void finish(EtcdApiReads etcd, Mirror mirror, LeaseCopy leases, SecondEtcdMember witness, Cutover cutover)
             throws CallException, MigrationOverException, InterruptedException {
-        try (Quiet quiet = new Quiet(etcd, cutover.quietTime(), target.status())) {
-            Finish finish = new Finish(etcd, target, mirror, leases, report, quiet, witness);
+        try (ClientWriteDetector quiet = new ClientWriteDetector(etcd, cutover.quietTime(), target.status())) {
+            FinishTask finish = new FinishTask(etcd, target, mirror, leases, report, quiet, witness);
             long revision;
             try {
                 revision = finish.run(new AccountCopy(etcd, cutover.temporary()));

@@ -31,7 +31,7 @@ final class Mirror implements AutoCloseable {
 
     private static final Duration IDLE = Duration.ofMillis(500);
 
-    private final Reads etcd;
+    private final EtcdApiReads etcd;
     private final Target target;
     private final Steps steps;
     private final MigrationReport report;
@@ -51,7 +51,7 @@ final class Mirror implements AutoCloseable {
         }
     }
 
-    Mirror(Reads etcd, Target target, LeaseCopy leases, MigrationReport report) {
+    Mirror(EtcdApiReads etcd, Target target, LeaseCopy leases, MigrationReport report) {
         this.etcd = etcd;
         this.target = target;
         this.steps = new Steps(etcd, target, leases);

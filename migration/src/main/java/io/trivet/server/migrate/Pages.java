@@ -56,7 +56,7 @@ final class Pages {
 
     /** The first key after a page; null after the last page. */
     static @Nullable ByteString next(RangeResponse page) {
-        return page.getMore() ? page.getKvs(page.getKvsCount() - 1).getKey().concat(Reads.ZERO) : null;
+        return page.getMore() ? page.getKvs(page.getKvsCount() - 1).getKey().concat(EtcdApiReads.ZERO) : null;
     }
 
     /**
@@ -131,8 +131,8 @@ final class Pages {
 
     private static RangeRequest.Builder request(ByteString start, @Nullable ByteString end, long revision) {
         return RangeRequest.newBuilder()
-                .setKey(start.isEmpty() ? Reads.ZERO : start)
-                .setRangeEnd(end == null ? Reads.ZERO : end)
+                .setKey(start.isEmpty() ? EtcdApiReads.ZERO : start)
+                .setRangeEnd(end == null ? EtcdApiReads.ZERO : end)
                 .setRevision(revision);
     }
 

@@ -21,14 +21,14 @@ final class Steps {
     /** The largest revision that fits into a step, in addition to the revisions that it already has. */
     private static final int MAX_REVISION_BYTES = MigrationCalls.MAX_STEP_BYTES - BYTES - (1 << 20);
 
-    private final Reads etcd;
+    private final EtcdApiReads etcd;
     private final Target target;
     private final LeaseCopy leases;
     private RecordLimits limits = RecordLimits.HIGHEST;
     private long done;
     private @Nullable MigrationPosition position;
 
-    Steps(Reads etcd, Target target, LeaseCopy leases) {
+    Steps(EtcdApiReads etcd, Target target, LeaseCopy leases) {
         this.etcd = etcd;
         this.target = target;
         this.leases = leases;

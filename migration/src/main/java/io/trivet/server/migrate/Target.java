@@ -11,14 +11,14 @@ import java.net.URI;
 /** The cluster that a migration copies into. */
 final class Target {
     private final Connection connection;
-    private final Reads reads;
+    private final EtcdApiReads reads;
 
     Target(Connection connection) {
         this.connection = connection;
-        this.reads = new Reads(connection, this::range, Pages.CLUSTER_KEYS);
+        this.reads = new EtcdApiReads(connection, this::range, Pages.CLUSTER_KEYS);
     }
 
-    Reads reads() {
+    EtcdApiReads reads() {
         return reads;
     }
 
@@ -28,11 +28,11 @@ final class Target {
      */
     private RangeResponse range(RangeRequest.Builder request) throws CallException, InterruptedException {
         if (request.getSerializable()) {
-            return Reads.send(connection, request);
+            return EtcdApiReads.send(connection, request);
         }
         status();
         URI fresh = connection.node();
-        RangeResponse response = Reads.send(connection, request.clone().setSerializable(true));
+        RangeResponse response = EtcdApiReads.send(connection, request.clone().setSerializable(true));
         return connection.node().equals(fresh) ? response : range(request);
     }
 

@@ -6,7 +6,7 @@
  *   <li>{@link Mirror} closes the cluster for writes, and copies the keys page by page. It applies etcd's changes to
  *       the keys already copied, so a compaction of etcd does not stop it.
  *   <li>It then replays each of etcd's revisions. When it cannot, it copies again what differs.
- *   <li>{@link Finish} runs a {@link Comparison}, waits until etcd is {@link Quiet}, and opens the cluster.
+ *   <li>{@link FinishTask} runs a {@link CopyVerifier}, waits until etcd is {@link ClientWriteDetector}, and opens the cluster.
  * </ol>
  *
  * <p>etcd keeps serving its clients meanwhile: {@link Pages} and {@link Changes} bound what a request costs it.

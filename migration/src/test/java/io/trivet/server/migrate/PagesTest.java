@@ -31,7 +31,7 @@ class PagesTest {
     }
 
     private RangeResponse range(RangeRequest.Builder request) {
-        int end = request.getRangeEnd().equals(Reads.ZERO) ? keys.size() : index(request.getRangeEnd());
+        int end = request.getRangeEnd().equals(EtcdApiReads.ZERO) ? keys.size() : index(request.getRangeEnd());
         List<ByteString> range = keys.subList(index(request.getKey()), end);
         requests++;
         walked += range.size();

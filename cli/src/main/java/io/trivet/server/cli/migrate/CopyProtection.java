@@ -5,10 +5,10 @@ import io.trivet.client.admin.AuthStatus;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.config.Installation;
+import io.trivet.server.migrate.AnonymousAccess;
 import io.trivet.server.migrate.CallException;
 import io.trivet.server.migrate.Migrator;
 import io.trivet.server.migrate.Peer;
-import io.trivet.server.migrate.Stranger;
 import io.trivet.statemachine.command.TokenRequirement;
 
 /** Refuses to copy an etcd that keeps strangers out into a cluster that does not. */
@@ -16,7 +16,8 @@ record CopyProtection(SourceOptions source, Endpoints endpoints, Peer etcd, Peer
         implements Migrator.Precondition {
     @Override
     public void require() throws CallException, InterruptedException {
-        if (!source.hasCredentials(endpoints) || Stranger.at(source.stranger(etcd, endpoints)) == Stranger.READS) {
+        if (!source.hasCredentials(endpoints)
+                || AnonymousAccess.at(source.stranger(etcd, endpoints)) == AnonymousAccess.READS) {
             return;
         }
         String why = whyOpen();
@@ -29,8 +30,8 @@ record CopyProtection(SourceOptions source, Endpoints endpoints, Peer etcd, Peer
 
     private boolean requiresCertificates() throws InterruptedException {
         return endpoints.hasCertificate()
-                && Stranger.at(new Peer(Peer.TRIVET, cluster.nodes(), endpoints.anonymousTls(), "", null))
-                        == Stranger.CANNOT_CONNECT;
+                && AnonymousAccess.at(new Peer(Peer.TRIVET, cluster.nodes(), endpoints.anonymousTls(), "", null))
+                        == AnonymousAccess.CANNOT_CONNECT;
     }
 
     /** Returns an empty text only if every member is known to require tokens. */

@@ -7,11 +7,11 @@ import io.trivet.etcd.RangeResponse;
 import io.trivet.server.etcdfile.RecordLimits;
 
 /** Reports on a migration that was already finished. Clients may be using the cluster by now, so nothing is changed. */
-final class Finished {
+final class FinishedReport {
     private final MigrationStatus cluster;
     private final MigrationReport report;
 
-    Finished(MigrationStatus cluster, MigrationReport report) {
+    FinishedReport(MigrationStatus cluster, MigrationReport report) {
         this.cluster = cluster;
         this.report = report;
     }
@@ -35,7 +35,7 @@ final class Finished {
      * Reports after checking etcd for later writes. The cluster does not keep the ID of its source, but a different
      * etcd shows itself by an earlier revision or by later records.
      */
-    void report(Reads etcd) throws CallException, InterruptedException {
+    void report(EtcdApiReads etcd) throws CallException, InterruptedException {
         long newest = etcd.revision();
         if (newest < cluster.getFinishedAt()) {
             throw refusal("this etcd is only at revision " + newest + ". Another etcd needs a new cluster");
@@ -50,7 +50,7 @@ final class Finished {
         say();
     }
 
-    private void requireNoLaterRecord(Reads etcd, long newest) throws CallException, InterruptedException {
+    private void requireNoLaterRecord(EtcdApiReads etcd, long newest) throws CallException, InterruptedException {
         for (ByteString start = ByteString.EMPTY; start != null; ) {
             RangeResponse page = etcd.page(start, null, newest);
             for (KeyValue record : page.getKvsList()) {
@@ -62,7 +62,7 @@ final class Finished {
         }
     }
 
-    private void requireOnlyExpiries(Reads etcd, long newest) throws CallException, InterruptedException {
+    private void requireOnlyExpiries(EtcdApiReads etcd, long newest) throws CallException, InterruptedException {
         for (ByteString start = ByteString.EMPTY; start != null; ) {
             RangeResponse then = etcd.page(start, null, cluster.getFinishedAt());
             Difference deleted = Difference.of(then, etcd.page(start, Pages.next(then), newest));

@@ -20,20 +20,20 @@ import org.jspecify.annotations.Nullable;
  * So this class records when each lease is due, and treats a deletion as an expiry only if its lease was due and has
  * expired.
  */
-final class Quiet implements AutoCloseable {
+final class ClientWriteDetector implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** etcd rounds a remaining TTL down to whole seconds. */
     private static final long ROUNDING_MILLIS = 1_000;
 
-    private final Reads etcd;
+    private final EtcdApiReads etcd;
     private final Changes changes;
     private final long endsAt;
     private final Map<Long, Deadline> deadlines = new HashMap<>();
     private long checked;
 
     /**
-     * When a lease expires unless it is renewed, by {@link Quiet#millis}.
+     * When a lease expires unless it is renewed, by {@link ClientWriteDetector#millis}.
      *
      * @param term etcd's Raft term; a new leader renews all leases
      */
@@ -52,7 +52,8 @@ final class Quiet implements AutoCloseable {
      * @param cluster the cluster's status; if the copy is at etcd's revision, the time since it got there counts as
      *     quiet, as far as each lease shows that it was not renewed
      */
-    Quiet(Reads etcd, Duration time, MigrationStatus cluster) throws CallException, InterruptedException {
+    ClientWriteDetector(EtcdApiReads etcd, Duration time, MigrationStatus cluster)
+            throws CallException, InterruptedException {
         this.etcd = etcd;
         this.changes = new Changes(etcd);
         this.checked = etcd.revision();

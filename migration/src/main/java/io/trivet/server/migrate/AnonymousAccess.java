@@ -5,16 +5,16 @@ import io.trivet.etcd.RangeRequest;
 import io.trivet.server.migrate.CallException.Kind;
 
 /** What a client without a password, token or certificate gets from one side of a migration. */
-public enum Stranger {
+public enum AnonymousAccess {
     READS,
     IS_REFUSED,
     /** No node accepts its connection. From a side that has just served another client, that is the demand for a certificate. */
     CANNOT_CONNECT;
 
     /** Tries a stale read, which a cluster serves during a migration too. The peer must have no credentials. */
-    public static Stranger at(Peer peer) throws InterruptedException {
+    public static AnonymousAccess at(Peer peer) throws InterruptedException {
         try (Connection connection = new Connection(peer)) {
-            Reads.send(
+            EtcdApiReads.send(
                     connection,
                     RangeRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8("a"))

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * follows etcd. So an interrupted comparison resumes where it stopped, even at a later revision, unless the copy was
  * restarted.
  */
-final class Comparison {
-    private final Reads etcd;
-    private final Witness witness;
-    private final Reads cluster;
+final class CopyVerifier {
+    private final EtcdApiReads etcd;
+    private final SecondEtcdMember witness;
+    private final EtcdApiReads cluster;
     private final Mirror mirror;
     private final MigrationReport report;
 
@@ -27,7 +27,7 @@ final class Comparison {
     private boolean isWitnessed = true;
     private boolean hasDiffered;
 
-    Comparison(Reads etcd, Witness witness, Reads cluster, Mirror mirror, MigrationReport report) {
+    CopyVerifier(EtcdApiReads etcd, SecondEtcdMember witness, EtcdApiReads cluster, Mirror mirror, MigrationReport report) {
         this.etcd = etcd;
         this.witness = witness;
         this.cluster = cluster;
@@ -44,7 +44,7 @@ final class Comparison {
     }
 
     /** Returns whether all records are equal, with their revisions, versions and leases. The mirror must have caught up. */
-    boolean run(Quiet quiet) throws CallException, MigrationOverException, InterruptedException {
+    boolean run(ClientWriteDetector quiet) throws CallException, MigrationOverException, InterruptedException {
         if (!isStillValid()) {
             next = ByteString.EMPTY;
         }
@@ -76,7 +76,7 @@ final class Comparison {
     private void requireSameRevision() throws CallException, InterruptedException {
         long before = etcd.revision();
         long member = etcd.member();
-        Reads second = witness.find();
+        EtcdApiReads second = witness.find();
         if (second != null) {
             long theirs = second.revision();
             if (theirs < before || theirs > etcd.revision()) {
@@ -90,7 +90,7 @@ final class Comparison {
         RangeResponse theirs = etcd.pageLike(ours, start, revision);
         long member = etcd.member();
         Difference page = Difference.of(theirs, ours);
-        Reads second = witness.find();
+        EtcdApiReads second = witness.find();
         isWitnessed &= second != null;
         ByteString end = page.next();
         if (second != null) {
@@ -117,7 +117,7 @@ final class Comparison {
         return false;
     }
 
-    private static CallException membersDiffer(long member, Reads second, String where) {
+    private static CallException membersDiffer(long member, EtcdApiReads second, String where) {
         return CallException.refused("etcd's members " + Long.toHexString(member) + " and "
                 + Long.toHexString(second.member()) + " differ in " + where
                 + ", so one is corrupt; find it with etcdctl endpoint hashkv --cluster, remove it, and run this again");

@@ -11,32 +11,32 @@ import java.util.List;
  * Completes a migration. Clients are down meanwhile, so the comparison runs during the time for which etcd must have no
  * writes.
  */
-final class Finish {
-    private final Reads etcd;
+final class FinishTask {
+    private final EtcdApiReads etcd;
     private final Target target;
     private final Mirror mirror;
     private final LeaseCopy leases;
     private final MigrationReport report;
-    private final Quiet quiet;
-    private final Comparison comparison;
+    private final ClientWriteDetector quiet;
+    private final CopyVerifier comparison;
     private final Retries retries;
     private boolean isSent;
 
-    Finish(
-            Reads etcd,
+    FinishTask(
+            EtcdApiReads etcd,
             Target target,
             Mirror mirror,
             LeaseCopy leases,
             MigrationReport report,
-            Quiet quiet,
-            Witness witness) {
+            ClientWriteDetector quiet,
+            SecondEtcdMember witness) {
         this.etcd = etcd;
         this.target = target;
         this.mirror = mirror;
         this.leases = leases;
         this.report = report;
         this.quiet = quiet;
-        this.comparison = new Comparison(etcd, witness, target.reads(), mirror, report);
+        this.comparison = new CopyVerifier(etcd, witness, target.reads(), mirror, report);
         this.retries = new Retries(report, Duration.ofSeconds(30));
     }
 
@@ -97,7 +97,7 @@ final class Finish {
         etcd.requireIntact();
         while (true) { // another command may replicate a lease's expiry before the step arrives
             catchUp();
-            if (!comparison.isStillValid()) {
+            if (!verifier.isStillValid()) {
                 return false;
             }
             isSent = true;

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Reads from either side through etcd's API. Nothing here writes, and all reads of the newest revision are
  * linearizable.
  */
-final class Reads {
+final class EtcdApiReads {
     /** The single zero byte. As a key it is the lowest, and as a range end it means no upper bound. */
     static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
@@ -48,7 +48,7 @@ final class Reads {
     private long newest;
 
     /** Reads etcd. */
-    Reads(Connection connection) {
+    EtcdApiReads(Connection connection) {
         this(connection, request -> send(connection, request), Pages.ETCD_KEYS);
     }
 
@@ -56,7 +56,7 @@ final class Reads {
      * @param ranges sends a range request over the connection
      * @param maxKeys the maximum number of keys in one request
      */
-    Reads(Connection connection, Pages.Source ranges, int maxKeys) {
+    EtcdApiReads(Connection connection, Pages.Source ranges, int maxKeys) {
         this.connection = connection;
         this.ranges = ranges;
         this.pages = new Pages(this::rangeOfPage, maxKeys);

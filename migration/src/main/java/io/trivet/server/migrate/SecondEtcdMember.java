@@ -12,18 +12,18 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** A second member of etcd. Any member may have served a part of the copy, so only two that agree show that it is intact. */
-final class Witness implements AutoCloseable {
+final class SecondEtcdMember implements AutoCloseable {
     /** Short, because an advertised address may be unreachable, and clients are down meanwhile. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Peer peer;
-    private final Reads etcd;
+    private final EtcdApiReads etcd;
     private final MigrationReport report;
     private @Nullable Connection connection;
-    private @Nullable Reads reads;
+    private @Nullable EtcdApiReads reads;
     private boolean hasGivenUp;
 
-    Witness(Peer peer, Reads etcd, MigrationReport report) {
+    SecondEtcdMember(Peer peer, EtcdApiReads etcd, MigrationReport report) {
         this.peer = peer;
         this.etcd = etcd;
         this.report = report;
@@ -33,7 +33,7 @@ final class Witness implements AutoCloseable {
      * Returns a member other than the one that sent the last response, or null if there is none. Warns if no other
      * member responds.
      */
-    @Nullable Reads find() throws CallException, InterruptedException {
+    @Nullable EtcdApiReads find() throws CallException, InterruptedException {
         if (hasGivenUp || (reads != null && reads.member() != etcd.member())) {
             return reads;
         }
@@ -87,10 +87,10 @@ final class Witness implements AutoCloseable {
         }
     }
 
-    private Reads connect(URI node) throws CallException, InterruptedException {
+    private EtcdApiReads connect(URI node) throws CallException, InterruptedException {
         Connection opened = new Connection(new Peer(peer.name(), List.of(node), peer.tls(), "", peer.login()));
         connection = opened;
-        Reads other = new Reads(opened);
+        EtcdApiReads other = new EtcdApiReads(opened);
         opened.setTimeout(PROBE_TIMEOUT);
         other.revision();
         opened.setTimeout(Connection.TIMEOUT);
