@@ -4,7 +4,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.raft.ClusterContact;
-import io.trivet.server.raft.election.Contact;
+import io.trivet.server.raft.election.ContactState;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -67,7 +67,7 @@ final class ServingMonitor implements AutoCloseable {
         if (scheduler.nanoTime() - checkedAt < PARTITION_CHECK_NANOS) {
             return isServing;
         }
-        Contact now = cluster.contact();
+        ContactState now = cluster.contact();
         checkedAt = scheduler.nanoTime();
         return switch (now) {
             case LEADER -> isServing;

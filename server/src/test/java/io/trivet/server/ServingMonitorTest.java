@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.raft.ClusterContact;
-import io.trivet.server.raft.election.Contact;
+import io.trivet.server.raft.election.ContactState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ class ServingMonitorTest implements ClusterContact {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final List<Boolean> changes = new ArrayList<>();
     private Duration staleness;
-    private Contact contact = Contact.NO_QUORUM;
+    private ContactState contact = ContactState.NO_QUORUM;
     private int checks;
     private ServingMonitor monitor;
 
@@ -42,7 +42,7 @@ class ServingMonitorTest implements ClusterContact {
     }
 
     @Override
-    public Contact contact() {
+    public ContactState contact() {
         checks++;
         return contact;
     }
@@ -64,7 +64,7 @@ class ServingMonitorTest implements ClusterContact {
     @Test
     void when_theNodeIsCutOff_then_itServesAgainOnceAReadIsConfirmed() {
         check(Duration.ZERO);
-        contact = Contact.PARTITIONED;
+        contact = ContactState.PARTITIONED;
         check(LONG);
         check(LONG);
         check(Duration.ZERO);
@@ -81,14 +81,14 @@ class ServingMonitorTest implements ClusterContact {
     @Test
     void when_aNodeThatIsCutOffLearnsThatTheOthersHaveEnded_then_itServesAgain() {
         check(Duration.ZERO);
-        for (Contact now : List.of(Contact.LEADER, Contact.PARTITIONED, Contact.LEADER)) {
+        for (ContactState now : List.of(ContactState.LEADER, ContactState.PARTITIONED, ContactState.LEADER)) {
             contact = now;
             scheduler.advance(Duration.ofSeconds(1));
             check(LONG);
         }
         assertEquals(List.of(true, false), changes);
 
-        contact = Contact.NO_QUORUM;
+        contact = ContactState.NO_QUORUM;
         scheduler.advance(Duration.ofSeconds(1));
         check(LONG);
         assertEquals(List.of(true, false, true), changes);
@@ -113,7 +113,7 @@ class ServingMonitorTest implements ClusterContact {
         assertEquals(PATIENCE, check(Duration.ZERO));
         assertEquals(PATIENCE.minusSeconds(1), check(Duration.ofSeconds(1)));
         assertEquals(Duration.ofMillis(50), check(PATIENCE));
-        contact = Contact.PARTITIONED;
+        contact = ContactState.PARTITIONED;
         assertEquals(Duration.ofMillis(50), check(LONG));
         assertEquals(List.of(true, false), changes);
     }

@@ -23,7 +23,7 @@ public final class SalvagedLog implements RecordSource, Closeable {
     /** Bounds the memory for missing records. After a longer gap, the records before it are discarded. */
     private static final int MAX_MISSING = 4 << 20;
 
-    private final Map<Integer, Segment> segments = new HashMap<>();
+    private final Map<Integer, LogSegment> segments = new HashMap<>();
     private final RecordPositions positions = new RecordPositions();
 
     /** Whether no complete record has followed the last corruption. */
@@ -50,7 +50,7 @@ public final class SalvagedLog implements RecordSource, Closeable {
     private void load(Path file, boolean isLast) throws IOException {
         int number = SegmentFiles.number(file);
         isAfterCorruption |= !segments.containsKey(number - 1) && number > 1;
-        Segment segment = Segment.open(file, number, false);
+        LogSegment segment = LogSegment.open(file, number, false);
         segments.put(number, segment);
         try {
             SegmentRecovery records =
@@ -100,13 +100,13 @@ public final class SalvagedLog implements RecordSource, Closeable {
     @Override
     public byte @Nullable [] read(long index) throws IOException {
         long location = positions.has(index) ? positions.get(index) : MISSING;
-        Segment segment = location == MISSING ? null : segments.get(Header.file(location));
+        LogSegment segment = location == MISSING ? null : segments.get(Header.file(location));
         return segment == null ? null : segment.read(Header.position(location));
     }
 
     @Override
     public void close() throws IOException {
-        for (Segment segment : segments.values()) {
+        for (LogSegment segment : segments.values()) {
             segment.close();
         }
     }

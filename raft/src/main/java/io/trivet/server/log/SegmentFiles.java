@@ -88,7 +88,7 @@ public final class SegmentFiles {
     /** The first index that was written to a file, apart from markers of discarded records. */
     private static long firstIndex(Path file) throws IOException {
         List<Long> indexes = new ArrayList<>();
-        try (Segment segment = Segment.open(file, number(file), false)) {
+        try (LogSegment segment = LogSegment.open(file, number(file), false)) {
             segment.recover(ByteBuffer.allocate(Math.toIntExact(Files.size(file))), (header, location, data) -> {
                 if (header.kind() != SegmentedLog.DISCARDED) {
                     indexes.add(header.index());

@@ -43,7 +43,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
     private final ByteBuffer appendBuffer = ByteBuffer.allocateDirect(512 << 10);
 
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
-    private final List<Segment> segments = new ArrayList<>();
+    private final List<LogSegment> segments = new ArrayList<>();
     private final RecordPositions positions = new RecordPositions();
 
     /** The index from which the log must be complete. */
@@ -133,7 +133,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
         List<Path> files = consecutive(all);
         ByteBuffer bytes = ByteBuffer.allocateDirect(largest(files));
         for (Path file : files) {
-            Segment segment = Segment.open(file, SegmentFiles.number(file), writable);
+            LogSegment segment = LogSegment.open(file, SegmentFiles.number(file), writable);
             segments.add(segment);
             SegmentRecovery recovery = segment.recover(bytes, (header, location, data) -> {
                 if (header.kind() > 0) {
@@ -215,7 +215,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
         }
     }
 
-    private Segment newest() {
+    private LogSegment newest() {
         return segments.get(segments.size() - 1);
     }
 
@@ -223,13 +223,13 @@ public final class SegmentedLog implements RecordSource, Closeable {
     int newestWritten() {
         return segments.stream()
                 .filter(segment -> segment.end() > 0)
-                .mapToInt(Segment::number)
+                .mapToInt(LogSegment::number)
                 .max()
                 .orElse(0);
     }
 
     private void addSegment(int number) throws IOException {
-        Segment segment = Segment.create(directory.resolve(SegmentFiles.name(number)), number);
+        LogSegment segment = LogSegment.create(directory.resolve(SegmentFiles.name(number)), number);
         Disk.sync(directory);
         lock.writeLock().lock();
         try {
@@ -272,7 +272,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
             }
             long location = positions.get(Math.max(index, positions.first()));
             long bytes = -Header.position(location);
-            for (Segment segment : segments) {
+            for (LogSegment segment : segments) {
                 bytes += segment.number() < Header.file(location) ? 0 : segment.end();
             }
             return bytes;
@@ -314,10 +314,10 @@ public final class SegmentedLog implements RecordSource, Closeable {
 
     /** The log's files, each with the total size of its records. */
     public Map<Path, Integer> files() {
-        return segments().stream().collect(Collectors.toMap(Segment::path, Segment::end));
+        return segments().stream().collect(Collectors.toMap(LogSegment::path, LogSegment::end));
     }
 
-    private List<Segment> segments() {
+    private List<LogSegment> segments() {
         lock.readLock().lock();
         try {
             return List.copyOf(segments);
@@ -332,7 +332,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
      * @throws CorruptLogException when it is corrupt or missing
      */
     public void scrub(Path file) throws IOException {
-        List<Segment> all = segments();
+        List<LogSegment> all = segments();
         for (int i = 0; i < all.size(); i++) {
             try {
                 if (all.get(i).path().equals(file)) {
@@ -380,7 +380,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
         if (newest().end() > 0 && newest().end() + (long) bytes > SEGMENT_BYTES) {
             addSegment(newest().number() + 1);
         }
-        Segment segment = newest();
+        LogSegment segment = newest();
         int position = segment.end();
         segment.append(records, bytes, appendBuffer);
         lock.writeLock().lock();
@@ -429,7 +429,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
     private void deleteUnused() throws IOException {
         int needed = positions.isEmpty() ? newest().number() : Header.file(positions.get(positions.first()));
         while (segments.get(0).number() < needed) {
-            Segment oldest = segments.get(0);
+            LogSegment oldest = segments.get(0);
             lock.writeLock().lock();
             try {
                 segments.remove(0);
@@ -446,7 +446,7 @@ public final class SegmentedLog implements RecordSource, Closeable {
     public void close() throws IOException {
         lock.writeLock().lock();
         try {
-            for (Segment segment : segments) {
+            for (LogSegment segment : segments) {
                 segment.close();
             }
         } finally {

@@ -6,10 +6,10 @@ import io.trivet.server.directory.DataDirectory;
 import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.raft.belonging.BelongingPoll;
+import io.trivet.server.raft.belonging.BelongingReport;
+import io.trivet.server.raft.belonging.BelongingReport.Peer;
 import io.trivet.server.raft.belonging.BelongingRules;
-import io.trivet.server.raft.belonging.Report;
-import io.trivet.server.raft.belonging.Report.Peer;
-import io.trivet.server.raft.belonging.Verdict;
+import io.trivet.server.raft.belonging.BelongingVerdict;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.RepeatFilter;
@@ -69,15 +69,15 @@ final class BelongingCheck implements AutoCloseable {
      */
     void start(Runnable leaveRaft) {
         BelongingPoll poll = poll(log.loggedMembers());
-        List<Report> reports = poll.ask(
+        List<BelongingReport> reports = poll.ask(
                         poll.peers(),
                         BelongingPoll.TIMEOUT,
                         presence -> presence.identity().isOf(members.incarnation()) && presence.hasLeader())
                 .join();
-        Verdict verdict = poll.rules().decide(reports);
-        if (verdict instanceof Verdict.TakenOver takenOver) {
+        BelongingVerdict verdict = poll.rules().decide(reports);
+        if (verdict instanceof BelongingVerdict.TakenOver takenOver) {
             takeovers.follow(takenOver.successor()).join();
-        } else if (verdict instanceof Verdict.Removed removed && recordRemoval()) {
+        } else if (verdict instanceof BelongingVerdict.Removed removed && recordRemoval()) {
             throw Reason.REMOVED.because(message(removed));
         }
         takeovers.start(leaveRaft);
@@ -124,11 +124,11 @@ final class BelongingCheck implements AutoCloseable {
                         || node.isConfiguredAt(Math.max(applied.index(), node.appliedIndex())));
     }
 
-    private void act(BelongingRules rules, List<Report> reports) {
-        Verdict verdict = rules.decide(reports);
-        if (verdict instanceof Verdict.TakenOver takenOver) {
+    private void act(BelongingRules rules, List<BelongingReport> reports) {
+        BelongingVerdict verdict = rules.decide(reports);
+        if (verdict instanceof BelongingVerdict.TakenOver takenOver) {
             takeovers.follow(takenOver.successor());
-        } else if (verdict instanceof Verdict.Removed removed) {
+        } else if (verdict instanceof BelongingVerdict.Removed removed) {
             if (recordRemoval()) {
                 fatal.removed(message(removed));
             }
@@ -155,7 +155,7 @@ final class BelongingCheck implements AutoCloseable {
         }
     }
 
-    private String message(Verdict.Removed removed) {
+    private String message(BelongingVerdict.Removed removed) {
         Membership remaining = removed.remaining();
         return context.self() + " was removed from the cluster, whose members are "
                 + remaining.members().stream().map(Member::id).toList()

@@ -1,6 +1,6 @@
 package io.trivet.server.raft;
 
-import io.trivet.server.raft.election.Contact;
+import io.trivet.server.raft.election.ContactState;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,5 +16,5 @@ public interface ClusterContact {
      * Finds out which members this node reaches, for use when its reads are not confirmed. Blocks until the leader
      * responds or times out, or for up to a second for each other voter.
      */
-    Contact contact();
+    ContactState contact();
 }

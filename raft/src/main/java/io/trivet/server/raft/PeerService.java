@@ -10,11 +10,11 @@ import io.trivet.server.raft.admin.ClusterAdmin;
 import io.trivet.server.raft.join.ClusterJoin;
 import io.trivet.server.raft.join.FormingOrder;
 import io.trivet.server.raft.membership.Members;
-import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
+import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.read.Reads;
 import io.trivet.server.raft.rejoin.Rejoins;
 import io.trivet.server.raft.repair.Donor;
@@ -201,7 +201,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             case PROPOSE -> propose(parts.log(), body, deadline);
             case CONFIRM -> done(PeerResponse.ok(PeerCodec.encode(parts.reads().confirmation())));
             case READ_INDEX -> {
-                Confirmation follower = PeerCodec.decodeConfirmation(body);
+                TermConfirmation follower = PeerCodec.decodeConfirmation(body);
                 parts.rejoins().recordContact(follower.instance());
                 yield parts.reads()
                         .readIndex(follower, deadline)

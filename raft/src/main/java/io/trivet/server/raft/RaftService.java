@@ -3,7 +3,7 @@ package io.trivet.server.raft;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.raft.admin.ClusterAdmin;
-import io.trivet.server.raft.election.Contact;
+import io.trivet.server.raft.election.ContactState;
 import io.trivet.server.raft.election.Elections;
 import io.trivet.server.raft.read.LogPages;
 import io.trivet.server.raft.status.RaftContext;
@@ -70,7 +70,7 @@ public record RaftService(
     }
 
     @Override
-    public Contact contact() {
+    public ContactState contact() {
         return elections.contact();
     }
 

@@ -13,11 +13,11 @@ import io.trivet.server.directory.Repair;
 import io.trivet.server.directory.RepairHistory;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.raft.belonging.BelongingPoll;
+import io.trivet.server.raft.belonging.BelongingReport;
+import io.trivet.server.raft.belonging.BelongingReport.Peer;
 import io.trivet.server.raft.belonging.BelongingRules;
-import io.trivet.server.raft.belonging.Report;
-import io.trivet.server.raft.belonging.Report.Peer;
-import io.trivet.server.raft.belonging.Verdict;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.belonging.BelongingVerdict;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerCodec;
@@ -144,7 +144,7 @@ public final class SelfRepair {
      *
      * @throws Refusal when it was removed, which is recorded in its data directory
      */
-    private Verdict askMembers(PeerTransport transport) throws IOException {
+    private BelongingVerdict askMembers(PeerTransport transport) throws IOException {
         NodeIdentity self = directory.identity();
         BelongingRules belonging = new BelongingRules(
                 Objects.requireNonNull(self.incarnation()),
@@ -155,12 +155,12 @@ public final class SelfRepair {
         List<Peer> peers = known.all().stream()
                 .map(address -> new Peer(address, known.ofLastRun().contains(address)))
                 .toList();
-        List<Report> reports = new BelongingPoll(scheduler, transport, belonging, peers)
+        List<BelongingReport> reports = new BelongingPoll(scheduler, transport, belonging, peers)
                 .ask(peers, BelongingPoll.TIMEOUT, presence -> false)
                 .join();
         removed.addAll(belonging.removedInstances(reports));
-        Verdict verdict = belonging.decide(reports);
-        if (verdict instanceof Verdict.Removed) {
+        BelongingVerdict verdict = belonging.decide(reports);
+        if (verdict instanceof BelongingVerdict.Removed) {
             directory.leave(self.with(NodeIdentity.State.REMOVED, self.origin()));
             throw IdentityRules.removed(self);
         }
@@ -192,7 +192,7 @@ public final class SelfRepair {
                             "it " + doing + ". The damage: " + corruption.detail(), rebuild.loading())));
             members.listen();
             progress.every(PROGRESS_INTERVAL, () -> {
-                Loading loading = rebuild.loading();
+                LoadingProgress loading = rebuild.loading();
                 local.waiting().accept(loading.totalBytes() == 0 ? doing : doing + "; loading its data, " + loading);
             });
             return repeat(rebuild, members.transport());
@@ -222,7 +222,7 @@ public final class SelfRepair {
                 adviceAt = Deadline.after(ADVICE_DELAY, scheduler);
                 report(REPAIRS);
             } else {
-                if (askMembers(transport) instanceof Verdict.TakenOver takenOver) {
+                if (askMembers(transport) instanceof BelongingVerdict.TakenOver takenOver) {
                     throw refusalAfter(takenOver.successor());
                 }
                 report(REPAIRS + ", and waits " + rebuild.waitsFor() + (adviceAt.hasPassed() ? rules.advice() : ""));

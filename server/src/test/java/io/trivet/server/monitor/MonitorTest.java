@@ -25,7 +25,7 @@ import io.trivet.server.raft.MemberReports;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
@@ -129,7 +129,7 @@ class MonitorTest {
                                     Level.NEWEST,
                                     Level.NEWEST,
                                     shortage,
-                                    Loading.NONE,
+                                    LoadingProgress.NONE,
                                     behind,
                                     "",
                                     Duration.ZERO,
@@ -402,7 +402,7 @@ class MonitorTest {
         b.lag = 200_000;
         b.shortage = "its disk is full";
         b.integrity = new Integrity(
-                new Integrity.Check(1, false, false, Loading.NONE, "d", false, Integrity.Verdict.DIFFERENT),
+                new Integrity.Check(1, false, false, LoadingProgress.NONE, "d", false, Integrity.Verdict.DIFFERENT),
                 true,
                 new Repair(new Corruption(Corruption.Kind.LOG, "a bit", now()), now(), "did it", ""));
         b.gauge("trivet.audit.failing", 1);

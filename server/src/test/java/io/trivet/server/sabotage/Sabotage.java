@@ -25,7 +25,7 @@ enum Sabotage {
             "io.trivet.statemachine.storage.Meta",
             named("open").and(takesArguments(2))),
     LOST_ENTRY(LostEntry.class, "io.trivet.server.raft.OfflineLog", named("recover")),
-    UNSYNCED_LOG(UnsyncedLog.class, "io.trivet.server.log.Segment", named("sync")),
+    UNSYNCED_LOG(UnsyncedLog.class, "io.trivet.server.log.LogSegment", named("sync")),
     SNAPSHOT_MISSES_WRITES(
             SnapshotMissesWrites.class,
             "com.alipay.sofa.jraft.storage.snapshot.SnapshotExecutorImpl",

@@ -2,7 +2,7 @@ package io.trivet.server.raft.belonging;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.raft.belonging.Report.Peer;
+import io.trivet.server.raft.belonging.BelongingReport.Peer;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Question;
 import io.trivet.server.raft.peer.Responses;
@@ -29,10 +29,10 @@ public record BelongingPoll(Scheduler scheduler, PeerTransport transport, Belong
      * @param objectionTimeout how long the second round waits
      * @param isEnough whether a presence makes the other responses needless
      */
-    public CompletableFuture<List<Report>> ask(
-            List<Peer> asked, Duration objectionTimeout, Predicate<Presence> isEnough) {
-        Predicate<Report> ends =
-                report -> isEnough.test(report.presence()) || !(rules.decide(List.of(report)) instanceof Verdict.Stays);
+    public CompletableFuture<List<BelongingReport>> ask(
+            List<Peer> asked, Duration objectionTimeout, Predicate<PresenceReport> isEnough) {
+        Predicate<BelongingReport> ends = report ->
+                isEnough.test(report.presence()) || !(rules.decide(List.of(report)) instanceof BelongingVerdict.Stays);
         return Responses.until(asked, Deadline.after(TIMEOUT, scheduler), this::report, ends)
                 .thenApply(Responses::received)
                 .thenCompose(first ->
@@ -40,29 +40,29 @@ public record BelongingPoll(Scheduler scheduler, PeerTransport transport, Belong
                 .thenApply(reports -> List.copyOf(reports.values()));
     }
 
-    private boolean isLeftOut(Map<Peer, Report> reports) {
-        return rules.decide(reports.values()) instanceof Verdict.TakenOver takenOver
+    private boolean isLeftOut(Map<Peer, BelongingReport> reports) {
+        return rules.decide(reports.values()) instanceof BelongingVerdict.TakenOver takenOver
                 && !takenOver.successor().hasFounder(rules.instance());
     }
 
-    private CompletableFuture<Map<Peer, Report>> askAgain(Map<Peer, Report> first, Duration timeout) {
+    private CompletableFuture<Map<Peer, BelongingReport>> askAgain(Map<Peer, BelongingReport> first, Duration timeout) {
         return Responses.ofAll(peers, Deadline.after(timeout, scheduler), this::report)
                 .thenApply(second -> {
-                    Map<Peer, Report> all = new HashMap<>(first);
+                    Map<Peer, BelongingReport> all = new HashMap<>(first);
                     all.putAll(second.received());
                     return all;
                 });
     }
 
     /** An introduction waits for a quorum, so only a peer that lists this node as removed is asked for one. */
-    private CompletableFuture<Report> report(Peer peer, Deadline deadline) {
-        return transport.ask(peer.address(), Presence.QUESTION, deadline).thenCompose(presence -> {
+    private CompletableFuture<BelongingReport> report(Peer peer, Deadline deadline) {
+        return transport.ask(peer.address(), PresenceReport.QUESTION, deadline).thenCompose(presence -> {
             if (!presence.identity().isOf(rules.own()) || !presence.removed().contains(rules.instance())) {
-                return CompletableFuture.completedFuture(new Report(peer, presence, null));
+                return CompletableFuture.completedFuture(new BelongingReport(peer, presence, null));
             }
             return transport
                     .ask(peer.address(), Question.INTRODUCTION, Deadline.after(TIMEOUT, scheduler))
-                    .handle((introduction, failure) -> new Report(peer, presence, introduction));
+                    .handle((introduction, failure) -> new BelongingReport(peer, presence, introduction));
         });
     }
 }

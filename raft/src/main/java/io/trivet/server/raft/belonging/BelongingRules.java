@@ -25,18 +25,18 @@ public record BelongingRules(
         Incarnation own, String instance, Address address, List<String> removed, boolean isConfiguredSinceRemoval) {
 
     /** A takeover comes first: a node that it has left out may have the only copy of some writes, and must say so. */
-    public Verdict decide(Collection<Report> reports) {
+    public BelongingVerdict decide(Collection<BelongingReport> reports) {
         Incarnation successor = successor(reports);
         if (successor != null) {
-            return new Verdict.TakenOver(successor);
+            return new BelongingVerdict.TakenOver(successor);
         }
-        for (Report report : reports) {
+        for (BelongingReport report : reports) {
             Introduction introduction = report.introduction();
             if (introduction != null && provesRemoval(introduction)) {
-                return new Verdict.Removed(introduction.membership());
+                return new BelongingVerdict.Removed(introduction.membership());
             }
         }
-        return new Verdict.Stays();
+        return new BelongingVerdict.Stays();
     }
 
     /*
@@ -61,9 +61,9 @@ public record BelongingRules(
      * The incarnation that has taken over; null if no claim counts. Only members have a say: a node that the cluster has removed may take
      * over by itself, as in a drill.
      */
-    public @Nullable Incarnation successor(Collection<Report> reports) {
+    public @Nullable Incarnation successor(Collection<BelongingReport> reports) {
         Set<String> outsiders = removedInstances(reports);
-        for (Report report : reports) {
+        for (BelongingReport report : reports) {
             Incarnation claimed = report.presence().successorOf(own, instance);
             if (claimed != null
                     && report.from().hasJoined()
@@ -79,10 +79,10 @@ public record BelongingRules(
      * The instances that this incarnation has removed, of which this node may have missed some. The list of a successor does not count, as
      * it also has those that were left out.
      */
-    public Set<String> removedInstances(Collection<Report> reports) {
+    public Set<String> removedInstances(Collection<BelongingReport> reports) {
         Set<String> all = new HashSet<>(removed);
         reports.stream()
-                .map(Report::presence)
+                .map(BelongingReport::presence)
                 .filter(presence -> presence.identity().isOf(own))
                 .forEach(presence -> all.addAll(presence.removed()));
         return all;

@@ -8,7 +8,7 @@ import io.trivet.server.directory.Corruption;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity.Check;
 import io.trivet.server.raft.peer.Integrity.Verdict;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.statemachine.ContentDigest;
 import io.trivet.statemachine.command.CorruptException;
@@ -66,7 +66,7 @@ final class CheckRun {
         this.scrubs = scrubs;
         this.content = content;
         this.pace = pace;
-        this.state = new Check(index, scrubs, true, Loading.NONE, "", false, before);
+        this.state = new Check(index, scrubs, true, LoadingProgress.NONE, "", false, before);
     }
 
     Check state() {
@@ -79,8 +79,7 @@ final class CheckRun {
     }
 
     /** Runs one step. Returns the delay until the next; null after the last. */
-    @Nullable
-    Duration step() {
+    @Nullable Duration step() {
         try {
             if (digest.isEmpty()) {
                 return digestSome();
@@ -92,7 +91,7 @@ final class CheckRun {
             if (e instanceof CorruptException corruption) {
                 replica.health().reportCorruption(corruption); // before the status shows the check as finished
             }
-            state = new Check(index, scrubs, false, Loading.NONE, "", false, state.verdict());
+            state = new Check(index, scrubs, false, LoadingProgress.NONE, "", false, state.verdict());
             LOG.info("the check at index {} has ended without a result: {}", index, e.getMessage());
             return null;
         }
@@ -142,13 +141,13 @@ final class CheckRun {
      * it twice.
      */
     private void showProgress() {
-        Loading files = pass == null ? Loading.NONE : pass.progress();
+        LoadingProgress files = pass == null ? LoadingProgress.NONE : pass.progress();
         long total = digest.isEmpty() ? Math.max(content.bytes(), files.totalBytes()) : content.bytes();
         state = new Check(
                 index,
                 scrubs,
                 true,
-                new Loading(content.bytes() + files.loadedBytes(), total + files.totalBytes()),
+                new LoadingProgress(content.bytes() + files.loadedBytes(), total + files.totalBytes()),
                 "",
                 false,
                 state.verdict());
@@ -167,7 +166,7 @@ final class CheckRun {
                 .filter(voter -> !reported.containsKey(voter.member().id())
                         && voter.status().check().index() <= index)
                 .toList();
-        Comparison comparison = new Comparison(replica.self(), digest, voters.size(), reported);
+        DigestComparison comparison = new DigestComparison(replica.self(), digest, voters.size(), reported);
         if (!comparison.outvotedBy().isEmpty()) {
             conclude(Verdict.DIFFERENT, state.isCopy());
             String detail = "at index " + index + " this node's replica differs from those of "
@@ -199,7 +198,7 @@ final class CheckRun {
     }
 
     private void conclude(Verdict verdict, boolean isCopy) {
-        state = new Check(index, scrubs, false, Loading.NONE, digest, isCopy, verdict);
+        state = new Check(index, scrubs, false, LoadingProgress.NONE, digest, isCopy, verdict);
     }
 
     /** Releases what the store keeps for this run. */

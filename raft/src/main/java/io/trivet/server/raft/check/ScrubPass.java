@@ -6,7 +6,7 @@ import io.trivet.server.directory.DataDirectory;
 import io.trivet.server.directory.DataFiles;
 import io.trivet.server.log.CorruptLogException;
 import io.trivet.server.log.SegmentedLog;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.snapshot.StoredSnapshot;
 import io.trivet.server.raft.storage.RaftMeta;
 import io.trivet.statemachine.Store;
@@ -43,7 +43,7 @@ final class ScrubPass {
 
     private final DataDirectory directory;
     private final List<Step> steps = new ArrayList<>();
-    private Loading progress;
+    private LoadingProgress progress;
     private int unread;
 
     ScrubPass(DataDirectory directory, Store store, SegmentedLog log) {
@@ -55,7 +55,7 @@ final class ScrubPass {
                 .forEach(file -> steps.add(new Step(Kind.STORE, file.toFile().length(), () -> store.scrub(file))));
         addSnapshot();
         Collections.shuffle(steps);
-        progress = new Loading(0, steps.stream().mapToLong(Step::bytes).sum());
+        progress = new LoadingProgress(0, steps.stream().mapToLong(Step::bytes).sum());
     }
 
     private void readIdentity() throws IOException {
@@ -136,7 +136,7 @@ final class ScrubPass {
         return unread > 0;
     }
 
-    Loading progress() {
+    LoadingProgress progress() {
         return progress;
     }
 

@@ -3,7 +3,7 @@ package io.trivet.server.raft.check;
 import io.trivet.server.directory.Corruption;
 import io.trivet.server.directory.CorruptionNote;
 import io.trivet.server.directory.DataDirectory;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.statemachine.Store;
@@ -56,7 +56,7 @@ public final class Scrubber {
             return SHORTEST_PASS;
         }
         ScrubPass current = pass == null ? passes.get() : pass;
-        Loading before = current.progress();
+        LoadingProgress before = current.progress();
         Duration pause = Duration.ZERO;
         while (pause.compareTo(SHORTEST_PAUSE) < 0 && step(current)) {
             pause = noted.isEmpty()

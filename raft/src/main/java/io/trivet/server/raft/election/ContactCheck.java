@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Finds out this node's {@link Contact}. Thread-safe. */
+/** Finds out this node's {@link ContactState}. Thread-safe. */
 final class ContactCheck {
     private final RaftContext context;
     private final Voter voter;
@@ -39,19 +39,21 @@ final class ContactCheck {
     }
 
     /** Blocks until the leader responds or times out, or for up to a second for each other voter. */
-    Contact check() {
+    ContactState check() {
         Address leader = voter.leader();
         if (leader == null) {
-            return mayHaveQuorum() ? Contact.PARTITIONED : Contact.NO_QUORUM;
+            return mayHaveQuorum() ? ContactState.PARTITIONED : ContactState.NO_QUORUM;
         } else if (leader.equals(voter.self())) {
-            return Contact.LEADER;
+            return ContactState.LEADER;
         }
         MemberStatus status = context.transport()
                 .ask(leader, Question.STATUS, deadlines.get())
                 .exceptionally(failure -> MemberStatus.UNREACHABLE)
                 .join();
         boolean isApplying = context.scheduler().nanoTime() - progress.advancedAt() <= applyTimeout.toNanos();
-        return follows(status, context.raftState().appliedIndex(), isApplying) ? Contact.LEADER : Contact.PARTITIONED;
+        return follows(status, context.raftState().appliedIndex(), isApplying)
+                ? ContactState.LEADER
+                : ContactState.PARTITIONED;
     }
 
     /**

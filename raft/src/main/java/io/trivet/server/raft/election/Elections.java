@@ -111,7 +111,7 @@ public final class Elections implements PreVoteRules, AutoCloseable {
     }
 
     /** See {@link ContactCheck#check}. */
-    public Contact contact() {
+    public ContactState contact() {
         return contact.check();
     }
 

@@ -42,11 +42,11 @@ public record Integrity(
             long index,
             boolean scrubs,
             boolean isRunning,
-            Loading progress,
+            LoadingProgress progress,
             String digest,
             boolean isCopy,
             Verdict verdict) {
-        public static final Check NONE = new Check(0, false, false, Loading.NONE, "", false, Verdict.UNKNOWN);
+        public static final Check NONE = new Check(0, false, false, LoadingProgress.NONE, "", false, Verdict.UNKNOWN);
 
         public boolean isReading() {
             return isRunning && digest.isEmpty();
@@ -79,7 +79,7 @@ public record Integrity(
                 in.readLong(),
                 in.readBoolean(),
                 in.readBoolean(),
-                new Loading(in.readLong(), in.readLong()),
+                new LoadingProgress(in.readLong(), in.readLong()),
                 in.readUTF(),
                 in.readBoolean(),
                 PeerCodec.pick(Verdict.class, in.readUTF()));

@@ -42,7 +42,7 @@ public record MemberStatus(
         int level,
         int clusterLevel,
         String shortage,
-        Loading loading,
+        LoadingProgress loading,
         Map<String, Duration> behind,
         String fault,
         Duration syncTime,
@@ -78,7 +78,7 @@ public record MemberStatus(
                 level,
                 clusterLevel,
                 shortage,
-                Loading.NONE,
+                LoadingProgress.NONE,
                 Map.of(),
                 "",
                 Duration.ZERO,
@@ -155,7 +155,7 @@ public record MemberStatus(
     }
 
     /** The status of a node that is repairing itself. It takes no part in Raft, so it counts as unreachable. */
-    public static MemberStatus inRepair(String fault, Loading loading) {
+    public static MemberStatus inRepair(String fault, LoadingProgress loading) {
         return new MemberStatus(
                 Role.UNREACHABLE,
                 0,

@@ -16,11 +16,11 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
         /** Propose the commands in the body; only for the leader. */
         PROPOSE,
         /**
-         * Return the index that a follower must reach to serve a read. The body is the follower's {@link Confirmation};
+         * Return the index that a follower must reach to serve a read. The body is the follower's {@link TermConfirmation};
          * only for the leader.
          */
         READ_INDEX,
-        /** Return your term, as a {@link Confirmation}. */
+        /** Return your term, as a {@link TermConfirmation}. */
         CONFIRM,
         /** Return your status. */
         STATUS,

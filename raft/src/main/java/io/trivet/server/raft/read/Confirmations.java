@@ -4,8 +4,8 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.membership.Electorate;
 import io.trivet.server.raft.membership.VoterReconciler;
-import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;
+import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.storage.LogState;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 public record Confirmations(String self, Leadership leadership, VoterReconciler reconciler, LogState log) {
 
     /** This node's instance and term. */
-    public Confirmation own() {
-        return new Confirmation(self, log.term());
+    public TermConfirmation own() {
+        return new TermConfirmation(self, log.term());
     }
 
     /** Takes the read index for the reads that have arrived by now. Null when this node does not lead, or does not know the voters yet. */
@@ -59,7 +59,7 @@ public record Confirmations(String self, Leadership leadership, VoterReconciler 
         }
 
         /** @param voter a confirmation that the node must have sent after the reads arrived */
-        public synchronized void add(Confirmation voter) {
+        public synchronized void add(TermConfirmation voter) {
             Address at = voters.others().get(voter.instance());
             if (at != null && voter.term() == index.term() && !confirmed.contains(at)) {
                 confirmed.add(at);

@@ -4,12 +4,12 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.Members;
-import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.ReadIndex;
+import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * A follower's read-index round: it sends the leader its {@link Confirmation}, gets the read index, and waits until
+ * A follower's read-index round: it sends the leader its {@link TermConfirmation}, gets the read index, and waits until
  * this node's store has reached it. Thread-safe.
  *
  * <p>An index proves nothing about a store that has writes which the cluster has lost. So the leader must also have
@@ -53,7 +53,7 @@ record FollowerRound(
             done.accept(Result.RETRY);
             return;
         }
-        Confirmation own = confirmations.own();
+        TermConfirmation own = confirmations.own();
         long appliedBefore = storeIndex.getAsLong();
         transport
                 .ask(leader, PeerRequest.Kind.READ_INDEX, PeerCodec.encode(own), deadlines.get())

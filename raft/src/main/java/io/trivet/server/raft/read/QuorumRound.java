@@ -3,11 +3,11 @@ package io.trivet.server.raft.read;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Question;
+import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.read.Confirmations.Tally;
 import java.time.Duration;
 import java.util.Collection;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuorumRound {
 
-    private static final Question<Confirmation> CONFIRMATION =
+    private static final Question<TermConfirmation> CONFIRMATION =
             new Question<>(PeerRequest.Kind.CONFIRM, PeerCodec::decodeConfirmation);
 
     /** How often all voters are asked, to find the nearest. */

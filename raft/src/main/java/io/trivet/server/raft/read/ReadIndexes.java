@@ -3,8 +3,8 @@ package io.trivet.server.raft.read;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;
+import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.read.Confirmations.Tally;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +55,7 @@ final class ReadIndexes {
      *
      * @return fails unless this node leads the follower's term: the follower has compared its log with that leader's
      */
-    CompletableFuture<ReadIndex> of(Confirmation follower, Deadline deadline) {
+    CompletableFuture<ReadIndex> of(TermConfirmation follower, Deadline deadline) {
         Tally tally = confirmations.open();
         if (tally == null || tally.index().term() != follower.term()) {
             return CompletableFuture.failedFuture(notLeading(follower));
@@ -74,7 +74,7 @@ final class ReadIndexes {
         });
     }
 
-    private static FailureException notLeading(Confirmation follower) {
+    private static FailureException notLeading(TermConfirmation follower) {
         return FailureException.noLeader("this node does not lead term " + follower.term());
     }
 }

@@ -11,8 +11,8 @@ import io.trivet.server.raft.leader.CachedRaftState;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.node.RaftNode;
-import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;
+import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.status.RaftContext;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;
 import io.trivet.server.raft.storage.RaftStorage;
@@ -112,12 +112,12 @@ public final class Reads {
     }
 
     /** See {@link ReadIndexes#of}. */
-    public CompletableFuture<ReadIndex> readIndex(Confirmation follower, Deadline deadline) {
+    public CompletableFuture<ReadIndex> readIndex(TermConfirmation follower, Deadline deadline) {
         return indexes.of(follower, deadline);
     }
 
     /** This node's instance and term, as a follower sends them. */
-    public Confirmation confirmation() {
+    public TermConfirmation confirmation() {
         return confirmations.own();
     }
 

@@ -11,7 +11,7 @@ import io.trivet.server.directory.DataFiles;
 import io.trivet.server.directory.Repair;
 import io.trivet.server.directory.RepairDirectory;
 import io.trivet.server.raft.node.EntryId;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.snapshot.SnapshotCopy;
 import io.trivet.server.raft.snapshot.StoredSnapshot;
@@ -111,7 +111,7 @@ public final class Rebuild implements Closeable {
         return Donor.of(config.nodeId(), salvaged);
     }
 
-    public Loading loading() {
+    public LoadingProgress loading() {
         return copy.loading();
     }
 

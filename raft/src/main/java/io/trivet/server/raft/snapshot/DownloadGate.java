@@ -1,6 +1,6 @@
 package io.trivet.server.raft.snapshot;
 
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -18,7 +18,7 @@ final class DownloadGate {
     /** The disk, as {@link StorageSpace#downloadShortage} describes it. */
     @FunctionalInterface
     interface Space {
-        String downloadShortage(Loading loading, int files);
+        String downloadShortage(LoadingProgress loading, int files);
     }
 
     /** The download does not fit. */
@@ -34,8 +34,8 @@ final class DownloadGate {
      * @param loading how much of it has arrived
      * @param appliedIndex this node's applied index when the download was refused
      */
-    record Refusal(String shortage, Loading loading, long appliedIndex) {
-        static final Refusal NONE = new Refusal("", Loading.NONE, -1);
+    record Refusal(String shortage, LoadingProgress loading, long appliedIndex) {
+        static final Refusal NONE = new Refusal("", LoadingProgress.NONE, -1);
     }
 
     private final Space space;
@@ -52,7 +52,7 @@ final class DownloadGate {
      *
      * @param files how many of its files have not arrived completely
      */
-    void requireSpace(Loading loading, int files) throws NoSpaceException {
+    void requireSpace(LoadingProgress loading, int files) throws NoSpaceException {
         String shortage = space.downloadShortage(loading, files);
         boolean waited = !refusal().shortage().isEmpty();
         if (shortage.isEmpty()) {

@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.directory.CopyMarker;
 import io.trivet.server.directory.DataFiles;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.snapshot.DownloadGate.NoSpaceException;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
@@ -40,7 +40,7 @@ final class PartialSnapshot {
     private final Scheduler scheduler;
     private final Path directory;
     private final DownloadGate gate;
-    private volatile Loading loading = Loading.NONE;
+    private volatile LoadingProgress loading = LoadingProgress.NONE;
     private int missingFiles;
     private long loggedAt; // 0 until something has arrived
 
@@ -52,14 +52,14 @@ final class PartialSnapshot {
     }
 
     /** How much has arrived of the snapshot that is being received, or that waits for space. */
-    Loading loading() {
-        Loading now = loading;
-        return now.equals(Loading.NONE) ? gate.refusal().loading() : now;
+    LoadingProgress loading() {
+        LoadingProgress now = loading;
+        return now.equals(LoadingProgress.NONE) ? gate.refusal().loading() : now;
     }
 
     /** Records that nothing is being received now. */
     void pause() {
-        loading = Loading.NONE;
+        loading = LoadingProgress.NONE;
     }
 
     /**
@@ -78,7 +78,7 @@ final class PartialSnapshot {
         SnapshotChecksum.verify(meta, directory);
         byte[] manifestBytes = leader.manifest();
         CheckpointManifest manifest = CheckpointManifest.decode(manifestBytes, directory);
-        loading = new Loading(0, manifest.partBytes());
+        loading = new LoadingProgress(0, manifest.partBytes());
         missingFiles = manifest.parts().size();
         try {
             Disk.makeDirectories(directory);

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.directory.DataFiles;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.statemachine.Store;
@@ -52,7 +52,7 @@ public final class RaftSnapshots {
     }
 
     /** How much of the leader's snapshot has arrived, while this node receives one or waits for space for it. */
-    public Loading loading() {
+    public LoadingProgress loading() {
         return partial.loading();
     }
 

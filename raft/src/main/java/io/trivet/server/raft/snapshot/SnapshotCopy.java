@@ -6,7 +6,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.directory.DataFiles;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.storage.InodeMonitor;
 import io.trivet.server.raft.storage.LogDisk;
@@ -49,7 +49,7 @@ public final class SnapshotCopy {
         this.partial = new PartialSnapshot(scheduler, DataFiles.download(snapshots), gate);
     }
 
-    public Loading loading() {
+    public LoadingProgress loading() {
         return partial.loading();
     }
 

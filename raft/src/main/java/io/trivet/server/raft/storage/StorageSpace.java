@@ -6,7 +6,7 @@ import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.directory.DataFiles;
 import io.trivet.server.directory.DownloadDirectory;
 import io.trivet.server.directory.Inodes;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.storage.GarbageCollector.Urgency;
@@ -249,13 +249,13 @@ public final class StorageSpace implements AutoCloseable {
      *
      * @param files how many files are missing
      */
-    public String downloadShortage(Loading loading, int files) {
+    public String downloadShortage(LoadingProgress loading, int files) {
         return downloadShortage(loading, files, store.figures().tableBytes(), limits, disk, inodes.last());
     }
 
-    /** Like {@link #downloadShortage(Loading, int)}, for a node whose store is not open. */
+    /** Like {@link #downloadShortage(LoadingProgress, int)}, for a node whose store is not open. */
     public static String downloadShortage(
-            Loading loading, int files, long storeBytes, Limits limits, LogDisk disk, Inodes counted) {
+            LoadingProgress loading, int files, long storeBytes, Limits limits, LogDisk disk, Inodes counted) {
         long bytes = loading.totalBytes() - loading.loadedBytes();
         long free = disk.freeBytes();
         long kept = Math.max(

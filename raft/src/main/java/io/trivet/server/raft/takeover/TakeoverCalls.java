@@ -4,7 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.directory.NodeIdentity;
-import io.trivet.server.raft.belonging.Presence;
+import io.trivet.server.raft.belonging.PresenceReport;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
@@ -42,8 +42,8 @@ record TakeoverCalls(
     }
 
     /** Fails when the node does not respond in time, or is of another cluster. */
-    CompletableFuture<Presence> presence(Address of, Deadline deadline) {
-        return ask(of, Presence.QUESTION, deadline);
+    CompletableFuture<PresenceReport> presence(Address of, Deadline deadline) {
+        return ask(of, PresenceReport.QUESTION, deadline);
     }
 
     /** @param token as in {@link OwnLog#report} */
@@ -72,14 +72,17 @@ record TakeoverCalls(
      * @param bearer an identity that carries the new incarnation
      * @return the source's presence afterwards; it may have followed another takeover before
      */
-    CompletableFuture<Presence> decide(Address source, NodeIdentity bearer) {
+    CompletableFuture<PresenceReport> decide(Address source, NodeIdentity bearer) {
         Deadline deadline = Deadline.after(DISK_TIMEOUT, scheduler);
-        return ask(source, new Question<>(Kind.TAKE_OVER, Presence.encode(bearer), Presence::decode), deadline);
+        return ask(
+                source,
+                new Question<>(Kind.TAKE_OVER, PresenceReport.encode(bearer), PresenceReport::decode),
+                deadline);
     }
 
     /** Notifies members of the takeover that the source has decided. Completes when each has responded or failed. */
     CompletableFuture<?> announce(List<Address> members, NodeIdentity source) {
-        Question<Boolean> news = new Question<>(Kind.TAKE_OVER, Presence.encode(source), body -> true);
+        Question<Boolean> news = new Question<>(Kind.TAKE_OVER, PresenceReport.encode(source), body -> true);
         return Responses.ofAll(members, Deadline.after(TIMEOUT, scheduler), (member, by) -> ask(member, news, by));
     }
 

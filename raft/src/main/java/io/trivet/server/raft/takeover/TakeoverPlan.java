@@ -41,7 +41,7 @@ final class TakeoverPlan {
     private static final Comparator<LogReport> NEWEST_FIRST =
             Comparator.comparing(LogReport::last).reversed().thenComparing(LogReport::id);
 
-    private final Survey.Result survey;
+    private final SurvivorPoll.Result survey;
     private final Membership membership;
 
     /** The members that respond, the one with the newest log first. */
@@ -49,7 +49,7 @@ final class TakeoverPlan {
 
     private final List<Member> lost;
 
-    private TakeoverPlan(Survey.Result survey) {
+    private TakeoverPlan(SurvivorPoll.Result survey) {
         this.survey = survey;
         this.membership = membership(survey.reports());
         this.left = survey.reports().stream()
@@ -72,7 +72,7 @@ final class TakeoverPlan {
      *     valid
      */
     static Incarnation make(
-            Survey.Result survey,
+            SurvivorPoll.Result survey,
             Incarnation own,
             String self,
             @Nullable Set<String> named,

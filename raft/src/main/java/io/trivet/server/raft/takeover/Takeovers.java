@@ -8,7 +8,7 @@ import io.trivet.server.directory.IdentityRules;
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.directory.NodeIdentity.State;
-import io.trivet.server.raft.belonging.Presence;
+import io.trivet.server.raft.belonging.PresenceReport;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
@@ -33,8 +33,8 @@ public final class Takeovers implements AutoCloseable {
     private final DataDirectory directory;
     private final Members members;
     private final FatalErrorHandler fatal;
-    private final Succession succession;
-    private final Coordinator coordinator;
+    private final IncarnationSwitch succession;
+    private final TakeoverCoordinator coordinator;
 
     /**
      * Runs the surveys, which wait for the other members. Those may be waiting for this node meanwhile, so it responds
@@ -70,8 +70,8 @@ public final class Takeovers implements AutoCloseable {
         disk = scheduler.timer("trivet-takeover");
         TakeoverCalls calls =
                 new TakeoverCalls(scheduler, transport::ask, config.self().raft(), this::respond);
-        succession = new Succession(directory, calls, disk, fatal);
-        coordinator = new Coordinator(scheduler, directory, members, log::members, calls, succession);
+        succession = new IncarnationSwitch(directory, calls, disk, fatal);
+        coordinator = new TakeoverCoordinator(scheduler, directory, members, log::members, calls, succession);
     }
 
     /**
@@ -110,7 +110,7 @@ public final class Takeovers implements AutoCloseable {
      * @param token the operator's token, which must be valid at all members that respond; null without one
      */
     public CompletableFuture<Incarnation> plan(@Nullable TokenVersion token) {
-        return Tasks.on(surveys, () -> coordinator.plan(null, token));
+        return TakeoverTasks.on(surveys, () -> coordinator.plan(null, token));
     }
 
     /**
@@ -120,24 +120,24 @@ public final class Takeovers implements AutoCloseable {
      * @return completes with the new incarnation when it is decided, even if that was earlier; fails like {@link #plan}
      */
     public CompletableFuture<Incarnation> takeOver(Set<String> lost, @Nullable TokenVersion token) {
-        return Tasks.on(surveys, () -> coordinator.takeOver(lost, token));
+        return TakeoverTasks.on(surveys, () -> coordinator.takeOver(lost, token));
     }
 
     /** The presence of a node before it takes part in Raft. */
     public static byte[] presenceAtStart(NodeIdentity identity) {
-        return new Presence(identity, false, List.of()).encode();
+        return new PresenceReport(identity, false, List.of()).encode();
     }
 
     /** Responds to a request that is part of a takeover. */
     public CompletableFuture<PeerResponse> respond(Kind kind, byte[] body) {
         CompletableFuture<byte[]> response = switch (kind) {
             case REPORT_LOG ->
-                Tasks.on(
+                TakeoverTasks.on(
                         disk,
                         () -> log.report(TakeoverCalls.token(body), restartCheck.get())
                                 .encode());
             case TAKE_OVER ->
-                Tasks.on(disk, () -> NodeIdentity.decode(body))
+                TakeoverTasks.on(disk, () -> NodeIdentity.decode(body))
                         .thenCompose(this::notified)
                         .thenApply(done -> presence());
             default -> CompletableFuture.completedFuture(presence());
@@ -158,7 +158,7 @@ public final class Takeovers implements AutoCloseable {
     }
 
     private byte[] presence() {
-        return new Presence(
+        return new PresenceReport(
                         directory.identity(), log.hasLeader(), members.current().removed())
                 .encode();
     }

@@ -2,9 +2,9 @@
  * Turns the surviving members into a cluster of their own, when the quorum is lost.
  *
  * <ol>
- *   <li>The node that an operator asks ({@code Coordinator}) runs a {@code Survey} of all members, and
+ *   <li>The node that an operator asks ({@code TakeoverCoordinator}) runs a {@code SurvivorPoll} of all members, and
  *       {@code TakeoverPlan} plans a new cluster incarnation from it, or refuses.
- *   <li>The member with the newest log writes the incarnation into its data directory ({@code Succession}). That is the
+ *   <li>The member with the newest log writes the incarnation into its data directory ({@code IncarnationSwitch}). That is the
  *       decision.
  *   <li>It notifies the others. A member that misses this finds it out by asking, and so does one that is left out: see
  *       the package {@code belonging}.

@@ -39,7 +39,7 @@ final class Backlog {
      * for the other members' windows, and for this node's own commands.
      */
     boolean hasRoomFor(PendingWrite write) {
-        long max = maxBytes + (write.hasLocalValues() ? 0 : 4 * Window.BYTES_IN_FLIGHT);
+        long max = maxBytes + (write.hasLocalValues() ? 0 : 4 * SendWindow.BYTES_IN_FLIGHT);
         boolean hasMemory =
                 write.bytes <= SMALL_BYTES * write.writes.size() || waiting.bytes() + deferred.bytes() < max;
         return held == 0 || (held + write.writes.size() <= maxWrites && hasMemory);

@@ -26,7 +26,7 @@ public final class ClusterClock {
     private final Supplier<ClusterTime> applied;
     private final LongSupplier nanoTime;
     private final Leadership leadership;
-    private final Stalls stalls = new Stalls();
+    private final StallDetector stalls = new StallDetector();
     private ClusterTime seen;
     private long seenAt;
 
@@ -88,7 +88,7 @@ public final class ClusterClock {
 
     /**
      * Builds the entry for writes that this node appends as the leader. It has the cluster time if a write needs it, or
-     * has an idempotency key, which is kept for a day of cluster time. Such an entry also reports {@link Stalls}.
+     * has an idempotency key, which is kept for a day of cluster time. Such an entry also reports {@link StallDetector}.
      *
      * @param level the cluster's level
      */

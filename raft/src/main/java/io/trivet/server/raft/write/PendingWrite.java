@@ -46,23 +46,19 @@ final class PendingWrite {
     volatile Scheduler.Timeout timeout = () -> {};
 
     /** Whether the lease or lock that a local client renews may still be alive; null for other writes. */
-    @Nullable
-    BooleanSupplier mayBeAlive;
+    @Nullable BooleanSupplier mayBeAlive;
 
     /** The window of the leader whose log may contain the write. Only that leader's refusal resets it to null. */
-    @Nullable
-    Window sentTo;
+    @Nullable SendWindow sentTo;
 
     /** Whether the deadline has passed. The write is then never requeued, or sent to another leader. */
     boolean isLate;
 
     /** Why no leader has accepted the write so far; null while it has only waited for its turn. */
-    @Nullable
-    FailureException refusal;
+    @Nullable FailureException refusal;
 
     /** Until when the write waits for a new leader; null until it first finds no leader that accepts it. */
-    @Nullable
-    Deadline leaderDeadline;
+    @Nullable Deadline leaderDeadline;
 
     PendingWrite(List<Write> writes, long outcomeBytes, Deadline deadline, boolean isForwarded, long queuedAt) {
         this.writes = writes;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses writes that add data, before they enter the leader's log, while a member has no space for them. Small locks, and
- * what else takes a little space, pass within an {@link Allowance}. Beyond it, only those writes pass that renew or delete
+ * what else takes a little space, pass within an {@link ShortageAllowance}. Beyond it, only those writes pass that renew or delete
  * something, or that confirm a lock for which a client has waited. Thread-safe.
  */
 final class SpaceGate {
@@ -37,7 +37,7 @@ final class SpaceGate {
     private final WriteEffects effects;
 
     /** Null while there is no shortage. */
-    private final AtomicReference<@Nullable Allowance> current = new AtomicReference<>();
+    private final AtomicReference<@Nullable ShortageAllowance> current = new AtomicReference<>();
 
     SpaceGate(ClusterSpace space, Store store) {
         this.space = space;
@@ -60,7 +60,8 @@ final class SpaceGate {
         if (why.isEmpty() || writes.get(0).command() instanceof Command.Compact) {
             return append.apply(writes);
         }
-        Allowance allowance = Objects.requireNonNull(current.updateAndGet(one -> one == null ? new Allowance() : one));
+        ShortageAllowance allowance =
+                Objects.requireNonNull(current.updateAndGet(one -> one == null ? new ShortageAllowance() : one));
         long revision = store.revision();
         List<Write> passed = new ArrayList<>();
         BitSet refused = new BitSet();
@@ -86,7 +87,7 @@ final class SpaceGate {
     }
 
     /** Returns what enters the log for a write; null if it is refused. */
-    private @Nullable Write admitted(Write asked, Allowance allowance) {
+    private @Nullable Write admitted(Write asked, ShortageAllowance allowance) {
         // To renew twice does no harm, so a renewal need not leave an outcome behind.
         Write write =
                 asked.command().isRenewal() ? new Write(asked.command(), asked.token(), null, asked.lock()) : asked;
@@ -106,7 +107,7 @@ final class SpaceGate {
     }
 
     /** Returns the outcome of a write that has passed; null for a retry that has found no outcome to replay. */
-    private static @Nullable Outcome settled(Write passed, Outcome outcome, Allowance allowance) {
+    private static @Nullable Outcome settled(Write passed, Outcome outcome, ShortageAllowance allowance) {
         allowance.settle(passed, outcome);
         boolean isRetry = passed.idempotencyKey() != null && passed.command().equals(ONLY_REPLAY);
         return isRetry && outcome instanceof Outcome.LockQueued ? null : outcome;
@@ -131,7 +132,7 @@ final class SpaceGate {
 
     private static boolean isLargeLock(Command command) {
         return command instanceof Command.Lock lock
-                && lock.key().length + lock.request().value().length > Allowance.SMALL_BYTES;
+                && lock.key().length + lock.request().value().length > ShortageAllowance.SMALL_BYTES;
     }
 
     /** Whether the store would keep a response with records for a retry. */
@@ -146,7 +147,7 @@ final class SpaceGate {
         if (putsData(write.command())) {
             return "";
         } else if (isLargeLock(write.command())) {
-            return "; until then, a lock's key and value may have " + Allowance.SMALL_BYTES + " bytes together";
+            return "; until then, a lock's key and value may have " + ShortageAllowance.SMALL_BYTES + " bytes together";
         } else if (keepsRecords(write)) {
             return "; until then, a transaction with an Idempotency-Key cannot return records, as its response is stored";
         }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The writes that this node has to get into the leader's log. {@link #sendReady} sends them from the {@link Backlog} to
- * whichever node leads, in batches, when the {@link Window} allows it.
+ * whichever node leads, in batches, when the {@link SendWindow} allows it.
  *
  * <p>No write is ever appended twice. A batch goes back to the head of the queue only if it never reached the leader,
  * or the leader has refused it because the leadership is changing. Any other failure goes to the clients. A leader's
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriteQueue {
     /**
      * The retry delay after a leader has refused a batch: it may have been unreachable for a moment, or not ready yet.
-     * Also how long a renewal may wait for other writes before it goes early: see {@link Window}.
+     * Also how long a renewal may wait for other writes before it goes early: see {@link SendWindow}.
      */
     static final Duration RETRY = Duration.ofMillis(50);
 
@@ -59,7 +59,7 @@ public final class WriteQueue {
     private final long maxBytes;
     private final Duration leaderTimeout;
 
-    private Window window = new Window(null, false);
+    private SendWindow window = new SendWindow(null, false);
 
     /** When a batch last got its outcomes, by {@link Scheduler#nanoTime}. */
     private long movedAt;
@@ -171,7 +171,7 @@ public final class WriteQueue {
     /** Sends batches for as long as the window allows. */
     private void sendReady() {
         while (true) {
-            Window to;
+            SendWindow to;
             Batch batch;
             synchronized (this) {
                 isSendScheduled = false;
@@ -204,7 +204,7 @@ public final class WriteQueue {
         if (Objects.equals(leader, window.leader)) {
             return;
         }
-        window = new Window(leader, sender.self().equals(leader));
+        window = new SendWindow(leader, sender.self().equals(leader));
         giveUp(write -> write.isForwarded || write.isLate, notLeading());
         backlog.forEach(this::missLeader);
     }
@@ -236,7 +236,7 @@ public final class WriteQueue {
         return batch;
     }
 
-    private CompletableFuture<List<Outcome>> send(Batch batch, Window to, long now) {
+    private CompletableFuture<List<Outcome>> send(Batch batch, SendWindow to, long now) {
         try {
             metrics.waited(batch, to.isLocal, now);
             return to.isLocal
@@ -248,7 +248,7 @@ public final class WriteQueue {
     }
 
     /** @param next sends the next batch, unless the leader lingers */
-    private void completed(Batch batch, Window to, long nanos, Runnable next) {
+    private void completed(Batch batch, SendWindow to, long nanos, Runnable next) {
         boolean lingers;
         synchronized (this) {
             movedAt = scheduler.nanoTime();
@@ -259,7 +259,7 @@ public final class WriteQueue {
             next.run();
             return;
         }
-        timer.after(Window.lingerNanos(nanos), () -> {
+        timer.after(SendWindow.lingerNanos(nanos), () -> {
             synchronized (this) {
                 to.endLinger(batch);
             }
@@ -268,7 +268,7 @@ public final class WriteQueue {
     }
 
     /** Requeues the writes if the failure shows that another leader may take them, and otherwise fails them. */
-    private void failed(Batch batch, Window to, Throwable failure, Runnable next) {
+    private void failed(Batch batch, SendWindow to, Throwable failure, Runnable next) {
         Deque<PendingWrite> removedWrites = new ArrayDeque<>();
         synchronized (this) {
             to.failed(batch);
@@ -287,7 +287,7 @@ public final class WriteQueue {
      *
      * @return whether the write was requeued; if not, the caller must fail it
      */
-    private boolean putBackOrRelease(PendingWrite write, Window from, Throwable failure) {
+    private boolean putBackOrRelease(PendingWrite write, SendWindow from, Throwable failure) {
         if (failure instanceof FailureException refusal && isForLeaderChange(refusal) && !write.isForwarded) {
             write.sentTo = null;
             waitForLeader(write, refusal);
@@ -364,7 +364,7 @@ public final class WriteQueue {
      * as its leader leads, and its lease or lock may be alive.
      */
     private synchronized Deadline postpone(PendingWrite write) {
-        Window to = write.sentTo;
+        SendWindow to = write.sentTo;
         BooleanSupplier mayBeAlive = write.mayBeAlive;
         if (to == null || to.isLocal) {
             write.postpone(movedAt);
@@ -379,7 +379,7 @@ public final class WriteQueue {
 
     /** Whether the leader that has a write, or will get it in its turn, still leads. */
     private boolean hasLeader(PendingWrite write) {
-        Window to = Objects.requireNonNullElse(write.sentTo, window);
+        SendWindow to = Objects.requireNonNullElse(write.sentTo, window);
         return to.leader != null && to.leader.equals(sender.leader()) && (write.sentTo != null || to.closedBy == null);
     }
 

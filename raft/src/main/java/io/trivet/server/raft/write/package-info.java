@@ -2,7 +2,7 @@
  * The write path: how a write reaches the log, and how its outcome returns.
  *
  * <ol>
- *   <li>{@code ClusterLog} adds the write to {@link WriteQueue}, which puts it into a batch when {@link Window} allows
+ *   <li>{@code ClusterLog} adds the write to {@link WriteQueue}, which puts it into a batch when {@link SendWindow} allows
  *       it.
  *   <li>{@link RaftSender} appends the batch if this node leads and {@link SpaceGate} lets it pass. Otherwise it sends
  *       the batch to the leader, where {@code PeerService} adds it to that node's queue.

@@ -8,7 +8,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.membership.Electorate;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.RootToken;
@@ -101,7 +101,7 @@ class LeaderAccessTest {
                         1,
                         1,
                         "",
-                        Loading.NONE,
+                        LoadingProgress.NONE,
                         Map.of(),
                         "",
                         Duration.ZERO,

@@ -9,7 +9,7 @@ import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.directory.NodeIdentity.State;
 import io.trivet.server.directory.Takeover;
-import io.trivet.server.raft.belonging.Report.Peer;
+import io.trivet.server.raft.belonging.BelongingReport.Peer;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Member;
@@ -50,30 +50,31 @@ class BelongingRulesTest {
         return new Member(id, instance, id + ":1", id + ":2");
     }
 
-    private static Presence presence(String instance, Incarnation incarnation, String... removed) throws IOException {
+    private static PresenceReport presence(String instance, Incarnation incarnation, String... removed)
+            throws IOException {
         NodeIdentity identity = new NodeIdentity("n", "c", instance, NodeIdentity.EMPTY, State.MEMBER, incarnation);
-        return Presence.decode(new Presence(identity, false, List.of(removed)).encode());
+        return PresenceReport.decode(new PresenceReport(identity, false, List.of(removed)).encode());
     }
 
     private static BelongingRules rules(boolean isConfiguredSinceRemoval, String... removed) {
         return new BelongingRules(OWN, "of a1", Address.parse("a1:1"), List.of(removed), isConfiguredSinceRemoval);
     }
 
-    private static Incarnation successor(Map<Member, Presence> responses, String... removed) {
+    private static Incarnation successor(Map<Member, PresenceReport> responses, String... removed) {
         Membership known = new Membership(5, List.copyOf(responses.keySet()), List.of(removed));
-        List<Report> reports = responses.entrySet().stream()
-                .map(response -> new Report(Peer.of(response.getKey(), known), response.getValue(), null))
+        List<BelongingReport> reports = responses.entrySet().stream()
+                .map(response -> new BelongingReport(Peer.of(response.getKey(), known), response.getValue(), null))
                 .toList();
-        return rules(false, removed).decide(reports) instanceof Verdict.TakenOver takenOver
+        return rules(false, removed).decide(reports) instanceof BelongingVerdict.TakenOver takenOver
                 ? takenOver.successor()
                 : null;
     }
 
     /** The report of a2. */
-    private static Report report(Incarnation of, Membership members, boolean isConfirmed, boolean excludesLateVotes)
-            throws IOException {
-        Presence presence = presence("of a2", of, members.removed().toArray(String[]::new));
-        return new Report(
+    private static BelongingReport report(
+            Incarnation of, Membership members, boolean isConfirmed, boolean excludesLateVotes) throws IOException {
+        PresenceReport presence = presence("of a2", of, members.removed().toArray(String[]::new));
+        return new BelongingReport(
                 Peer.of(A2, members),
                 presence,
                 new Introduction(
@@ -103,26 +104,27 @@ class BelongingRulesTest {
             throws IOException {
         Membership members = new Membership(5, isTaken ? List.of(A2, member("a1", "")) : List.of(A2), List.of("of a1"));
         assertEquals(
-                leaves ? new Verdict.Removed(members) : new Verdict.Stays(),
+                leaves ? new BelongingVerdict.Removed(members) : new BelongingVerdict.Stays(),
                 rules(isConfigured).decide(List.of(report(OWN, members, isConfirmed, excludesLateVotes))));
     }
 
     @Test
     void when_itsOwnClusterDoesNotConfirmTheRemoval_then_theNodeStays() throws IOException {
         Membership withoutIt = new Membership(5, List.of(A2), List.of("of a1"));
-        List<Report> reports = List.of(
+        List<BelongingReport> reports = List.of(
                 report(OWN, new Membership(5, List.of(A2), List.of("of b")), true, true),
                 report(new Incarnation("restored", List.of()), withoutIt, true, true),
-                new Report(Peer.of(A2, withoutIt), presence("of a2", OWN, "of a1"), null));
-        assertEquals(new Verdict.Stays(), rules(true, "of a1").decide(reports));
+                new BelongingReport(Peer.of(A2, withoutIt), presence("of a2", OWN, "of a1"), null));
+        assertEquals(new BelongingVerdict.Stays(), rules(true, "of a1").decide(reports));
     }
 
     @Test
     void when_theNodeIsBothRemovedAndLeftOut_then_theTakeoverCounts() throws IOException {
         Membership members = new Membership(5, List.of(A2, B), List.of("of a1"));
-        List<Report> reports = List.of(
-                report(OWN, members, true, true), new Report(Peer.of(B, members), presence("of b", OF_B), null));
-        assertEquals(new Verdict.TakenOver(OF_B), rules(false).decide(reports));
+        List<BelongingReport> reports = List.of(
+                report(OWN, members, true, true),
+                new BelongingReport(Peer.of(B, members), presence("of b", OF_B), null));
+        assertEquals(new BelongingVerdict.TakenOver(OF_B), rules(false).decide(reports));
     }
 
     @Test

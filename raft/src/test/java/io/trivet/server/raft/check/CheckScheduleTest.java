@@ -10,7 +10,7 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.Integrity.Check;
 import io.trivet.server.raft.peer.Integrity.Verdict;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Statuses;
 import io.trivet.statemachine.command.Level;
@@ -35,9 +35,9 @@ class CheckScheduleTest {
 
     private static MemberView member(long applied, long checked, String digest) {
         Check check = new Check(
-                checked, false, checked > 0 && digest.isEmpty(), Loading.NONE, digest, false, Verdict.UNKNOWN);
+                checked, false, checked > 0 && digest.isEmpty(), LoadingProgress.NONE, digest, false, Verdict.UNKNOWN);
         MemberStatus status = Statuses.follower(
-                applied, "", Loading.NONE, Map.of(), "", Duration.ZERO, new Integrity(check, false, null));
+                applied, "", LoadingProgress.NONE, Map.of(), "", Duration.ZERO, new Integrity(check, false, null));
         return new MemberView(Settings.member("a", "a:1", "a:2"), false, status, 0);
     }
 

@@ -6,7 +6,7 @@ import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Statuses;
 import io.trivet.server.raft.storage.DiskHealth;
@@ -39,14 +39,14 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
     }
 
     private static MemberView donor(String id) {
-        return donor(id, 10, Loading.NONE, "");
+        return donor(id, 10, LoadingProgress.NONE, "");
     }
 
     private static MemberView damaged(String id) {
-        return donor(id, 10, Loading.NONE, "its data is damaged: a checksum differs");
+        return donor(id, 10, LoadingProgress.NONE, "its data is damaged: a checksum differs");
     }
 
-    private static MemberView donor(String id, long committed, Loading loading, String fault) {
+    private static MemberView donor(String id, long committed, LoadingProgress loading, String fault) {
         MemberStatus status = Statuses.follower(
                 committed,
                 "",
@@ -59,7 +59,7 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
     }
 
     private static MemberStatus status(long applied, Duration syncTime) {
-        return Statuses.follower(applied, "", Loading.NONE, Map.of(), "", syncTime, Statuses.INTACT);
+        return Statuses.follower(applied, "", LoadingProgress.NONE, Map.of(), "", syncTime, Statuses.INTACT);
     }
 
     @Override
@@ -206,9 +206,9 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
     @Test
     void when_theThirdRespondsButCannotAcknowledge_then_theDamagedNodeRunsOn() {
         followWithDamage();
-        assertStaysBeside(donor("b"), donor("c", 10, new Loading(0, 1), ""));
-        assertStaysBeside(donor("b"), donor("c", 10, Loading.NONE, "its disk hangs"));
-        assertStaysBeside(donor("b"), donor("c", 9, Loading.NONE, ""));
+        assertStaysBeside(donor("b"), donor("c", 10, new LoadingProgress(0, 1), ""));
+        assertStaysBeside(donor("b"), donor("c", 10, LoadingProgress.NONE, "its disk hangs"));
+        assertStaysBeside(donor("b"), donor("c", 9, LoadingProgress.NONE, ""));
         followers = List.of(donor("b"), donor("c"));
         run(1, () -> {});
         assertEquals(List.of("exit"), done);
@@ -217,7 +217,7 @@ class DiskMonitorTest implements DiskMonitor.Cluster {
     @Test
     void when_theOnlyOtherIntactVoterLoadsASnapshot_then_aDamagedLeaderDoesNotHandOverToIt() {
         health.reportCorruption(new CorruptException("a checksum differs", null));
-        assertStaysBeside(donor("b", 1, new Loading(0, 1), ""), damaged("c"));
+        assertStaysBeside(donor("b", 1, new LoadingProgress(0, 1), ""), damaged("c"));
     }
 
     /** It took this node for intact a moment ago, and responds for half a second after its decision. */

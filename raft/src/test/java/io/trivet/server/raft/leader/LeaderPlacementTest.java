@@ -11,7 +11,7 @@ import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
@@ -42,7 +42,7 @@ class LeaderPlacementTest {
         Duration behind = Duration.ZERO;
         String shortage = "";
         String fault = "";
-        Loading loading = Loading.NONE;
+        LoadingProgress loading = LoadingProgress.NONE;
         Duration syncTime = Duration.ofMillis(1);
         Integrity.Verdict verdict = Integrity.Verdict.EQUAL;
         List<String> unreachable = List.of();
@@ -57,7 +57,7 @@ class LeaderPlacementTest {
                 return MemberStatus.UNREACHABLE;
             }
             Integrity integrity = new Integrity(
-                    new Integrity.Check(1, false, false, Loading.NONE, "ab", false, verdict), false, null);
+                    new Integrity.Check(1, false, false, LoadingProgress.NONE, "ab", false, verdict), false, null);
             return new MemberStatus(
                     role,
                     term,
@@ -129,7 +129,7 @@ class LeaderPlacementTest {
                 unfit("has a hanging disk or corrupt data", member -> member.verdict = Integrity.Verdict.DIFFERENT),
                 unfit("is out of space", member -> member.shortage = "its disk is full"),
                 unfit("has a slow disk", member -> member.syncTime = Duration.ofMillis(101)),
-                unfit("has not caught up", member -> member.loading = new Loading(1, 2)),
+                unfit("has not caught up", member -> member.loading = new LoadingProgress(1, 2)),
                 unfit("has not caught up", member -> {
                     member.applied = 99;
                     member.behind = Duration.ofSeconds(1);

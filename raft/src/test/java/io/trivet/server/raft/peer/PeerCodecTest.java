@@ -97,12 +97,13 @@ class PeerCodecTest {
                 3,
                 2,
                 "its disk is full",
-                new Loading(5, 7),
+                new LoadingProgress(5, 7),
                 Map.of("node1", Duration.ofMillis(1234), "node2", Duration.ZERO),
                 "its disk hangs",
                 Duration.ofMillis(3),
                 new Integrity(
-                        new Integrity.Check(7, true, false, new Loading(1, 2), "ab", true, Integrity.Verdict.EQUAL),
+                        new Integrity.Check(
+                                7, true, false, new LoadingProgress(1, 2), "ab", true, Integrity.Verdict.EQUAL),
                         true,
                         new Repair(
                                 new Corruption(Corruption.Kind.LOG, "a bit", Instant.ofEpochMilli(5)),

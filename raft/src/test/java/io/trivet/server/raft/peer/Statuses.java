@@ -13,7 +13,7 @@ public final class Statuses {
     public static MemberStatus follower(
             long applied,
             String shortage,
-            Loading loading,
+            LoadingProgress loading,
             Map<String, Duration> behind,
             String fault,
             Duration syncTime,
@@ -53,7 +53,7 @@ public final class Statuses {
                 level,
                 1,
                 "",
-                Loading.NONE,
+                LoadingProgress.NONE,
                 Map.of(),
                 "",
                 Duration.ZERO,
@@ -66,6 +66,6 @@ public final class Statuses {
 
     /** That of a follower that begins to load a snapshot. */
     public static MemberStatus loading(long applied, String shortage) {
-        return follower(applied, shortage, new Loading(0, 100), Map.of(), "", Duration.ZERO, null);
+        return follower(applied, shortage, new LoadingProgress(0, 100), Map.of(), "", Duration.ZERO, null);
     }
 }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.raft.leader.Leadership;
-import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.ReadIndex;
+import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.read.Confirmations.Tally;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +23,7 @@ class ConfirmationsTest {
     private boolean isConfirmedBy(String instances) {
         Tally tally = leader.confirmations.open();
         assertEquals(new ReadIndex(70, TERM), tally.index());
-        instances.chars().forEach(voter -> tally.add(new Confirmation(Character.toString(voter), TERM)));
+        instances.chars().forEach(voter -> tally.add(new TermConfirmation(Character.toString(voter), TERM)));
         return tally.isQuorum();
     }
 
@@ -52,8 +52,8 @@ class ConfirmationsTest {
     @Test
     void when_aVoterIsInAnotherTerm_then_itConfirmsNothing() {
         Tally tally = leader.confirmations.open();
-        tally.add(new Confirmation("b", TERM + 1));
-        tally.add(new Confirmation("c", TERM - 1));
+        tally.add(new TermConfirmation("b", TERM + 1));
+        tally.add(new TermConfirmation("c", TERM - 1));
 
         assertFalse(tally.isQuorum());
     }
@@ -61,7 +61,7 @@ class ConfirmationsTest {
     /** The commit index may be what the next leader has sent by then. */
     @Test
     void when_thisNodeEntersALaterTerm_then_theIndexIsNotConfirmed() {
-        assertEquals(new Confirmation("a", TERM), leader.confirmations.own());
+        assertEquals(new TermConfirmation("a", TERM), leader.confirmations.own());
         leader.log.whenIndexIsRead = () -> leader.log.term = TERM + 1;
 
         assertFalse(isConfirmedBy("bc"));
@@ -89,8 +89,8 @@ class ConfirmationsTest {
     void when_aVoterHasLostItsInstance_then_itStillCountsForTheSizeOfTheQuorum() {
         leader.votes("a", "b", "c", "");
         Tally tally = leader.confirmations.open();
-        tally.add(new Confirmation("b", TERM));
-        tally.add(new Confirmation("", TERM));
+        tally.add(new TermConfirmation("b", TERM));
+        tally.add(new TermConfirmation("", TERM));
 
         assertFalse(tally.isQuorum());
         assertTrue(isConfirmedBy("bc"));

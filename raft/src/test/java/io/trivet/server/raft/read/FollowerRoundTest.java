@@ -10,11 +10,11 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.membership.Members;
-import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.ReadIndex;
+import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.peer.TestMembers;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A follower's question over a real connection; the leader is played. */
 class FollowerRoundTest {
-    private static final Confirmation OWN = new Confirmation("a", 3);
+    private static final TermConfirmation OWN = new TermConfirmation("a", 3);
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final Duration SHORT = Duration.ofMillis(200);
 

@@ -11,10 +11,10 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.membership.Members;
-import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.ReadIndex;
+import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.peer.TestMembers;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import io.trivet.statemachine.command.Member;
@@ -89,7 +89,7 @@ class LeaderRoundTest {
         }
 
         PeerResponse says(long term) {
-            return PeerResponse.ok(PeerCodec.encode(new Confirmation(instance, term)));
+            return PeerResponse.ok(PeerCodec.encode(new TermConfirmation(instance, term)));
         }
 
         void fallsSilent() {
@@ -114,7 +114,7 @@ class LeaderRoundTest {
     }
 
     private CompletableFuture<ReadIndex> indexFor(String instance, long term) {
-        return indexes.of(new Confirmation(instance, term), Deadline.after(LONG, clock));
+        return indexes.of(new TermConfirmation(instance, term), Deadline.after(LONG, clock));
     }
 
     private static void assertNoLeader(CompletableFuture<ReadIndex> index) {

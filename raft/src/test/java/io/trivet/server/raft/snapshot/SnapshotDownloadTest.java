@@ -24,7 +24,7 @@ import com.google.protobuf.Message;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.directory.DataFiles;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
@@ -72,7 +72,7 @@ class SnapshotDownloadTest {
     private final ManualScheduler clock = new ManualScheduler();
     private long sent;
     private CountDownLatch sending = new CountDownLatch(0);
-    private Loading loading = Loading.NONE;
+    private LoadingProgress loading = LoadingProgress.NONE;
     private long freeBytes = UNLIMITED;
     private Runnable whileSending = () -> {};
     private Predicate<GetFileRequest> maySend = request -> true;
@@ -103,13 +103,13 @@ class SnapshotDownloadTest {
                 allowed = quarters * size / 4;
                 SnapshotCopier interrupted = copy(snapshot);
                 assertEquals(RaftError.ECANCELED, interrupted.getRaftError());
-                assertEquals(Loading.NONE, partial.loading());
+                assertEquals(LoadingProgress.NONE, partial.loading());
             }
             allowed = UNLIMITED;
             requireSame(snapshot, copy(snapshot));
             assertEquals(size, sent);
-            assertEquals(new Loading(size, size), loading);
-            assertEquals(Loading.NONE, partial.loading());
+            assertEquals(new LoadingProgress(size, size), loading);
+            assertEquals(LoadingProgress.NONE, partial.loading());
         }
     }
 
@@ -170,11 +170,11 @@ class SnapshotDownloadTest {
             assertEquals(RaftError.EBUSY, copy(snapshot).getRaftError());
             assertEquals(List.of(), Disk.list(received()));
             assertEquals("full", gate.refusal().shortage());
-            assertEquals(new Loading(0, size), partial.loading());
+            assertEquals(new LoadingProgress(0, size), partial.loading());
             freeBytes = size;
             requireSame(snapshot, copy(snapshot));
             assertEquals("", gate.refusal().shortage());
-            assertEquals(Loading.NONE, partial.loading());
+            assertEquals(LoadingProgress.NONE, partial.loading());
         }
     }
 
@@ -240,7 +240,7 @@ class SnapshotDownloadTest {
             byte[] entry = ProposalCodec.encode(new Proposal(1, new Command.Compact(0)));
             followersStore.apply(List.of(new Entry(1, 1, ByteBuffer.wrap(entry))));
             assertEquals("", gate.refusal().shortage());
-            assertEquals(Loading.NONE, partial.loading());
+            assertEquals(LoadingProgress.NONE, partial.loading());
         }
     }
 

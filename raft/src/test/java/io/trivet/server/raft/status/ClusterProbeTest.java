@@ -7,7 +7,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.raft.admin.ClusterAdmin;
 import io.trivet.server.raft.peer.ClusterStatus;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
@@ -112,7 +112,7 @@ class ClusterProbeTest {
                 2,
                 1,
                 "",
-                Loading.NONE,
+                LoadingProgress.NONE,
                 behind,
                 "",
                 Duration.ZERO,

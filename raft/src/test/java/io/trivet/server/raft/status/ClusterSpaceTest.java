@@ -8,7 +8,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.RootToken;
@@ -104,7 +104,7 @@ class ClusterSpaceTest implements OwnCondition {
                 2,
                 2,
                 "",
-                Loading.NONE,
+                LoadingProgress.NONE,
                 Map.of(),
                 "",
                 Duration.ZERO,

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.raft.leader.Leadership;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Statuses;
 import java.time.Duration;
@@ -100,7 +100,7 @@ class TimeBehindTest {
 
     private void answer(long applied, Map<String, Duration> own) {
         behind.statusReceived(
-                "b", Statuses.follower(applied, "", Loading.NONE, own, "", Duration.ZERO, Statuses.INTACT));
+                "b", Statuses.follower(applied, "", LoadingProgress.NONE, own, "", Duration.ZERO, Statuses.INTACT));
     }
 
     private long millis(String member) {

@@ -9,7 +9,7 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.directory.DataFiles;
 import io.trivet.server.directory.Inodes;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -173,27 +173,27 @@ class StorageSpaceTest {
     void when_aDownloadWouldTakeWhatMustStayFree_then_itDoesNotFit() throws Exception {
         StorageSpace space = space(10_000 * MIB);
         lookAtInodes(space, 1010);
-        assertEquals("", space.downloadShortage(new Loading(0, 912 * MIB), 10));
+        assertEquals("", space.downloadShortage(new LoadingProgress(0, 912 * MIB), 10));
         assertEquals(
                 "the leader's snapshot needs 913 MiB more, but its disk has 2000 MiB left, and 1088 MiB must stay free"
                         + " (limits.min_free_disk); delete other files, or make the disk larger",
-                space.downloadShortage(new Loading(0, 912 * MIB + 1), 10));
+                space.downloadShortage(new LoadingProgress(0, 912 * MIB + 1), 10));
         assertEquals(
                 "the leader's snapshot needs 11 more inodes, but its disk has 1010 left, and 1000 must stay free; delete"
                         + " other files",
-                space.downloadShortage(Loading.NONE, 11));
+                space.downloadShortage(LoadingProgress.NONE, 11));
     }
 
     @Test
     void when_nothingIsToStayFree_then_aDownloadLeavesSpaceToLoadIt() throws Exception {
         StorageSpace space = space(400 * MIB, "limits.min_free_disk=0");
         look(space, 20);
-        assertEquals("", space.downloadShortage(new Loading(0, 3 * MIB), 1));
-        assertFalse(space.downloadShortage(new Loading(0, 4 * MIB), 1).isEmpty());
+        assertEquals("", space.downloadShortage(new LoadingProgress(0, 3 * MIB), 1));
+        assertFalse(space.downloadShortage(new LoadingProgress(0, 4 * MIB), 1).isEmpty());
 
         look(space, 100); // and to compact it, or all writes of the cluster would get 507
-        assertEquals("", space.downloadShortage(new Loading(0, 38 * MIB), 1));
-        assertFalse(space.downloadShortage(new Loading(0, 39 * MIB), 1).isEmpty());
+        assertEquals("", space.downloadShortage(new LoadingProgress(0, 38 * MIB), 1));
+        assertFalse(space.downloadShortage(new LoadingProgress(0, 39 * MIB), 1).isEmpty());
     }
 
     private void apply(Command command) {

@@ -103,7 +103,7 @@ class TakeoverPlanTest {
     private Incarnation plan(Set<String> lost) {
         List<LogReport> sent = reports.stream().map(Report::sent).toList();
         return TakeoverPlan.make(
-                new Survey.Result(sent, starting, unwilling, Map.of("a1", "refused", "a2", "timed out"), null),
+                new SurvivorPoll.Result(sent, starting, unwilling, Map.of("a1", "refused", "a2", "timed out"), null),
                 own,
                 "b1",
                 lost,

@@ -141,10 +141,10 @@ class SpaceGateTest implements OwnCondition {
     @Test
     void when_thereIsNoSpace_then_onlySmallLocksAreGranted() {
         runShort();
-        assertInstanceOf(Outcome.Locked.class, append(lock("a", "1", Allowance.SMALL_BYTES - 1, false)));
-        assertRefused("1024 bytes", append(lock("b", "2", Allowance.SMALL_BYTES, false)));
-        assertRefused("1024 bytes", append(lock("a", "3", Allowance.SMALL_BYTES, true)));
-        assertRefused("1024 bytes", append(lock("c".repeat(Allowance.SMALL_BYTES + 1), "4", 0, false)));
+        assertInstanceOf(Outcome.Locked.class, append(lock("a", "1", ShortageAllowance.SMALL_BYTES - 1, false)));
+        assertRefused("1024 bytes", append(lock("b", "2", ShortageAllowance.SMALL_BYTES, false)));
+        assertRefused("1024 bytes", append(lock("a", "3", ShortageAllowance.SMALL_BYTES, true)));
+        assertRefused("1024 bytes", append(lock("c".repeat(ShortageAllowance.SMALL_BYTES + 1), "4", 0, false)));
     }
 
     @ParameterizedTest
@@ -152,7 +152,7 @@ class SpaceGateTest implements OwnCondition {
     void when_locksOrWaitersUseUpTheAllowance_then_onlyAReleaseOrSpaceMakesRoom(boolean waits) {
         runShort();
         append(lock("a", "0", 0, false));
-        append(IntStream.range(1, Allowance.MAX_LOCKS)
+        append(IntStream.range(1, ShortageAllowance.MAX_LOCKS)
                 .mapToObj(i -> new Write(lock(waits ? "a" : "k" + i, "" + i, 0, waits)))
                 .toList());
         assertRefused("allowance", append(lock("b", "x", 0, false)));
@@ -185,7 +185,7 @@ class SpaceGateTest implements OwnCondition {
         assertEquals(
                 locked, assertInstanceOf(Outcome.Replayed.class, append(large)).before());
         assertEquals(locked, append(new Command.RenewLock(KEY, locked.fencingToken(), 0, "")));
-        assertTrue(loggedBytes < Allowance.SMALL_BYTES, "neither repeats the value");
+        assertTrue(loggedBytes < ShortageAllowance.SMALL_BYTES, "neither repeats the value");
     }
 
     @Test
@@ -197,7 +197,7 @@ class SpaceGateTest implements OwnCondition {
         loggedBytes = 0;
         assertEquals(
                 written, assertInstanceOf(Outcome.Replayed.class, append(put)).before());
-        assertTrue(loggedBytes < Allowance.SMALL_BYTES);
+        assertTrue(loggedBytes < ShortageAllowance.SMALL_BYTES);
 
         clusterMillis += Duration.ofHours(25).toMillis();
         assertRefused("full", append(put));
@@ -220,7 +220,7 @@ class SpaceGateTest implements OwnCondition {
         Stream.of("a", "b", "c").forEach(key -> append(lock(key, key, 0, false)));
         shortage = "full";
         String padding = "x".repeat(240);
-        int many = (int) (Allowance.MAX_OUTCOME_BYTES / (2 * padding.length()));
+        int many = (int) (ShortageAllowance.MAX_OUTCOME_BYTES / (2 * padding.length()));
         for (int batch = 0; batch < many; batch += Batch.FULL_WRITES) {
             append(IntStream.range(batch, batch + Batch.FULL_WRITES)
                     .mapToObj(i -> keyed(padding + i, lock("a", "other", 0, false)))
@@ -261,7 +261,7 @@ class SpaceGateTest implements OwnCondition {
             append(deleteIf(other));
         }
         assertRefused("allowance", append(deleteIf(other)));
-        assertTrue(loggedBytes <= Allowance.MAX_LOG_BYTES, "" + loggedBytes);
+        assertTrue(loggedBytes <= ShortageAllowance.MAX_LOG_BYTES, "" + loggedBytes);
         append(deleteIf(new byte[LARGE]));
         assertEquals(0, node.store.keys());
     }
@@ -274,7 +274,7 @@ class SpaceGateTest implements OwnCondition {
                 .fencingToken();
         shortage = "full";
         Command lost = new Command.RenewLock(bytes(key), token + 1, 0, "");
-        append(Collections.nCopies((int) Allowance.MAX_LOG_BYTES / key.length(), new Write(lost)));
+        append(Collections.nCopies((int) ShortageAllowance.MAX_LOG_BYTES / key.length(), new Write(lost)));
         assertRefused("allowance", append(lost));
         assertInstanceOf(Outcome.Locked.class, append(new Command.RenewLock(bytes(key), token, 0, "")));
     }

@@ -119,9 +119,9 @@ class WriteQueueBatchTest extends WriteQueueFixture {
     @Test
     void when_manyCommandsNeedEntriesOfTheirOwn_then_onlySomeAreInFlight() {
         IntStream.range(0, 100).forEach(i -> propose(new Write(new Command.Compact(1))));
-        assertEquals(Window.EARLY_IN_FLIGHT, sent.size());
+        assertEquals(SendWindow.EARLY_IN_FLIGHT, sent.size());
         sent.get(0).end();
-        assertEquals(Window.EARLY_IN_FLIGHT + 1, sent.size());
+        assertEquals(SendWindow.EARLY_IN_FLIGHT + 1, sent.size());
     }
 
     @Test

@@ -101,7 +101,7 @@ class WriteQueueLeaderChangeTest extends WriteQueueFixture {
     void when_aLeaderHangsAndIsReplaced_then_onlyWhatWasNotSentGoesToTheNext() {
         node.elect(OTHER);
         CompletableFuture<Outcome> first = propose(put(1));
-        IntStream.rangeClosed(2, Window.MESSAGES_IN_FLIGHT + 1).forEach(number -> propose(put(number)));
+        IntStream.rangeClosed(2, SendWindow.MESSAGES_IN_FLIGHT + 1).forEach(number -> propose(put(number)));
         node.elect(THIRD);
         assertEquals(THIRD, sent.get(3).to());
         pass(TIMEOUT);

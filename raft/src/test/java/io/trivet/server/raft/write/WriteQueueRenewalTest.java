@@ -106,14 +106,14 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
             propose(new Write(new Command.RenewLease(lease)));
             pass(WriteQueue.RETRY);
         }
-        assertEquals(Window.EARLY_IN_FLIGHT, sent.size());
+        assertEquals(SendWindow.EARLY_IN_FLIGHT, sent.size());
 
         sent.get(0).end();
         pass(WriteQueue.RETRY);
-        assertEquals(Window.EARLY_IN_FLIGHT + 1, sent.size());
+        assertEquals(SendWindow.EARLY_IN_FLIGHT + 1, sent.size());
         assertEquals(
-                30 - Window.EARLY_IN_FLIGHT,
-                sent.get(Window.EARLY_IN_FLIGHT).numbers().size());
+                30 - SendWindow.EARLY_IN_FLIGHT,
+                sent.get(SendWindow.EARLY_IN_FLIGHT).numbers().size());
     }
 
     @Test

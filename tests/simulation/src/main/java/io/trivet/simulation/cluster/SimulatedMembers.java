@@ -18,7 +18,7 @@ import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.Introduction;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.RootToken;
@@ -142,7 +142,7 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
                 store.level(),
                 store.level(),
                 "",
-                Loading.NONE,
+                LoadingProgress.NONE,
                 Map.of(),
                 "",
                 Duration.ZERO,

@@ -1,7 +1,7 @@
 package io.trivet.simulation.raft;
 
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.raft.peer.Confirmation;
+import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.read.Confirmations;
 import io.trivet.simulation.engine.EventLoop;
 import io.trivet.simulation.engine.SimulatedScheduler;
@@ -238,13 +238,13 @@ final class Replication {
      * @param asking the confirmation of this member, or of the follower that asks
      * @return completes once a quorum has confirmed that this member leads; with -1 at once if it does not
      */
-    CompletableFuture<Long> readIndex(Confirmation asking) {
+    CompletableFuture<Long> readIndex(TermConfirmation asking) {
         Confirmations.Tally tally = self.guards().confirmations().open();
         if (tally == null || tally.index().term() != asking.term()) {
             return CompletableFuture.completedFuture(-1L);
         }
         CompletableFuture<Long> found = new CompletableFuture<>();
-        Consumer<Confirmation> count = said -> {
+        Consumer<TermConfirmation> count = said -> {
             tally.add(said);
             if (tally.isQuorum()) {
                 found.complete(tally.index().index());
@@ -254,7 +254,7 @@ final class Replication {
         for (Address voter : found.isDone() ? List.<Address>of() : tally.voters()) {
             RaftMember other = self.at(voter);
             self.ask(other, () -> {
-                Confirmation said = other.guards().confirmations().own();
+                TermConfirmation said = other.guards().confirmations().own();
                 other.send(self, () -> count.accept(said));
             });
         }

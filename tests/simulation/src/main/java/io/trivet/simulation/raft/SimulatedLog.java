@@ -13,9 +13,9 @@ import io.trivet.server.raft.level.ClusterLevel;
 import io.trivet.server.raft.level.LevelGate;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
-import io.trivet.server.raft.peer.Confirmation;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.write.ClusterClock;
 import io.trivet.server.raft.write.QueueMetrics;
 import io.trivet.server.raft.write.WriteQueue;
@@ -243,7 +243,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                     }
                 });
         RaftMember leader = member.leader();
-        Confirmation own = member.guards().confirmations().own();
+        TermConfirmation own = member.guards().confirmations().own();
         if (leader == member) {
             member.replication().readIndex(own).thenAccept(index -> reach(index, round));
         } else if (leader != null) {

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Moves this node from its cluster incarnation to the one that has taken over, or out of the cluster. Thread-safe;
  * nothing blocks.
  */
-final class Succession {
-    private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
+final class IncarnationSwitch {
+    private static final Logger LOG = LoggerFactory.getLogger(IncarnationSwitch.class);
 
     private final DataDirectory directory;
     private final TakeoverCalls calls;
@@ -32,7 +32,7 @@ final class Succession {
     private final CompletableFuture<Void> announced = new CompletableFuture<>();
 
     /** @param disk one thread, which writes the data directory's identity */
-    Succession(DataDirectory directory, TakeoverCalls calls, Executor disk, FatalErrorHandler fatal) {
+    IncarnationSwitch(DataDirectory directory, TakeoverCalls calls, Executor disk, FatalErrorHandler fatal) {
         this.directory = directory;
         this.calls = calls;
         this.disk = disk;
@@ -61,7 +61,7 @@ final class Succession {
      * learns of, so of two takeovers by the same members at most one has a quorum.
      */
     CompletableFuture<Void> follow(Incarnation successor) {
-        return Tasks.on(disk, () -> note(successor)).thenCompose(isNew -> {
+        return TakeoverTasks.on(disk, () -> note(successor)).thenCompose(isNew -> {
             if (!isNew) {
                 return CompletableFuture.completedFuture(null);
             }

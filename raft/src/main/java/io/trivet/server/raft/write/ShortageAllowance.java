@@ -13,7 +13,7 @@ import java.util.List;
  * The space that one leader lets writes other than puts take during one shortage. Each kind has its own share, so that a
  * flood of locks does not stop an administrator. Thread-safe.
  */
-final class Allowance {
+final class ShortageAllowance {
     /** The limit for a lock's key and value together. Other writes up to this size take nothing from the log's share. */
     static final int SMALL_BYTES = 1 << 10;
 

@@ -2,7 +2,7 @@ package io.trivet.server.raft.takeover;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.raft.belonging.Presence;
+import io.trivet.server.raft.belonging.PresenceReport;
 import io.trivet.server.raft.peer.Question;
 import io.trivet.server.transport.ListenerProbe;
 import io.trivet.server.transport.WrongPeerException;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param trouble why there is none; otherwise empty
  * @param instead the id of another member that has responded at the address; otherwise empty
  */
-record RollCall(Result result, @Nullable Presence presence, String trouble, String instead) {
+record PresencePoll(Result result, @Nullable PresenceReport presence, String trouble, String instead) {
 
     private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -33,12 +33,12 @@ record RollCall(Result result, @Nullable Presence presence, String trouble, Stri
     /**
      * Retries until the deadline, because a member that restarts refuses connections for a moment. Blocks meanwhile.
      */
-    static RollCall of(Address member, TakeoverCalls calls, Deadline deadline) throws InterruptedException {
+    static PresencePoll of(Address member, TakeoverCalls calls, Deadline deadline) throws InterruptedException {
         boolean runs = false;
         while (true) {
             Throwable failure;
             try {
-                return new RollCall(
+                return new PresencePoll(
                         Result.PRESENT, calls.presence(member, deadline).get(), "", "");
             } catch (ExecutionException e) {
                 failure = Objects.requireNonNull(e.getCause());
@@ -46,7 +46,7 @@ record RollCall(Result result, @Nullable Presence presence, String trouble, Stri
             runs = !(failure instanceof Question.RefusedException || failure instanceof WrongPeerException)
                     && (runs || ListenerProbe.isResponsive(member.host(), member.port(), deadline));
             if (deadline.remainingMillis() < 2 * PAUSE.toMillis()) {
-                return new RollCall(
+                return new PresencePoll(
                         runs ? Result.UNWILLING : Result.ABSENT,
                         null,
                         String.valueOf(failure.getMessage()),

@@ -14,7 +14,7 @@ import java.util.Objects;
  * @param reported the checks that voters have reported, by their ids; includes this node if it votes
  * @param self the id of this node
  */
-record Comparison(String self, String own, int voters, Map<String, Check> reported) {
+record DigestComparison(String self, String own, int voters, Map<String, Check> reported) {
     Verdict verdict() {
         if (reported.keySet().stream().allMatch(self::equals)) {
             return Verdict.UNKNOWN;

@@ -4,9 +4,9 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.belonging.BelongingReport;
 import io.trivet.server.raft.belonging.BelongingRules;
-import io.trivet.server.raft.belonging.Presence;
-import io.trivet.server.raft.belonging.Report;
+import io.trivet.server.raft.belonging.PresenceReport;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.Responses;
 import io.trivet.statemachine.command.Member;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Asks all members what they have: those that this node knows, and those that the logs of the others name. Used once, by one thread, which
  * it blocks.
  */
-final class Survey {
+final class SurvivorPoll {
     /**
      * @param reports the reports of the incarnation's members that respond
      * @param starting the ids of members that run, but cannot report yet
@@ -55,7 +55,7 @@ final class Survey {
     /** The ids of members that have responded at another's address. They run, so they must not pass for lost. */
     private final Set<String> misplaced = new HashSet<>();
 
-    private Survey(Scheduler scheduler, TakeoverCalls calls, Incarnation own, @Nullable TokenVersion token) {
+    private SurvivorPoll(Scheduler scheduler, TakeoverCalls calls, Incarnation own, @Nullable TokenVersion token) {
         this.scheduler = scheduler;
         this.calls = calls;
         this.own = own;
@@ -74,14 +74,15 @@ final class Survey {
             String instance,
             Membership known,
             @Nullable TokenVersion token) {
-        Survey survey = new Survey(scheduler, calls, own, token);
+        SurvivorPoll survey = new SurvivorPoll(scheduler, calls, own, token);
         BelongingRules rules = new BelongingRules(own, instance, calls.self(), known.removed(), false);
-        List<Report> all = new ArrayList<>();
+        List<BelongingReport> all = new ArrayList<>();
         List<Member> next = survey.notAsked(known.members());
         Incarnation successor = null;
         while (!next.isEmpty() && successor == null) {
-            Map<Member, Presence> present = survey.findPresent(next);
-            present.forEach((member, presence) -> all.add(new Report(Report.Peer.of(member, known), presence, null)));
+            Map<Member, PresenceReport> present = survey.findPresent(next);
+            present.forEach((member, presence) ->
+                    all.add(new BelongingReport(BelongingReport.Peer.of(member, known), presence, null)));
             successor = rules.successor(all);
             survey.collectReports(present);
             next = survey.reports.isEmpty()
@@ -100,20 +101,21 @@ final class Survey {
     }
 
     /** Asks members for their presence. Each has a thread, so that a silent one takes no time from the others. */
-    private Map<Member, Presence> findPresent(List<Member> members) {
+    private Map<Member, PresenceReport> findPresent(List<Member> members) {
         Deadline deadline = Deadline.after(TakeoverCalls.TIMEOUT, scheduler);
         ExecutorService threads = scheduler.pool("trivet-roll-call", members.size());
         try {
-            Responses<Member, RollCall> found = Responses.ofAll(
+            Responses<Member, PresencePoll> found = Responses.ofAll(
                             members,
                             deadline,
-                            (member, by) -> Tasks.on(threads, () -> RollCall.of(Members.raft(member), calls, by)))
+                            (member, by) ->
+                                    TakeoverTasks.on(threads, () -> PresencePoll.of(Members.raft(member), calls, by)))
                     .join();
             if (!found.failures().isEmpty()) { // a member that was not asked must not pass for lost
                 throw FailureException.unknown(
                         "not all members could be asked: " + found.failures().values());
             }
-            Map<Member, Presence> present = new LinkedHashMap<>();
+            Map<Member, PresenceReport> present = new LinkedHashMap<>();
             found.received().forEach((member, call) -> note(member, call, present));
             return present;
         } finally {
@@ -121,7 +123,7 @@ final class Survey {
         }
     }
 
-    private void note(Member member, RollCall call, Map<Member, Presence> present) {
+    private void note(Member member, PresencePoll call, Map<Member, PresenceReport> present) {
         switch (call.result()) {
             case PRESENT -> present.put(member, Objects.requireNonNull(call.presence()));
             case UNWILLING -> unwilling.add(member.id());
@@ -132,7 +134,7 @@ final class Survey {
         }
     }
 
-    private void collectReports(Map<Member, Presence> present) {
+    private void collectReports(Map<Member, PresenceReport> present) {
         List<Member> ofIncarnation = new ArrayList<>();
         present.forEach((member, presence) -> {
             if (presence.identity().isOf(own)) {

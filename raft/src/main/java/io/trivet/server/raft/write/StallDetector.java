@@ -10,7 +10,7 @@ import java.util.Iterator;
  * while earlier entries wait. A slow entry is reported by all later ones, until one that was appended after its end has
  * been applied: a report in flight may still be lost. All times are the cluster's. Thread-safe.
  */
-final class Stalls {
+final class StallDetector {
     private static final long PENDING = Long.MAX_VALUE;
 
     /** The entries that are in flight, or were slow and are not reported yet; oldest first. */

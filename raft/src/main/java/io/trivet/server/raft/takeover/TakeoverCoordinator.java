@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param known the members as this node's log has them
  */
-record Coordinator(
+record TakeoverCoordinator(
         Scheduler scheduler,
         DataDirectory directory,
         Members members,
         Supplier<Membership> known,
         TakeoverCalls calls,
-        Succession succession) {
+        IncarnationSwitch succession) {
 
     /**
      * @param lost as in {@link TakeoverPlan#make}
@@ -40,8 +40,8 @@ record Coordinator(
      */
     Incarnation plan(@Nullable Set<String> lost, @Nullable TokenVersion token) {
         TokenVersion stored = TokenVersion.ROOT.equals(token) ? null : token;
-        Survey.Result survey =
-                Survey.run(scheduler, calls, members.incarnation(), members.instance(), known.get(), stored);
+        SurvivorPoll.Result survey =
+                SurvivorPoll.run(scheduler, calls, members.incarnation(), members.instance(), known.get(), stored);
         follow(survey.successor());
         if (directory.identity().state() != State.MEMBER) {
             throw overtaken();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each new leader gets a new window, so that batches in flight to one that hangs hold nothing back. The lock of the
  * {@link WriteQueue} guards it.
  */
-final class Window {
+final class SendWindow {
     /** With two entries in flight, fewer writes would share the cost of each. */
     private static final int ENTRIES_IN_FLIGHT = 1;
 
@@ -67,7 +67,7 @@ final class Window {
 
     private int expectedWrites;
 
-    Window(@Nullable Address leader, boolean isLocal) {
+    SendWindow(@Nullable Address leader, boolean isLocal) {
         this.leader = leader;
         this.isLocal = isLocal;
         this.closedBy = leader == null ? FailureException.noLeader("the cluster has no leader now") : null;

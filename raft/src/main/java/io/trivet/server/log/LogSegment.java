@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
  * <p>Written by one thread, read by any. A thread that is interrupted while it reads or writes closes the file; a
  * running node does not interrupt such threads.
  */
-final class Segment implements Closeable {
+final class LogSegment implements Closeable {
     private static final int ZEROS_AHEAD = 1 << 20;
     private static final int LARGE_APPEND_BYTES = 16 << 10;
     private static final int SCRUB_BYTES = 8 << 10;
@@ -42,7 +42,7 @@ final class Segment implements Closeable {
     private long size;
     private volatile int end;
 
-    private Segment(Path path, int number, FileChannel file) throws IOException {
+    private LogSegment(Path path, int number, FileChannel file) throws IOException {
         this.path = path;
         this.number = number;
         this.file = file;
@@ -50,17 +50,17 @@ final class Segment implements Closeable {
     }
 
     /** Creates a file without records. Its name is not synced yet. */
-    static Segment create(Path path, int number) throws IOException {
+    static LogSegment create(Path path, int number) throws IOException {
         FileChannel file = FileChannel.open(
                 path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        Segment segment = new Segment(path, number, file);
+        LogSegment segment = new LogSegment(path, number, file);
         segment.extend(ZEROS.capacity(), false);
         return segment;
     }
 
     /** Opens an existing file; {@link #recover} must be called first. */
-    static Segment open(Path path, int number, boolean writable) throws IOException {
-        return new Segment(
+    static LogSegment open(Path path, int number, boolean writable) throws IOException {
+        return new LogSegment(
                 path,
                 number,
                 writable

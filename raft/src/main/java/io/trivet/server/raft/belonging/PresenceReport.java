@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param hasLeader whether it leads, or is in contact with a leader
  * @param removed the instances that its cluster has removed; empty while it starts
  */
-public record Presence(NodeIdentity identity, boolean hasLeader, List<String> removed) {
-    public static final Question<Presence> QUESTION = new Question<>(PeerRequest.Kind.PRESENCE, Presence::decode);
+public record PresenceReport(NodeIdentity identity, boolean hasLeader, List<String> removed) {
+    public static final Question<PresenceReport> QUESTION =
+            new Question<>(PeerRequest.Kind.PRESENCE, PresenceReport::decode);
 
     private static final int VERSION = 1;
 
@@ -49,9 +50,9 @@ public record Presence(NodeIdentity identity, boolean hasLeader, List<String> re
         }
     }
 
-    public static Presence decode(byte[] bytes) throws IOException {
+    public static PresenceReport decode(byte[] bytes) throws IOException {
         ByteReader in = new ByteReader(ByteBuffer.wrap(bytes), "a node's presence");
         in.version(VERSION);
-        return new Presence(NodeIdentity.decode(in.bytes()), in.bool(), in.list(Integer.BYTES, ByteReader::text));
+        return new PresenceReport(NodeIdentity.decode(in.bytes()), in.bool(), in.list(Integer.BYTES, ByteReader::text));
     }
 }

@@ -6,12 +6,12 @@ package io.trivet.server.raft.peer;
  * @param loadedBytes what has arrived
  * @param totalBytes the size of the snapshot; 0 if none is being sent
  */
-public record Loading(long loadedBytes, long totalBytes) {
+public record LoadingProgress(long loadedBytes, long totalBytes) {
     /** The value for a member that is not receiving a snapshot. */
-    public static final Loading NONE = new Loading(0, 0);
+    public static final LoadingProgress NONE = new LoadingProgress(0, 0);
 
-    public Loading plus(long bytes) {
-        return new Loading(loadedBytes + bytes, totalBytes);
+    public LoadingProgress plus(long bytes) {
+        return new LoadingProgress(loadedBytes + bytes, totalBytes);
     }
 
     /** A readable form, such as {@code 1200 of 3400 MiB}. */

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.raft.peer.Integrity.Check;
 import io.trivet.server.raft.peer.Integrity.Verdict;
-import io.trivet.server.raft.peer.Loading;
+import io.trivet.server.raft.peer.LoadingProgress;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** This node is the first. Each letter is a voter's digest: in upper case that of a copy, and a dot for none. */
-class ComparisonTest {
+class DigestComparisonTest {
     @ParameterizedTest
     @CsvSource({
         "aaa, EQUAL, ''",
@@ -40,14 +40,14 @@ class ComparisonTest {
                                 1,
                                 false,
                                 true,
-                                Loading.NONE,
+                                LoadingProgress.NONE,
                                 digest,
                                 Character.isUpperCase(digests.charAt(i)),
                                 Verdict.UNKNOWN));
             }
         }
 
-        Comparison comparison = new Comparison("n0", "a", digests.length(), told);
+        DigestComparison comparison = new DigestComparison("n0", "a", digests.length(), told);
 
         assertEquals(verdict, comparison.verdict());
         assertEquals(outvotedBy, String.join(" ", comparison.outvotedBy()));

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class SurveyTest {
+class SurvivorPollTest {
     private static final Incarnation OWN = new Incarnation("own", List.of());
 
     /** The port of the silent one is open, as that of a frozen process is. */
@@ -51,7 +51,7 @@ class SurveyTest {
                     (kind, body) -> new CompletableFuture<>());
             Membership known = new Membership(5, List.of(silent, restarting), List.of());
 
-            Survey.Result found = Survey.run(SystemScheduler.INSTANCE, calls, OWN, "of self", known, null);
+            SurvivorPoll.Result found = SurvivorPoll.run(SystemScheduler.INSTANCE, calls, OWN, "of self", known, null);
 
             assertEquals(List.of("restarting"), found.starting());
             assertEquals(Map.of("silent", "timed out"), found.troubles());
@@ -77,7 +77,7 @@ class SurveyTest {
                     (kind, body) -> new CompletableFuture<>());
             Membership known = new Membership(5, List.of(gone, moved), List.of());
 
-            Survey.Result found = Survey.run(SystemScheduler.INSTANCE, calls, OWN, "of self", known, null);
+            SurvivorPoll.Result found = SurvivorPoll.run(SystemScheduler.INSTANCE, calls, OWN, "of self", known, null);
 
             assertEquals(List.of("moved"), found.unwilling());
         }

@@ -1,7 +1,7 @@
 package io.trivet.server.raft.election;
 
 /** The connectivity of a node whose reads are not confirmed. */
-public enum Contact {
+public enum ContactState {
     /** The leader responds, and the node follows its log. No other node would serve its clients better. */
     LEADER,
     /**

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param introduction null unless the node was asked to confirm a removal, and has responded to that too
  */
-public record Report(Peer from, Presence presence, @Nullable Introduction introduction) {
+public record BelongingReport(
+        Peer from, PresenceReport presence, @Nullable Introduction introduction) {
     /**
      * A node to ask.
      *

@@ -7,4 +7,4 @@ package io.trivet.server.raft.peer;
  *     since taken over its id and its address, but does not know how it voted, has a different instance
  * @param term its current term
  */
-public record Confirmation(String instance, long term) {}
+public record TermConfirmation(String instance, long term) {}

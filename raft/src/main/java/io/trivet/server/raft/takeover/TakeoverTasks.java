@@ -9,8 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /** Runs the steps of a takeover that block. Stateless. */
-final class Tasks {
-    private Tasks() {}
+final class TakeoverTasks {
+    private TakeoverTasks() {}
 
     /** Fails with what the task throws; and as unavailable when the thread has too much to do, or is interrupted by a stop. */
     static <T> CompletableFuture<T> on(Executor thread, Callable<T> task) {
