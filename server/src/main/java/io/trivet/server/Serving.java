@@ -14,14 +14,14 @@ import io.trivet.server.raft.RaftService;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.ClusterService;
-import io.trivet.server.service.Expiry;
+import io.trivet.server.service.CompactionTask;
+import io.trivet.server.service.ExpiryTask;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.LockService;
 import io.trivet.server.service.LogLevels;
 import io.trivet.server.service.LogService;
 import io.trivet.server.service.ReadService;
-import io.trivet.server.service.Retention;
 import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.TokenService;
 import io.trivet.server.service.WaitService;
@@ -69,8 +69,9 @@ final class Serving {
     ClusterService start(LogLevels logLevels, NodeControl control) {
         HttpServer http = listeners.http;
         ExecutorService workers = listeners.workers;
-        Retention retention = local.opened(new Retention(scheduler, raft.log(), store, config.retention(), raft));
-        Expiry expiry = local.opened(new Expiry(scheduler, raft.log(), store, metrics));
+        CompactionTask retention =
+                local.opened(new CompactionTask(scheduler, raft.log(), store, config.retention(), raft));
+        ExpiryTask expiry = local.opened(new ExpiryTask(scheduler, raft.log(), store, metrics));
         ClusterService cluster = new ClusterService(
                 scheduler, config, raft.log(), raft.cluster(), raft.takeovers(), workers, store, raft::hang);
         AtomicBoolean closing = new AtomicBoolean();

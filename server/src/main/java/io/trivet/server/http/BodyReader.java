@@ -8,7 +8,7 @@ import io.trivet.server.http.connection.ChunkedBody;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.Http2Requests;
-import io.trivet.server.http.connection.Turn;
+import io.trivet.server.http.connection.TurnBudget;
 import io.trivet.server.http.etcd.rpc.GrpcMessages;
 import io.trivet.server.http.load.RequestLoad;
 import io.trivet.server.http.message.ErrorResponses;
@@ -340,7 +340,9 @@ final class BodyReader {
             int before = size;
             // after a poll, as this thread may have been too busy to read
             quietTimer = IoThreads.after(
-                    exchange.getIoThread(), FlowLimits.KEEP_PART, () -> Turn.afterPoll(() -> giveWayIfStillAt(before)));
+                    exchange.getIoThread(),
+                    FlowLimits.KEEP_PART,
+                    () -> TurnBudget.afterPoll(() -> giveWayIfStillAt(before)));
         }
 
         private void giveWayIfStillAt(int before) {

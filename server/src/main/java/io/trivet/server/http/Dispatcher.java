@@ -14,7 +14,7 @@ import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.ClientConnections;
 import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.RequestEnd;
-import io.trivet.server.http.connection.Turn;
+import io.trivet.server.http.connection.TurnBudget;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.rpc.CallMetrics;
 import io.trivet.server.http.load.RequestLoad;
@@ -66,7 +66,7 @@ final class Dispatcher implements HttpHandler {
      * Spreads long bodies over the turns of an I/O thread. Parsing one takes tens of milliseconds, and many may be
      * ready at once.
      */
-    private static final ThreadLocal<Turn> LONG_BODIES = ThreadLocal.withInitial(Turn::new);
+    private static final ThreadLocal<TurnBudget> LONG_BODIES = ThreadLocal.withInitial(TurnBudget::new);
 
     private static final int CLIENT_LEFT = 499; // only counted, never sent
     private static final Set<HttpString> READ_METHODS = Set.of(Methods.GET, Methods.HEAD, Methods.OPTIONS);

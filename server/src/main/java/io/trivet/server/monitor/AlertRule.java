@@ -1,6 +1,6 @@
 package io.trivet.server.monitor;
 
-import io.trivet.server.monitor.Quantity.Sample;
+import io.trivet.server.monitor.MetricExpression.Sample;
 import io.trivet.server.text.Durations;
 import java.time.Duration;
 import java.util.Locale;
@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 record AlertRule(
         String name,
         Alert.Severity severity,
-        Quantity condition,
+        MetricExpression condition,
         Duration forDuration,
         String title,
         String summary,
@@ -30,7 +30,7 @@ record AlertRule(
     AlertRule(
             String name,
             Alert.Severity severity,
-            Quantity condition,
+            MetricExpression condition,
             Duration forDuration,
             String title,
             String summary) {
@@ -49,7 +49,7 @@ record AlertRule(
 
     private static String fill(String placeholder, Sample sample) {
         return switch (placeholder) {
-            case "$labels.instance", "$labels.member" -> label(sample, Quantity.MEMBER);
+            case "$labels.instance", "$labels.member" -> label(sample, MetricExpression.MEMBER);
             case "$labels.listener" -> label(sample, "listener");
             case "$labels.damage" -> label(sample, "damage");
             case "$value | humanize1024" -> String.format(Locale.ROOT, "%.0f Mi", sample.value() / (1 << 20));

@@ -30,42 +30,42 @@ final class AlertRules {
             new AlertRule(
                     "TrivetHasNoLeader",
                     CRITICAL,
-                    Quantities.LEADERS.isNot(1),
+                    MetricExpressions.LEADERS.isNot(1),
                     ofSeconds(10),
                     "There is no leader",
                     "The cluster has no leader, or a node that is cut off does not know yet that it no longer leads"),
             new AlertRule(
                     "TrivetNodeKnowsNoLeader",
                     CRITICAL,
-                    Quantities.LEADER_KNOWN.is(0),
+                    MetricExpressions.LEADER_KNOWN.is(0),
                     ofSeconds(10),
                     "A node knows no leader",
                     "{{ $labels.instance }} cannot reach the leader, or the majority is down"),
             new AlertRule(
                     "TrivetNodeDown",
                     CRITICAL,
-                    Quantities.UP.is(0),
+                    MetricExpressions.UP.is(0),
                     ofMinutes(1),
                     "A node is unreachable",
                     "{{ $labels.instance }} does not answer"),
             new AlertRule(
                     "TrivetLeaderChanges",
                     WARNING,
-                    Quantities.leaderChanges(ofMinutes(15)).above(3),
+                    MetricExpressions.leaderChanges(ofMinutes(15)).above(3),
                     ZERO,
                     "The leader changes again and again",
                     "The cluster has elected more than three leaders within 15 minutes"),
             new AlertRule(
                     "TrivetMemberLags",
                     WARNING,
-                    Quantities.LAG.above(100_000),
+                    MetricExpressions.LAG.above(100_000),
                     ofMinutes(5),
                     "A node lags",
                     "{{ $labels.member }} does not keep up with the leader"),
             new AlertRule(
                     "TrivetMemberBehind",
                     WARNING,
-                    Quantities.BEHIND.aboveOrUnknown(10),
+                    MetricExpressions.BEHIND.aboveOrUnknown(10),
                     ofMinutes(2),
                     "A member is behind",
                     "{{ $labels.member }} may lack more than 10 seconds of writes"),
@@ -116,14 +116,14 @@ final class AlertRules {
             new AlertRule(
                     "TrivetDataDamaged",
                     CRITICAL,
-                    Quantities.CORRUPT.is(1),
+                    MetricExpressions.CORRUPT.is(1),
                     ofMinutes(1),
                     "A node is damaged",
                     "{{ $labels.instance }} has found damage in its data, and has not repaired it yet"),
             new AlertRule(
                     "TrivetReplicasDiffer",
                     CRITICAL,
-                    Quantities.DIFFERS.is(1),
+                    MetricExpressions.DIFFERS.is(1),
                     ZERO,
                     "Replicas differ",
                     "The data of {{ $labels.instance }} differs from that of another member, and nothing proves which is right"),
@@ -131,7 +131,7 @@ final class AlertRules {
             new AlertRule(
                     "TrivetNodeRepaired",
                     WARNING,
-                    Quantities.REPAIR_AGE.below(ofDays(3).toSeconds()),
+                    MetricExpressions.REPAIR_AGE.below(ofDays(3).toSeconds()),
                     ZERO,
                     "A node has repaired itself",
                     "{{ $labels.instance }} found damage ({{ $labels.damage }}), and repaired it {{ $value | humanizeDuration }} ago"),
@@ -139,9 +139,9 @@ final class AlertRules {
             new AlertRule(
                     "TrivetBackupMissing",
                     WARNING,
-                    Quantities.BACKUP_AGE
+                    MetricExpressions.BACKUP_AGE
                             .above(ofMinutes(75).toSeconds())
-                            .unless(Quantities.COMPLETE_ARCHIVE_AGE.below(
+                            .unless(MetricExpressions.COMPLETE_ARCHIVE_AGE.below(
                                     ofMinutes(75).toSeconds())),
                     ofMinutes(75),
                     "There is no new backup",
@@ -150,7 +150,7 @@ final class AlertRules {
             new AlertRule(
                     "TrivetArchiveBehind",
                     WARNING,
-                    Quantities.ARCHIVE_AGE.above(ofMinutes(5).toSeconds()),
+                    MetricExpressions.ARCHIVE_AGE.above(ofMinutes(5).toSeconds()),
                     ofMinutes(1),
                     "The archive is behind",
                     "The archive may lack the writes of the last {{ $value | humanizeDuration }}",
@@ -176,7 +176,7 @@ final class AlertRules {
             new AlertRule(
                     "TrivetOutOfSpace",
                     CRITICAL,
-                    Quantities.SPACE_SHORT.is(1),
+                    MetricExpressions.SPACE_SHORT.is(1),
                     ZERO,
                     SPACE,
                     "{{ $labels.instance }} has no space for more data, and clients get 507 for writes; trivet usage shows what fills the store"),
@@ -197,30 +197,30 @@ final class AlertRules {
             new AlertRule(
                     "TrivetCertificateExpires",
                     WARNING,
-                    Quantities.CERTIFICATE_LIFE.below(ofDays(10).toSeconds()),
+                    MetricExpressions.CERTIFICATE_LIFE.below(ofDays(10).toSeconds()),
                     ofHours(1),
                     CERTIFICATE,
                     "The {{ $labels.listener }} certificate chain of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"),
             new AlertRule(
                     "TrivetCertificateExpired",
                     CRITICAL,
-                    Quantities.CERTIFICATE_LIFE.below(0),
+                    MetricExpressions.CERTIFICATE_LIFE.below(0),
                     ZERO,
                     CERTIFICATE,
                     "The {{ $labels.listener }} certificate chain of {{ $labels.instance }} has expired, so new connections fail"));
 
     private AlertRules() {}
 
-    private static Quantity gauge(String name) {
-        return Quantity.of(Measure.gauge(name));
+    private static MetricExpression gauge(String name) {
+        return MetricExpression.of(Measure.gauge(name));
     }
 
-    private static Quantity over(Duration window, Kind kind, Selector selector) {
-        return Quantity.of(new Measure(kind, selector, window));
+    private static MetricExpression over(Duration window, Kind kind, Selector selector) {
+        return MetricExpression.of(new Measure(kind, selector, window));
     }
 
     /** Responses per second with these statuses. */
-    private static Quantity responses(Selector requests, String statuses) {
+    private static MetricExpression responses(Selector requests, String statuses) {
         return over(ofMinutes(1), Kind.FREQUENCY, requests.where("status", statuses));
     }
 }

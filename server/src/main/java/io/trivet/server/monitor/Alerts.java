@@ -1,6 +1,6 @@
 package io.trivet.server.monitor;
 
-import io.trivet.server.monitor.Quantity.Sample;
+import io.trivet.server.monitor.MetricExpression.Sample;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +17,7 @@ final class Alerts {
     private record Start(Instant time, long nanoTime) {}
 
     /** The current alerts, the most severe first. */
-    List<Alert> evaluate(Observation now, History history) {
+    List<Alert> evaluate(Observation now, FigureHistory history) {
         Map<Subject, Start> stillActive = new HashMap<>();
         List<Alert> alerts = new ArrayList<>();
         for (AlertRule rule : AlertRules.ALL) {
@@ -39,7 +39,7 @@ final class Alerts {
                 rule.severity(),
                 now.nanoTime() - start.nanoTime() >= rule.forDuration().toNanos(),
                 start.time(),
-                sample.labels().get(Quantity.MEMBER),
+                sample.labels().get(MetricExpression.MEMBER),
                 rule.title(),
                 rule.section(),
                 rule.describe(sample));

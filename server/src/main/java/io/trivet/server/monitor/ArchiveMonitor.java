@@ -73,7 +73,7 @@ public final class ArchiveMonitor implements AutoCloseable {
 
     /** @param cluster as {@link Monitor#archive} */
     public void start(Supplier<@Nullable ArchiveStatus> cluster) {
-        thread.every(History.INTERVAL, () -> {
+        thread.every(FigureHistory.INTERVAL, () -> {
             ArchiveStatus status = cluster.get();
             if (status != null) {
                 progress.adopt(status.complete() != null, status.age());

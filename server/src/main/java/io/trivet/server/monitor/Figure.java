@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The values that the {@link History} records for each member at each point. The API has the same names in lower case.
+ * The values that the {@link FigureHistory} records for each member at each point. The API has the same names in lower case.
  */
 public enum Figure {
     REQUESTS_PER_SECOND(recent(Kind.FREQUENCY, Selectors.OF_CLIENTS)),

@@ -16,14 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberMetrics {
     /** A gauge survives two missed reports, so that its alert does not restart. */
-    private static final long STALE_NANOS = History.INTERVAL.multipliedBy(3).toNanos();
+    private static final long STALE_NANOS =
+            FigureHistory.INTERVAL.multipliedBy(3).toNanos();
 
     private static final double[] NOTHING = {};
 
     private final List<Measure> measures;
     private final Map<Measure, Deque<Growth>> growths = new HashMap<>();
     private final Map<String, Double> highest = new HashMap<>();
-    private @Nullable Report last;
+    private @Nullable MonitorReport last;
     private long time;
 
     /** The time between the last two reports; NaN if there was one only. */
@@ -37,7 +38,7 @@ final class MemberMetrics {
         this.measures = measures;
     }
 
-    void add(Report report, long now) {
+    void add(MonitorReport report, long now) {
         long elapsed = last == null ? STALE_NANOS : now - time;
         long uptime = Duration.ofMillis(report.uptimeMillis()).toNanos();
         boolean hasRestarted = uptime < elapsed;
@@ -62,7 +63,7 @@ final class MemberMetrics {
         return seconds <= seconds(measure);
     }
 
-    private void grow(Measure measure, Map<String, double[]> before, Report report, long now) {
+    private void grow(Measure measure, Map<String, double[]> before, MonitorReport report, long now) {
         double[] old = before.getOrDefault(measure.selector().toString(), NOTHING);
         double[] amounts = report.metrics()
                 .getOrDefault(measure.selector().toString(), NOTHING)
@@ -114,7 +115,7 @@ final class MemberMetrics {
         return values.length == 0 ? Double.NaN : values[0];
     }
 
-    @Nullable Report last() {
+    @Nullable MonitorReport last() {
         return last;
     }
 

@@ -8,8 +8,8 @@ import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.monitor.ArchiveStatus.Gauges;
-import io.trivet.server.monitor.History.LeaderChange;
-import io.trivet.server.monitor.History.Point;
+import io.trivet.server.monitor.FigureHistory.LeaderChange;
+import io.trivet.server.monitor.FigureHistory.Point;
 import io.trivet.server.raft.MemberReports;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Scrapes the metrics of all members every {@link History#INTERVAL}, as Prometheus would. So each node has the last
+ * Scrapes the metrics of all members every {@link FigureHistory#INTERVAL}, as Prometheus would. So each node has the last
  * hour and the alerts of the whole cluster, including a member that is down now, and a request for them costs the other
  * members nothing. All of it is in memory only. Thread-safe; meters are read on a dedicated thread, and no method
  * blocks for long.
@@ -57,7 +57,7 @@ public final class Monitor implements AutoCloseable {
     private final TimerThread thread;
     private final long started;
     private final Alerts alerts = new Alerts();
-    private final History history = new History();
+    private final FigureHistory history = new FigureHistory();
     private Map<String, MemberMetrics> members = Map.of();
 
     /** @param members the ids of the current members */
@@ -92,7 +92,7 @@ public final class Monitor implements AutoCloseable {
     public void start() {
         cluster.respondWith(() -> CompletableFuture.supplyAsync(() -> report().encode(), thread.executor()));
         thread.every(
-                History.INTERVAL,
+                FigureHistory.INTERVAL,
                 () -> cluster.status()
                         .thenComposeAsync(this::collect, thread.executor())
                         .exceptionally(Monitor::log));
@@ -106,11 +106,12 @@ public final class Monitor implements AutoCloseable {
         return null;
     }
 
-    private Report report() {
+    private MonitorReport report() {
         Map<String, double[]> values = new HashMap<>();
         MEASURES.forEach(measure ->
                 values.computeIfAbsent(measure.selector().toString(), absent -> metrics.read(measure.selector())));
-        return new Report(Duration.ofNanos(scheduler.nanoTime() - started).toMillis(), values, load.get());
+        return new MonitorReport(
+                Duration.ofNanos(scheduler.nanoTime() - started).toMillis(), values, load.get());
     }
 
     /** Collects and records the reports. A member that sends none has a gap in its figures. */
@@ -130,11 +131,11 @@ public final class Monitor implements AutoCloseable {
                         thread.executor());
     }
 
-    private static Map<String, Report> decode(Map<String, byte[]> reports) {
-        Map<String, Report> decoded = new HashMap<>();
+    private static Map<String, MonitorReport> decode(Map<String, byte[]> reports) {
+        Map<String, MonitorReport> decoded = new HashMap<>();
         reports.forEach((id, bytes) -> {
             try {
-                decoded.put(id, Report.decode(bytes));
+                decoded.put(id, MonitorReport.decode(bytes));
             } catch (IOException e) {
                 LOG.warn("this node cannot read the metrics of {}: {}", id, e.getMessage());
             }
@@ -142,10 +143,10 @@ public final class Monitor implements AutoCloseable {
         return decoded;
     }
 
-    private synchronized void record(ClusterStatus status, Map<String, Report> reports) {
+    private synchronized void record(ClusterStatus status, Map<String, MonitorReport> reports) {
         Observation now = observe(status);
         members.forEach((id, member) -> {
-            Report report = reports.get(id);
+            MonitorReport report = reports.get(id);
             if (report != null) {
                 member.add(report, now.nanoTime());
             }
@@ -193,7 +194,7 @@ public final class Monitor implements AutoCloseable {
     /** The part of the last hour that is after a time. */
     public synchronized Past past(Instant after) {
         Instant now = now();
-        Instant oldest = now.minus(History.LENGTH);
+        Instant oldest = now.minus(FigureHistory.LENGTH);
         Instant from = after.isAfter(oldest) ? after : oldest;
         return new Past(now, List.copyOf(members.keySet()), history.pointsAfter(from), history.leadersAfter(from));
     }
@@ -203,7 +204,7 @@ public final class Monitor implements AutoCloseable {
         Instant now = now();
         List<Load> loads = new ArrayList<>(List.of(new Load(now, load.get())));
         members.forEach((id, member) -> {
-            Report last = member.last();
+            MonitorReport last = member.last();
             if (last != null && !id.equals(self)) {
                 long age =
                         Duration.ofNanos(scheduler.nanoTime() - member.time()).toMillis();

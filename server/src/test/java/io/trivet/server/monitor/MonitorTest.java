@@ -19,8 +19,8 @@ import io.trivet.server.config.Settings;
 import io.trivet.server.directory.Corruption;
 import io.trivet.server.directory.Repair;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.monitor.History.Figures;
-import io.trivet.server.monitor.History.Point;
+import io.trivet.server.monitor.FigureHistory.Figures;
+import io.trivet.server.monitor.FigureHistory.Point;
 import io.trivet.server.raft.MemberReports;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
@@ -188,7 +188,7 @@ class MonitorTest {
     }
 
     private Figures nextFigures(PlayedMember member) {
-        scheduler.advance(History.INTERVAL);
+        scheduler.advance(FigureHistory.INTERVAL);
         return points().get(points().size() - 1).members().get(member.id);
     }
 
@@ -308,7 +308,7 @@ class MonitorTest {
 
         b.gauge(FIRST_REPORT, 0);
         c.gauge(FIRST_REPORT, 0);
-        scheduler.advance(History.INTERVAL);
+        scheduler.advance(FigureHistory.INTERVAL);
         assertNull(a.monitor.archive());
         assertEquals(Set.of(), firing());
     }
@@ -357,12 +357,12 @@ class MonitorTest {
     @Test
     @Tag("gate")
     void when_memberIsReachedAgainAfterLong_then_itsOldTroubleIsNoAlert() {
-        scheduler.advance(History.INTERVAL);
+        scheduler.advance(FigureHistory.INTERVAL);
         b.isDown = true;
         b.metrics.counter("trivet.writes.unknown", "").increment();
         scheduler.advance(ofMinutes(30));
         b.isDown = false;
-        scheduler.advance(History.INTERVAL);
+        scheduler.advance(FigureHistory.INTERVAL);
         assertEquals(Set.of(), firing());
     }
 
@@ -393,7 +393,7 @@ class MonitorTest {
         for (String next : List.of("b", "c", "b", "c")) {
             leader = next;
             term++;
-            scheduler.advance(History.INTERVAL);
+            scheduler.advance(FigureHistory.INTERVAL);
         }
         leader = null;
         c.stop();
@@ -414,7 +414,7 @@ class MonitorTest {
             List.of(401, 429, 503).forEach(status -> b.answer(2, "GET", "/get", status, ofMillis(1)));
             b.metrics.counter("trivet.writes.unknown", "").increment();
             b.metrics.timer("trivet.log.append", "").record(ofMillis(300));
-            scheduler.advance(History.INTERVAL);
+            scheduler.advance(FigureHistory.INTERVAL);
         }
         assertEquals(
                 AlertRules.ALL.stream().map(AlertRule::name).collect(Collectors.toCollection(TreeSet::new)), firing());

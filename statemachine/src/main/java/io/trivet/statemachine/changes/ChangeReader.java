@@ -4,10 +4,10 @@ import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Family;
-import io.trivet.statemachine.storage.History;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.Meta;
+import io.trivet.statemachine.storage.PastRecordFinder;
 import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.StoreState;
 import java.nio.ByteBuffer;
@@ -66,7 +66,7 @@ public final class ChangeReader {
         find();
         List<KeyChange> changes = new ArrayList<>();
         List<byte @Nullable []> next = nextRows();
-        History history = new History(view, state::compactedRevision);
+        PastRecordFinder history = new PastRecordFinder(view, state::compactedRevision);
         LongValues values = new LongValues(view);
         long bytes = 0;
         for (int i = 0; i < found.size(); i++) {

@@ -5,8 +5,8 @@ import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Family;
-import io.trivet.statemachine.storage.History;
 import io.trivet.statemachine.storage.Keys;
+import io.trivet.statemachine.storage.PastRecordFinder;
 import io.trivet.statemachine.storage.StoreState;
 import io.trivet.statemachine.storage.Version;
 import java.util.Arrays;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For the newest revision that is {@code latest}. For an earlier one a key may also have been deleted since: all
  * deletions are noted in {@code history}, whose keys are walked in parallel. Keys that changed since need lookups of
- * their own, see {@link History}.
+ * their own, see {@link PastRecordFinder}.
  */
 final class RangeWalk implements AutoCloseable {
     /** Stands for a row that was not read. */
@@ -26,7 +26,7 @@ final class RangeWalk implements AutoCloseable {
     private final long revision;
     private final boolean reverse;
     private final boolean countsOnly;
-    private final History history;
+    private final PastRecordFinder history;
     private final Cursor latest;
     private final @Nullable Cursor noted;
 
@@ -49,7 +49,7 @@ final class RangeWalk implements AutoCloseable {
         this.reverse = request.reverse();
         this.countsOnly = request.detail() == Detail.COUNT;
         KeyRange range = request.range();
-        this.history = new History(view, state::compactedRevision);
+        this.history = new PastRecordFinder(view, state::compactedRevision);
         byte[] end = range.end();
         latest = view.rows(Family.LATEST, range.start(), end);
         noted = revision == state.revision()

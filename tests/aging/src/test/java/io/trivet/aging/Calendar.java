@@ -5,7 +5,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.raft.write.ClusterClock;
-import io.trivet.server.service.Retention;
+import io.trivet.server.service.CompactionTask;
 import io.trivet.torture.cluster.Clock;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +58,7 @@ final class Calendar {
         midnights[today()] = System.currentTimeMillis() - today() * DAY.toMillis();
         wallClock.set(DAY.multipliedBy(today.incrementAndGet()));
         for (Node node : nodes) {
-            Internals.set(Internals.find(node, Retention.class), "scheduler", new Skipping());
+            Internals.set(Internals.find(node, CompactionTask.class), "scheduler", new Skipping());
         }
         skipClusterTime(nodes, DAY);
     }

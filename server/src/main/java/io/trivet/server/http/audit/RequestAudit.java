@@ -5,13 +5,13 @@ import io.trivet.server.auth.Caller;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.etcd.EtcdApi;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorFormat;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.ProblemException;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.http.message.Subject;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import org.xnio.IoUtils;
 
 /**
  * Decides which requests belong in the audit log, and records them before their response is sent: all that may change
- * something, refusals, backups, some {@link Polls}, and optionally every other read of data. Thread-safe; no method
+ * something, refusals, backups, some {@link AuditedPolls}, and optionally every other read of data. Thread-safe; no method
  * blocks.
  */
 public final class RequestAudit {
@@ -38,11 +38,11 @@ public final class RequestAudit {
 
     private final AuditLog log;
     private final Predicate<String> isDataPath;
-    private final Polls polls;
+    private final AuditedPolls polls;
 
     /** @param isDataPath whether a path is one of those that read data */
     public RequestAudit(Scheduler scheduler, AuditLog log, Predicate<String> isDataPath) {
-        this.polls = new Polls(scheduler);
+        this.polls = new AuditedPolls(scheduler);
         this.log = log;
         this.isDataPath = isDataPath;
     }
@@ -59,7 +59,7 @@ public final class RequestAudit {
         // In etcd's API a POST may be a read, and the GET of a WebSocket a write.
         boolean isRead = EtcdApi.has(path) ? !mayWrite : READ_METHODS.contains(method);
         exchange.putAttachment(IS_READ, isRead);
-        exchange.putAttachment(IS_BACKUP, isForBackups && !Polls.has(method, path));
+        exchange.putAttachment(IS_BACKUP, isForBackups && !AuditedPolls.has(method, path));
         if (log.isRefusing() && isRecorded(exchange, isRead, path, 200)) {
             throw ErrorResponses.auditUnavailable();
         }
@@ -70,7 +70,7 @@ public final class RequestAudit {
         return !isRead
                 || REFUSALS.contains(status)
                 || Boolean.TRUE.equals(exchange.getAttachment(IS_BACKUP))
-                || (Polls.has(method, path) && status < 400)
+                || (AuditedPolls.has(method, path) && status < 400)
                 || (log.hasReads() && isDataPath.test(path) && !method.equals("OPTIONS"));
     }
 
@@ -92,7 +92,7 @@ public final class RequestAudit {
             Consumer<Response> send) {
         String method = exchange.getRequestMethod().toString();
         boolean isRead = Objects.requireNonNullElse(exchange.getAttachment(IS_READ), READ_METHODS.contains(method));
-        boolean isPoll = Polls.has(method, path) && status < 400;
+        boolean isPoll = AuditedPolls.has(method, path) && status < 400;
         if (!isRecorded(exchange, isRead, path, status) || (isPoll && polls.hasRecentLine(caller, path))) {
             send.accept(response);
             return;
@@ -134,12 +134,12 @@ public final class RequestAudit {
     private List<byte[]> lines(
             HttpServerExchange exchange, Caller caller, String method, String path, Response response, int status) {
         List<byte[]> lines = new ArrayList<>();
-        for (Subject subject : subjects(exchange, path, status)) {
+        for (AuditSubject subject : subjects(exchange, path, status)) {
             ObjectNode line = log.line().put("address", caller.address().getHostAddress());
             if (!caller.token().isEmpty()) {
                 line.put("token_id", caller.token()).put("token_name", caller.name());
             }
-            line.put("method", method).put("path", Subject.place(path));
+            line.put("method", method).put("path", AuditSubject.place(path));
             line.setAll(subject.fields());
             line.put("status", status);
             addResult(line, response.headers());
@@ -148,12 +148,12 @@ public final class RequestAudit {
         return lines;
     }
 
-    private List<Subject> subjects(HttpServerExchange exchange, String path, int status) {
+    private List<AuditSubject> subjects(HttpServerExchange exchange, String path, int status) {
         boolean hasReads = log.hasReads() || REFUSALS.contains(status);
-        List<Subject> subjects = Subject.of(exchange, path).stream()
+        List<AuditSubject> subjects = AuditSubject.of(exchange, path).stream()
                 .filter(subject -> hasReads || !subject.isRead())
                 .toList();
-        return subjects.isEmpty() ? List.of(Subject.none()) : subjects;
+        return subjects.isEmpty() ? List.of(AuditSubject.none()) : subjects;
     }
 
     private static void addResult(ObjectNode line, Map<String, String> headers) {

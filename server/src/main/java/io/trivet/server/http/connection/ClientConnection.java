@@ -46,7 +46,7 @@ public final class ClientConnection {
     private final StreamConnection channel;
     private final HttpOpenListener undertow;
     private final Duration bodyTimeout;
-    private final Activity activity;
+    private final ConnectionActivity activity;
     private final Quota lasting;
     private volatile @Nullable Http2Start http2Start;
     private @Nullable Http2Source http2Source;
@@ -82,7 +82,7 @@ public final class ClientConnection {
         this.channel = channel;
         this.undertow = undertow;
         this.bodyTimeout = timeouts.body();
-        this.activity = new Activity(scheduler);
+        this.activity = new ConnectionActivity(scheduler);
         this.lasting = memory.lasting();
         this.socket = SocketSource.of(channel);
         this.streams = new Http2Streams(activity);
@@ -103,7 +103,7 @@ public final class ClientConnection {
 
         @Override
         public void later(Duration time, Runnable task) {
-            IoThreads.after(channel.getIoThread(), time, () -> Turn.afterPoll(task));
+            IoThreads.after(channel.getIoThread(), time, () -> TurnBudget.afterPoll(task));
         }
 
         @Override
@@ -300,7 +300,7 @@ public final class ClientConnection {
         return channel.isOpen();
     }
 
-    /** See {@link Activity#idleNanos}. */
+    /** See {@link ConnectionActivity#idleNanos}. */
     long idleNanos(long now) {
         return isClosing ? 0 : activity.idleNanos(now);
     }

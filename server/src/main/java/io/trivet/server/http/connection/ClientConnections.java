@@ -31,7 +31,7 @@ import org.xnio.XnioIoThread;
 public final class ClientConnections {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
 
-    private static final ThreadLocal<Turn> NEW_CONNECTIONS = ThreadLocal.withInitial(Turn::new);
+    private static final ThreadLocal<TurnBudget> NEW_CONNECTIONS = ThreadLocal.withInitial(TurnBudget::new);
 
     private static final Duration MAX_CHECK_INTERVAL = Duration.ofSeconds(1);
 

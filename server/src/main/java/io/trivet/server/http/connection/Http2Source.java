@@ -9,7 +9,7 @@ import org.xnio.conduits.StreamSourceConduit;
  * time, like every conduit.
  */
 final class Http2Source extends ReadEventFilter {
-    private final Turn turn;
+    private final TurnBudget turn;
     private boolean isHttp2;
 
     /** Whether the connection was read since its last event. */
@@ -18,7 +18,7 @@ final class Http2Source extends ReadEventFilter {
     private boolean isEventDue;
 
     /** @param turn the socket's budget */
-    Http2Source(StreamSourceConduit next, Turn turn) {
+    Http2Source(StreamSourceConduit next, TurnBudget turn) {
         super(next);
         this.turn = turn;
     }

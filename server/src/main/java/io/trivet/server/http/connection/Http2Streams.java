@@ -21,7 +21,7 @@ final class Http2Streams {
         PROTOCOL_ERROR
     }
 
-    private final Activity activity;
+    private final ConnectionActivity activity;
 
     /** Streams on which the client may still send. */
     private final Set<Integer> requests = new HashSet<>();
@@ -37,7 +37,7 @@ final class Http2Streams {
     private int latestReset;
 
     /** @param activity is notified when the first stream is opened and the last one is closed */
-    Http2Streams(Activity activity) {
+    Http2Streams(ConnectionActivity activity) {
         this.activity = activity;
     }
 

@@ -8,11 +8,11 @@ import org.xnio.conduits.ConduitStreamSourceChannel;
 import org.xnio.conduits.StreamSourceConduit;
 
 /**
- * A client's socket, which reports nothing to read once its {@link Turn} is over. It is below TLS and HTTP, so one
+ * A client's socket, which reports nothing to read once its {@link TurnBudget} is over. It is below TLS and HTTP, so one
  * budget ends the loops of all layers. The next poll reports what is left. Used by the I/O thread.
  */
 final class SocketSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
-    final Turn turn = new Turn();
+    final TurnBudget turn = new TurnBudget();
 
     /** What has happened since the last {@link #isBehind}. */
     private boolean wasCutShort;

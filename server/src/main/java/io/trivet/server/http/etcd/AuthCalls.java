@@ -18,8 +18,8 @@ import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.command.AccountChange;
@@ -96,7 +96,7 @@ final class AuthCalls {
     }
 
     private CompletableFuture<AuthenticateResponse> authenticate(Request request, AuthenticateRequest message) {
-        request.setSubjects(() -> List.of(Subject.ofAccount("user", message.getName())));
+        request.setSubjects(() -> List.of(AuditSubject.ofAccount("user", message.getName())));
         CompletableFuture<Boolean> isOn = authenticator.isOn()
                 ? CompletableFuture.completedFuture(true)
                 : authenticator.isOnNow(request.executor());

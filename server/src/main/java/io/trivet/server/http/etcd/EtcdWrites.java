@@ -3,9 +3,9 @@ package io.trivet.server.http.etcd;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.access.ClientWrites;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Operation;
@@ -88,14 +88,14 @@ final class EtcdWrites {
     }
 
     /** The subjects of a command, for the audit log. */
-    private static List<Subject> subjects(Command command) {
+    private static List<AuditSubject> subjects(Command command) {
         if (command instanceof Command.Put put) {
-            return List.of(Subject.ofKey(put.key()));
+            return List.of(AuditSubject.ofKey(put.key()));
         } else if (command instanceof Command.Delete delete) {
-            return List.of(Subject.ofKey(delete.key()));
+            return List.of(AuditSubject.ofKey(delete.key()));
         } else if (command instanceof Command.Transaction transaction) {
-            return Subject.of(transaction, transaction.operations().toList());
+            return AuditSubject.of(transaction, transaction.operations().toList());
         }
-        return List.of(Subject.none());
+        return List.of(AuditSubject.none());
     }
 }

@@ -21,8 +21,8 @@ import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.LeaderNeed;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.http.message.Subject;
 import io.trivet.server.http.response.PartMemory;
 import io.trivet.server.service.KvRead;
 import io.trivet.server.service.ListService;
@@ -93,7 +93,7 @@ final class KvCalls {
     private CompletableFuture<RangeResult> range(Request request, RangeRequest message) {
         KeyRange range = KeyValues.checkedRange(message.getKey(), message.getRangeEnd());
         RangeFilter filter = RangeFilters.of(message);
-        request.setSubjects(() -> List.of(Subject.ofRange(range)));
+        request.setSubjects(() -> List.of(AuditSubject.ofRange(range)));
         request.authorization().require(Access.READ, range);
         ReadOptions options = request.readOptions(
                 message.getSerializable() ? Consistency.STALE : Consistency.LINEARIZABLE,

@@ -20,8 +20,8 @@ import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
@@ -92,7 +92,7 @@ final class RoleCalls {
 
     private CompletableFuture<ResponseHeader> change(
             Request request, String name, Function<Accounts, @Nullable AccountChange> decision) {
-        request.setSubjects(() -> List.of(Subject.ofAccount("role", name)));
+        request.setSubjects(() -> List.of(AuditSubject.ofAccount("role", name)));
         return accounts.change(request, decision).thenApply(done -> headers.now());
     }
 

@@ -22,8 +22,8 @@ import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
@@ -97,7 +97,7 @@ final class UserCalls {
             throw EtcdErrors.NO_USER.exception();
         }
         String password = message.getOptions().getNoPassword() ? "" : message.getPassword();
-        request.setSubjects(() -> List.of(Subject.ofAccount("user", name)));
+        request.setSubjects(() -> List.of(AuditSubject.ofAccount("user", name)));
         return passwords
                 .user(Secrets.newId(), name, password, address(request))
                 .thenComposeAsync(
@@ -121,7 +121,7 @@ final class UserCalls {
     private CompletableFuture<AuthUserChangePasswordResponse> changePassword(
             Request request, AuthUserChangePasswordRequest message) {
         String name = message.getName();
-        request.setSubjects(() -> List.of(Subject.ofAccount("user", name)));
+        request.setSubjects(() -> List.of(AuditSubject.ofAccount("user", name)));
         return tokens.latest(request.timeout(), request.executor())
                 .thenCompose(all -> passwords.user(user(all, name).id(), name, message.getPassword(), address(request)))
                 .thenComposeAsync(
@@ -163,7 +163,7 @@ final class UserCalls {
     /** Changes a user that must exist. */
     private CompletableFuture<ResponseHeader> change(
             Request request, String name, BiFunction<Accounts, Token, @Nullable AccountChange> decision) {
-        request.setSubjects(() -> List.of(Subject.ofAccount("user", name)));
+        request.setSubjects(() -> List.of(AuditSubject.ofAccount("user", name)));
         return accounts.change(request, all -> decision.apply(all, user(all, name)))
                 .thenApply(done -> headers.now());
     }

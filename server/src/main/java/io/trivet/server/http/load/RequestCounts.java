@@ -3,7 +3,7 @@ package io.trivet.server.http.load;
 import io.trivet.server.auth.Caller;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.http.load.HeavyHitters.Rate;
-import io.trivet.server.http.message.Subject;
+import io.trivet.server.http.message.AuditSubject;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -49,13 +49,13 @@ final class RequestCounts {
     }
 
     /** @param subjects what the request is about; called only if it is sampled */
-    void count(Caller caller, Supplier<List<Subject>> subjects) {
+    void count(Caller caller, Supplier<List<AuditSubject>> subjects) {
         int times = interval;
         if (times > 1 && ThreadLocalRandom.current().nextInt(times) > 0) {
             return;
         }
         Client client = new Client(caller.address().getHostAddress(), caller.name());
-        List<Subject> about = subjects.get();
+        List<AuditSubject> about = subjects.get();
         byte[] key = about.isEmpty() ? null : about.get(0).key();
         synchronized (this) {
             long now = scheduler.nanoTime();

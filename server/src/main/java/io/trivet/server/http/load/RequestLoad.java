@@ -7,12 +7,12 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.http.message.Subject;
 import io.undertow.server.HttpServerExchange;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -77,7 +77,7 @@ public final class RequestLoad {
      * @param nanos how long the request took
      */
     public void ended(HttpServerExchange exchange, Caller caller, String route, String path, int status, long nanos) {
-        counts.count(caller, () -> Subject.of(exchange, path));
+        counts.count(caller, () -> AuditSubject.of(exchange, path));
         TimedRequest thread = exchange.getAttachment(Request.THREAD);
         if (thread != null && nanos >= slowNanos && !thread.isLongRunning()) {
             thread.end(Wait.CLIENT, nanos);
@@ -87,7 +87,7 @@ public final class RequestLoad {
                     route,
                     status,
                     caller,
-                    Subject.of(exchange, path).stream().findFirst().orElseGet(Subject::none),
+                    AuditSubject.of(exchange, path).stream().findFirst().orElseGet(AuditSubject::none),
                     nanos / 1_000_000,
                     waits(thread)));
         }

@@ -2,9 +2,9 @@ package io.trivet.server.http.load;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.auth.Caller;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.RecordJson;
-import io.trivet.server.http.message.Subject;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
@@ -26,7 +26,7 @@ record SlowRequest(
         String route,
         int status,
         Caller caller,
-        Subject subject,
+        AuditSubject subject,
         long millis,
         Map<String, Long> waits) {
     /** A key can have thousands of bytes, each of which can take six characters. */

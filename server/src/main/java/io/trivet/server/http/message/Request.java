@@ -346,8 +346,8 @@ public final class Request {
     }
 
     /** Sets the request's subjects for the audit log, where its path and query do not name them. */
-    public void setSubjects(Subject.Subjects subjects) {
-        exchange.putAttachment(Subject.OF_BODY, subjects);
+    public void setSubjects(AuditSubject.Subjects subjects) {
+        exchange.putAttachment(AuditSubject.OF_BODY, subjects);
     }
 
     public ReadOptions readOptions() {

@@ -111,7 +111,7 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
             ObjectNode entry =
                     list.addObject().put("access", permission.access().word());
             if (permission.keys() != null) {
-                entry.setAll(Subject.ofRange(permission.keys()).fields());
+                entry.setAll(AuditSubject.ofRange(permission.keys()).fields());
             }
         }
         return json;

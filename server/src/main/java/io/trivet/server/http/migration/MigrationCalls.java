@@ -19,9 +19,9 @@ import io.trivet.server.http.access.Services;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.TokenService;
@@ -125,7 +125,7 @@ public final class MigrationCalls {
         } catch (IllegalArgumentException e) {
             throw new GrpcStatus(GrpcStatus.Code.INVALID_ARGUMENT, String.valueOf(e.getMessage())).exception();
         }
-        request.setSubjects(() -> List.of(Subject.none()));
+        request.setSubjects(() -> List.of(AuditSubject.none()));
         return writes.write(request, new Command.Migrate(message.getSource(), step), null, null)
                 .thenApply(outcome -> {
                     Result result = result(outcome);

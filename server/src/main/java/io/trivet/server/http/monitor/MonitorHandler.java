@@ -10,8 +10,8 @@ import io.trivet.server.monitor.Alert;
 import io.trivet.server.monitor.ArchiveMonitor;
 import io.trivet.server.monitor.ArchiveStatus;
 import io.trivet.server.monitor.Figure;
-import io.trivet.server.monitor.History;
-import io.trivet.server.monitor.History.Figures;
+import io.trivet.server.monitor.FigureHistory;
+import io.trivet.server.monitor.FigureHistory.Figures;
 import io.trivet.server.monitor.Monitor;
 import io.trivet.server.raft.peer.ClusterStatus;
 import java.math.BigDecimal;
@@ -85,7 +85,7 @@ public final class MonitorHandler {
         ObjectNode body = Json.object()
                 .put("node", nodeId)
                 .put("now", past.now().toEpochMilli())
-                .put("interval_seconds", History.INTERVAL.toSeconds());
+                .put("interval_seconds", FigureHistory.INTERVAL.toSeconds());
         ArrayNode times = body.putArray("times");
         past.points().forEach(point -> times.add(point.time().toEpochMilli()));
         ArrayNode leaders = body.putArray("leaders");

@@ -22,7 +22,7 @@ import org.xnio.channels.StreamSinkChannel;
  * Writes one response as fast as its client reads it, and aborts it if the client reads nothing for
  * {@link ResponseLimits#idleTimeout}. Over HTTP/2 a client can leave one stream unread while it continues with others, so
  * each response has its own timeout. The response completes without waiting for the end of the request's body. Bytes
- * that wait for the client are counted as {@link Unread}. Runs on the connection's I/O thread. Does not block.
+ * that wait for the client are counted as {@link UnreadResponseMemory}. Runs on the connection's I/O thread. Does not block.
  */
 final class ResponseWriter {
     static final long ANY_RATE = 0;
@@ -62,7 +62,7 @@ final class ResponseWriter {
     private final Listener listener;
     private final StreamSinkChannel channel;
     private final Transfers connection;
-    private final Unread unread;
+    private final UnreadResponseMemory unread;
 
     /** The bytes that the connection had sent before this response. The rate is measured over all its streams. */
     private final long sentBefore;
@@ -95,7 +95,8 @@ final class ResponseWriter {
         this.minRate = minRate;
         this.listener = listener;
         this.connection = Flow.transfers(exchange);
-        this.unread = new Unread(exchange, this::shorten, listener.abortFreesMemory() ? this::abort : null);
+        this.unread =
+                new UnreadResponseMemory(exchange, this::shorten, listener.abortFreesMemory() ? this::abort : null);
         this.sentBefore = connection.movedBytes();
         this.channel = exchange.getResponseChannel();
         channel.getWriteSetter()

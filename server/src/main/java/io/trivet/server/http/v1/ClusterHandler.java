@@ -2,11 +2,11 @@ package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.http.message.Subject;
 import io.trivet.server.http.monitor.IntegrityJson;
 import io.trivet.server.http.monitor.MonitorHandler;
 import io.trivet.server.raft.peer.ClusterStatus;
@@ -121,7 +121,7 @@ public final class ClusterHandler {
         JsonObject member = JsonObject.parse(request.body());
         member.requireOnly(Set.of("id", "raft", "http", OBSERVER));
         String id = member.requiredText("id");
-        request.setSubjects(() -> List.of(Subject.ofMember(id)));
+        request.setSubjects(() -> List.of(AuditSubject.ofMember(id)));
         String raft = member.requiredText("raft");
         String http = member.requiredText("http");
         boolean observer = member.flag(OBSERVER);
@@ -163,7 +163,7 @@ public final class ClusterHandler {
 
     public CompletableFuture<Response> transfer(Request request) {
         String to = JsonObject.parseTexts(request.body(), "to").requiredText("to");
-        request.setSubjects(() -> List.of(Subject.ofMember(to)));
+        request.setSubjects(() -> List.of(AuditSubject.ofMember(to)));
         return cluster.transferLeadership(to, request.authorization().token(), request.timeout())
                 .thenApply(done -> Response.json(Json.object().put("leader", to)));
     }

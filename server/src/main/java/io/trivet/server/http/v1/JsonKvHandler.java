@@ -1,6 +1,7 @@
 package io.trivet.server.http.v1;
 
 import io.trivet.server.http.access.ClientWrites;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.EntityTags;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
@@ -10,7 +11,6 @@ import io.trivet.server.http.message.Lifetimes;
 import io.trivet.server.http.message.ReadConditions;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.KvRead;
 import io.trivet.server.service.ReadService;
 import io.trivet.statemachine.command.Command;
@@ -66,7 +66,7 @@ public final class JsonKvHandler {
     CompletableFuture<Response> set(Request request) {
         JsonObject fields = JsonObject.parseTexts(request.body(), "key", "value");
         byte[] key = request.checkedKey(fields.requiredBytes("key"));
-        request.setSubjects(() -> List.of(Subject.ofKey(key)));
+        request.setSubjects(() -> List.of(AuditSubject.ofKey(key)));
         byte[] value = request.checkedValue(fields.requiredBytes("value"));
         Command put = new Command.Put(key, value, CONTENT_TYPE, Condition.ALWAYS, Lifetimes.of(request));
         return writes.write(request, put)

@@ -6,6 +6,7 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Json;
@@ -14,7 +15,6 @@ import io.trivet.server.http.message.Parameters;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.KvList;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.ReadOptions;
@@ -86,7 +86,7 @@ public final class ListHandler {
             ListCursor rest = ListCursor.decode(cursor, pageLimit, PAGE_BYTES);
             list = rest.request();
             KeyRange range = list.range();
-            request.setSubjects(() -> List.of(Subject.ofRange(range)));
+            request.setSubjects(() -> List.of(AuditSubject.ofRange(range)));
             // Any node can continue the list once it has reached its revision.
             options = new ReadOptions(
                     rest.consistency(),

@@ -2,12 +2,12 @@ package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Lifetimes;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.LogLevels;
 import io.trivet.server.service.LogLevels.LoggerLevel;
 import java.time.Duration;
@@ -49,7 +49,7 @@ public final class LogLevelHandler {
         String level = json.requiredText("level");
         String logger = json.text("logger");
         String ttl = json.text("ttl");
-        request.setSubjects(() -> List.of(new Subject(
+        request.setSubjects(() -> List.of(new AuditSubject(
                 Json.object()
                         .put("logger", logger == null ? LogLevels.TRIVET : logger)
                         .put("level", level),

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.Takeover;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.http.message.Subject;
 import io.trivet.server.service.ClusterService;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.TokenVersion;
@@ -37,7 +37,7 @@ public final class TakeoverHandler {
         JsonObject body = JsonObject.parse(request.body());
         body.requireOnly(Set.of(LOST));
         Set<String> lost = new LinkedHashSet<>(body.requiredTexts(LOST));
-        request.setSubjects(() -> lost.stream().map(Subject::ofMember).toList());
+        request.setSubjects(() -> lost.stream().map(AuditSubject::ofMember).toList());
         request.expectLongRunning();
         return cluster.takeOver(lost, token(request)).thenApply(decided -> Response.json(decided(decided)));
     }

@@ -1,6 +1,7 @@
 package io.trivet.server.http.v1;
 
 import io.trivet.server.http.access.ClientWrites;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.EntityTags;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
@@ -8,7 +9,6 @@ import io.trivet.server.http.message.Lifetimes;
 import io.trivet.server.http.message.PercentEncoding;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.http.message.Subject;
 import io.trivet.server.http.message.TransactionJson;
 import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.command.Command;
@@ -51,10 +51,10 @@ public final class TransactionHandler {
         }
         List<Operation> both = new ArrayList<>(transaction.then());
         both.addAll(transaction.otherwise());
-        request.setSubjects(() -> Subject.of(transaction, both));
+        request.setSubjects(() -> AuditSubject.of(transaction, both));
         return run(request, transaction, (done, headers) -> {
             List<Operation> carriedOut = done.succeeded() ? transaction.then() : transaction.otherwise();
-            request.setSubjects(() -> Subject.of(transaction, carriedOut));
+            request.setSubjects(() -> AuditSubject.of(transaction, carriedOut));
             return Response.json(200, headers, json -> TransactionJson.write(json, done, access.clusterMillis()));
         });
     }

@@ -5,7 +5,7 @@ import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.RequestEnd;
 import io.trivet.server.http.response.ResponseLimits;
 import io.trivet.server.http.response.Sender;
-import io.trivet.server.http.response.Unread;
+import io.trivet.server.http.response.UnreadResponseMemory;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.ImmediatePooledByteBuffer;
 import io.undertow.websockets.core.StreamSinkFrameChannel;
@@ -38,7 +38,7 @@ public final class WebSocketSender extends Sender {
     /** Null until the handshake has completed. */
     private @Nullable WebSocketChannel channel;
 
-    private final Unread unread;
+    private final UnreadResponseMemory unread;
 
     /** The parts of a line of which nothing is sent yet. */
     private final List<byte[]> gathered = new ArrayList<>();
@@ -68,7 +68,7 @@ public final class WebSocketSender extends Sender {
             int maxBytes,
             Consumer<ByteBuffer> received) {
         super(exchange, limits, source);
-        this.unread = new Unread(exchange, this::noteProgress, this::abort);
+        this.unread = new UnreadResponseMemory(exchange, this::noteProgress, this::abort);
         this.receiver =
                 new WebSocketReceiver(maxBytes, Flow.transfers(exchange), received, () -> abortAfter(CLOSE_TIMEOUT));
     }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.auth.Caller;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.http.load.HeavyHitters.Rate;
-import io.trivet.server.http.message.Subject;
+import io.trivet.server.http.message.AuditSubject;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -57,7 +57,7 @@ class RequestCountsTest {
             }));
             counts.count(caller, () -> {
                 looks.incrementAndGet();
-                return List.of(Subject.ofKey(("c" + client + "/k").getBytes(StandardCharsets.UTF_8)));
+                return List.of(AuditSubject.ofKey(("c" + client + "/k").getBytes(StandardCharsets.UTF_8)));
             });
         }
         assertTrue(looks.get() < seconds * 1000, looks::toString);

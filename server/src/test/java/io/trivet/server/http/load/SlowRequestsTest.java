@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.server.auth.Caller;
 import io.trivet.server.concurrent.ManualScheduler;
-import io.trivet.server.http.message.Subject;
+import io.trivet.server.http.message.AuditSubject;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -37,7 +37,7 @@ class SlowRequestsTest {
     private void add(int requests) {
         for (int i = 0; i < requests; i++) {
             slow.add(() -> new SlowRequest(
-                    Instant.EPOCH, "GET", "/get", 200, CALLER, Subject.none(), ++texts, Map.of("store", 1L)));
+                    Instant.EPOCH, "GET", "/get", 200, CALLER, AuditSubject.none(), ++texts, Map.of("store", 1L)));
         }
     }
 
@@ -64,7 +64,7 @@ class SlowRequestsTest {
 
     @Test
     void when_keyIsLong_then_itsBeginningIsToldAsAPrefix() {
-        Subject key = Subject.ofKey("k".repeat(4096).getBytes(StandardCharsets.UTF_8));
+        AuditSubject key = AuditSubject.ofKey("k".repeat(4096).getBytes(StandardCharsets.UTF_8));
         JsonNode json = new SlowRequest(Instant.EPOCH, "GET", "/get", 200, CALLER, key, 1, Map.of()).json();
         assertEquals("k".repeat(256), json.path("prefix").asText());
         assertFalse(json.has("key"));

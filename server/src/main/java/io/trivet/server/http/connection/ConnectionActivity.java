@@ -3,12 +3,12 @@ package io.trivet.server.http.connection;
 import io.trivet.server.concurrent.Scheduler;
 
 /** Tracks whether a client's connection has requests in flight, and since when it is idle. Thread-safe. */
-final class Activity {
+final class ConnectionActivity {
     private final Scheduler scheduler;
     private volatile boolean isBusy;
     private volatile long changedAt;
 
-    Activity(Scheduler scheduler) {
+    ConnectionActivity(Scheduler scheduler) {
         this.scheduler = scheduler;
         this.changedAt = scheduler.nanoTime();
     }

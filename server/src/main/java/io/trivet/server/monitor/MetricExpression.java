@@ -15,23 +15,24 @@ import java.util.stream.Stream;
  *
  * @param measures what it needs of the members' metrics
  */
-record Quantity(String promql, List<Measure> measures, BiFunction<Observation, History, Stream<Sample>> samples) {
+record MetricExpression(
+        String promql, List<Measure> measures, BiFunction<Observation, FigureHistory, Stream<Sample>> samples) {
     static final String MEMBER = "member";
 
     /** @param labels {@link #MEMBER} has the id of the node, unless the sample is about the whole cluster */
     record Sample(Map<String, String> labels, double value) {}
 
     /** One sample for each member. */
-    static Quantity of(Measure measure) {
-        Quantity each = ofMembers(
+    static MetricExpression of(Measure measure) {
+        MetricExpression each = ofMembers(
                 measure.promql(), member -> true, (now, member) -> measure.of(now.metrics(member), now.nanoTime()));
         return each.needing(measure);
     }
 
     /** One sample for each member that matches. */
-    static Quantity ofMembers(
+    static MetricExpression ofMembers(
             String promql, Predicate<MemberView> which, ToDoubleBiFunction<Observation, MemberView> value) {
-        return new Quantity(
+        return new MetricExpression(
                 promql,
                 List.of(),
                 (now, history) -> now.status().members().stream()
@@ -41,47 +42,47 @@ record Quantity(String promql, List<Measure> measures, BiFunction<Observation, H
     }
 
     /** One sample for the whole cluster. */
-    static Quantity ofCluster(String promql, ToDoubleBiFunction<Observation, History> value) {
-        return new Quantity(
+    static MetricExpression ofCluster(String promql, ToDoubleBiFunction<Observation, FigureHistory> value) {
+        return new MetricExpression(
                 promql,
                 List.of(),
                 (now, history) -> Stream.of(new Sample(Map.of(), value.applyAsDouble(now, history))));
     }
 
-    Quantity needing(Measure... needed) {
-        return new Quantity(promql, List.of(needed), samples);
+    MetricExpression needing(Measure... needed) {
+        return new MetricExpression(promql, List.of(needed), samples);
     }
 
-    Quantity above(long limit) {
+    MetricExpression above(long limit) {
         return keep(promql + " > " + limit, value -> value > limit);
     }
 
-    Quantity above(double limit) {
+    MetricExpression above(double limit) {
         return keep(promql + " > " + limit, value -> value > limit);
     }
 
-    Quantity below(long limit) {
+    MetricExpression below(long limit) {
         return keep(promql + " < " + limit, value -> value < limit);
     }
 
-    Quantity is(long wanted) {
+    MetricExpression is(long wanted) {
         return keep(promql + " == " + wanted, value -> value == wanted);
     }
 
-    Quantity isNot(long wanted) {
+    MetricExpression isNot(long wanted) {
         return keep(promql + " != " + wanted, value -> value != wanted);
     }
 
     /** Keeps NaN too, which {@code unless} does in PromQL. */
-    Quantity aboveOrUnknown(long limit) {
+    MetricExpression aboveOrUnknown(long limit) {
         return keep(
                 "count by (member) (" + promql + " unless " + promql + " <= " + limit + ")",
                 value -> value > limit || Double.isNaN(value));
     }
 
     /** Drops all samples while another quantity has one. Both are cluster-wide. */
-    Quantity unless(Quantity other) {
-        return new Quantity(
+    MetricExpression unless(MetricExpression other) {
+        return new MetricExpression(
                 promql + " unless " + other.promql,
                 Stream.concat(measures.stream(), other.measures.stream()).toList(),
                 (now, history) -> other.samples.apply(now, history).findAny().isPresent()
@@ -89,8 +90,8 @@ record Quantity(String promql, List<Measure> measures, BiFunction<Observation, H
                         : samples.apply(now, history));
     }
 
-    private Quantity keep(String comparison, DoublePredicate holds) {
-        return new Quantity(
+    private MetricExpression keep(String comparison, DoublePredicate holds) {
+        return new MetricExpression(
                 comparison,
                 measures,
                 (now, history) -> samples.apply(now, history).filter(sample -> holds.test(sample.value())));

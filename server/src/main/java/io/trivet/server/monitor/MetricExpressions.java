@@ -3,7 +3,7 @@ package io.trivet.server.monitor;
 import io.trivet.server.metrics.Selector;
 import io.trivet.server.monitor.ArchiveStatus.Gauges;
 import io.trivet.server.monitor.Measure.Kind;
-import io.trivet.server.monitor.Quantity.Sample;
+import io.trivet.server.monitor.MetricExpression.Sample;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity;
 import io.trivet.server.raft.peer.Role;
@@ -18,42 +18,43 @@ import java.util.stream.Stream;
  * The quantities that are not a plain {@link Measure}. Most come from the members' status, which is newer than their
  * reports, and which members of all releases provide.
  */
-final class Quantities {
-    static final Quantity LEADERS = Quantity.ofCluster("sum(trivet_raft_leading)", (now, history) -> leaders(now));
+final class MetricExpressions {
+    static final MetricExpression LEADERS =
+            MetricExpression.ofCluster("sum(trivet_raft_leading)", (now, history) -> leaders(now));
 
-    static final Quantity LEADER_KNOWN = Quantity.ofMembers(
+    static final MetricExpression LEADER_KNOWN = MetricExpression.ofMembers(
             "trivet_raft_leader_known",
             Observation::isReachable,
             (now, member) -> member.status().leader() == null ? 0 : 1);
 
     /** In a job of another name, a target is a node if it has served a node's metrics within a week. */
-    static final Quantity UP = Quantity.ofMembers(
+    static final MetricExpression UP = MetricExpression.ofMembers(
             "(up and on (job, instance) (up{job=\"trivet\"} or last_over_time(trivet_build_info[1w])))",
             member -> true,
             (now, member) -> Observation.isReachable(member) ? 1 : 0);
 
-    static final Quantity LAG = Quantity.ofMembers(
+    static final MetricExpression LAG = MetricExpression.ofMembers(
             "max by (member) (trivet_raft_lag)", Observation::isReachable, (now, member) -> (double) member.lag());
 
-    static final Quantity BEHIND =
-            Quantity.ofMembers("trivet_raft_behind_seconds", member -> true, Observation::behindSeconds);
+    static final MetricExpression BEHIND =
+            MetricExpression.ofMembers("trivet_raft_behind_seconds", member -> true, Observation::behindSeconds);
 
-    static final Quantity SPACE_SHORT = Quantity.ofMembers(
+    static final MetricExpression SPACE_SHORT = MetricExpression.ofMembers(
             "trivet_space_short",
             Observation::isReachable,
             (now, member) -> member.status().shortage().isEmpty() ? 0 : 1);
 
-    static final Quantity CORRUPT = Quantity.ofMembers(
+    static final MetricExpression CORRUPT = MetricExpression.ofMembers(
             "trivet_data_damaged",
             member -> true,
             (now, member) -> member.status().isCorrupt() ? 1 : 0);
 
-    static final Quantity DIFFERS = Quantity.ofMembers(
+    static final MetricExpression DIFFERS = MetricExpression.ofMembers(
             "trivet_check_differs",
             member -> true,
             (now, member) -> member.status().check().verdict() == Integrity.Verdict.DIFFERENT ? 1 : 0);
 
-    static final Quantity REPAIR_AGE = new Quantity(
+    static final MetricExpression REPAIR_AGE = new MetricExpression(
             "time() - trivet_repair_last_timestamp_seconds",
             List.of(),
             (now, history) -> now.status().members().stream().flatMap(member -> repairAge(now, member)));
@@ -61,17 +62,17 @@ final class Quantities {
     private static final Measure LAST_BACKUP = Measure.gauge("trivet.backup.last.timestamp.seconds");
 
     /** The age of the newest backup. A node reports 0 as its time until it has served its first backup. */
-    static final Quantity BACKUP_AGE = Quantity.ofCluster(
+    static final MetricExpression BACKUP_AGE = MetricExpression.ofCluster(
                     "time() - max(max_over_time(" + LAST_BACKUP.promql() + "[1d]))", (now, history) -> backupAge(now))
             .needing(LAST_BACKUP);
 
     /** The archive's age; NaN until an archiver has reported. */
-    static final Quantity ARCHIVE_AGE = Quantity.ofCluster(
+    static final MetricExpression ARCHIVE_AGE = MetricExpression.ofCluster(
                     ArchiveStatus.AGE_PROMQL, (now, history) -> archiveAge(now, true))
             .needing(ArchiveStatus.COMPLETE, ArchiveStatus.FIRST_REPORT);
 
     /** The archive's age if it is complete; otherwise NaN. */
-    static final Quantity COMPLETE_ARCHIVE_AGE = Quantity.ofCluster(
+    static final MetricExpression COMPLETE_ARCHIVE_AGE = MetricExpression.ofCluster(
                     "time() - max(" + ArchiveStatus.COMPLETE.promql() + " > 0)",
                     (now, history) -> archiveAge(now, false))
             .needing(ArchiveStatus.COMPLETE);
@@ -82,17 +83,17 @@ final class Quantities {
     private static final SortedMap<String, Measure> EXPIRIES =
             new TreeMap<>(Map.of("http", certificateExpiry("http"), "raft", certificateExpiry("raft")));
 
-    static final Quantity CERTIFICATE_LIFE = new Quantity(
+    static final MetricExpression CERTIFICATE_LIFE = new MetricExpression(
             Selector.of(CERTIFICATE).promql("") + " - time()",
             List.copyOf(EXPIRIES.values()),
             (now, history) -> now.status().members().stream().flatMap(member -> certificateLives(now, member)));
 
-    private Quantities() {}
+    private MetricExpressions() {}
 
     /** Counts leader changes as changes of the term, which has one leader at most. */
-    static Quantity leaderChanges(Duration window) {
-        return Quantity.ofCluster(
-                "changes(max(trivet_raft_term)[" + Measure.promql(window) + ":" + Measure.promql(History.INTERVAL)
+    static MetricExpression leaderChanges(Duration window) {
+        return MetricExpression.ofCluster(
+                "changes(max(trivet_raft_term)[" + Measure.promql(window) + ":" + Measure.promql(FigureHistory.INTERVAL)
                         + "])",
                 (now, history) -> history.leadersAfter(now.time().minus(window)).size());
     }
@@ -129,7 +130,7 @@ final class Quantities {
         return Stream.ofNullable(member.status().integrity().lastRepair())
                 .map(repair -> new Sample(
                         Map.of(
-                                Quantity.MEMBER,
+                                MetricExpression.MEMBER,
                                 member.member().id(),
                                 "damage",
                                 repair.corruption().kind().apiName()),
@@ -143,7 +144,7 @@ final class Quantities {
     private static Stream<Sample> certificateLives(Observation now, MemberView member) {
         return EXPIRIES.entrySet().stream()
                 .map(expiry -> new Sample(
-                        Map.of(Quantity.MEMBER, member.member().id(), "listener", expiry.getKey()),
+                        Map.of(MetricExpression.MEMBER, member.member().id(), "listener", expiry.getKey()),
                         expiry.getValue().of(now.metrics(member), now.nanoTime())
                                 - now.time().getEpochSecond()));
     }

@@ -15,7 +15,7 @@ import java.util.function.Function;
  * The last hour: the figures of all members at each round of the {@link Monitor}, and the changes of the leader. It takes about
  * 40 KB for each member. Not thread-safe.
  */
-public final class History {
+public final class FigureHistory {
     /** The time between two points. */
     public static final Duration INTERVAL = Duration.ofSeconds(10);
 
@@ -55,7 +55,7 @@ public final class History {
         }
     }
 
-    History() {}
+    FigureHistory() {}
 
     void addPoint(Observation now) {
         Map<String, Figures> members = new HashMap<>();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Accounts for the memory that one response has written and its client has not read yet. Used on the connection's I/O
  * thread.
  */
-public final class Unread {
+public final class UnreadResponseMemory {
     private final Pool.Account account;
     private final Transfers.Transfer transfer;
     private Pool.@Nullable Reservation reservation;
@@ -20,7 +20,7 @@ public final class Unread {
      * @param tick runs at intervals while bytes are unread
      * @param abort aborts the response when its client has stalled; null if that would free nothing
      */
-    public Unread(HttpServerExchange exchange, Runnable tick, @Nullable Runnable abort) {
+    public UnreadResponseMemory(HttpServerExchange exchange, Runnable tick, @Nullable Runnable abort) {
         Transfers connection = Flow.transfers(exchange);
         this.account = connection.responses();
         this.transfer = connection.new Transfer(false, Flow.memory(exchange)) {

@@ -8,18 +8,18 @@ import io.trivet.server.concurrent.ManualScheduler;
 import java.net.InetAddress;
 import org.junit.jupiter.api.Test;
 
-class PollsTest {
+class AuditedPollsTest {
     @Test
     void when_aPollHasALine_then_anotherTokenAndTheNextIntervalGetTheirOwn() {
         ManualScheduler scheduler = new ManualScheduler();
-        Polls polls = new Polls(scheduler);
+        AuditedPolls polls = new AuditedPolls(scheduler);
         Caller archiver = new Caller("a", "archiver", InetAddress.getLoopbackAddress());
 
         polls.recorded(archiver, "/v1/log");
 
         assertTrue(polls.hasRecentLine(archiver, "/v1/log"));
         assertFalse(polls.hasRecentLine(new Caller("b", "archiver", archiver.address()), "/v1/log"));
-        scheduler.advance(Polls.INTERVAL);
+        scheduler.advance(AuditedPolls.INTERVAL);
         assertFalse(polls.hasRecentLine(archiver, "/v1/log"));
     }
 }

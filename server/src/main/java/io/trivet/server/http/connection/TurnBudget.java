@@ -16,7 +16,7 @@ import org.xnio.channels.StreamSinkChannel;
  * The budget of one source of work, such as a socket, between two polls of an I/O thread. XNIO polls no socket while a
  * task or a timer is due, so work that causes more of itself would starve all other sockets. Used by that thread only.
  */
-public final class Turn {
+public final class TurnBudget {
     private static final ThreadLocal<NextPoll> NEXT_POLL = ThreadLocal.withInitial(NextPoll::new);
 
     private record Task(int cost, Runnable run) {}

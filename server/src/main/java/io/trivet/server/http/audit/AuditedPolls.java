@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** The calls that an archiver repeats all the time. Each gets one line in an interval for each token and address. Thread-safe. */
-final class Polls {
+final class AuditedPolls {
     static final Duration INTERVAL = Duration.ofHours(1);
 
     /** The limit of tracked pollers. Beyond it, some get their next line early. */
@@ -19,7 +19,7 @@ final class Polls {
     private final Scheduler scheduler;
     private final Map<Poller, Long> recordedAt = new HashMap<>();
 
-    Polls(Scheduler scheduler) {
+    AuditedPolls(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the record that a key had at an earlier revision. It walks back along the chain of versions, from the key's
  * first noted change after that revision, or else from the current record.
  */
-public final class History {
+public final class PastRecordFinder {
     private final RowSource rows;
     private final LongSupplier compactedRevision;
 
@@ -17,7 +17,7 @@ public final class History {
      * @param rows the database, or a view of it
      * @param compactedRevision the revision up to which changes may be missing; called after one was found missing
      */
-    public History(RowSource rows, LongSupplier compactedRevision) {
+    public PastRecordFinder(RowSource rows, LongSupplier compactedRevision) {
         this.rows = rows;
         this.compactedRevision = compactedRevision;
     }

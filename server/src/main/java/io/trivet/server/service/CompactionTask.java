@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * may grow by that much while a snapshot is being taken. While a member is almost out of space, no long history is kept
  * at all.
  */
-public final class Retention implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
+public final class CompactionTask implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CompactionTask.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Scheduler scheduler;
@@ -38,7 +38,7 @@ public final class Retention implements AutoCloseable {
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
     /** Compacts nothing until it is started. */
-    public Retention(
+    public CompactionTask(
             Scheduler scheduler, ReplicatedLog log, Store store, NodeConfig.Retention policy, SpaceLeft space) {
         this.scheduler = scheduler;
         this.log = log;

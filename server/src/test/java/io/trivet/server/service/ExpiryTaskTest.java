@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a leader has ended, and when it writes the time into the log. */
-class ExpiryTest {
+class ExpiryTaskTest {
     private static final long DAY = 86_400_000;
 
     @TempDir
@@ -47,14 +47,14 @@ class ExpiryTest {
 
     private Store store;
     private AppliedLog log;
-    private Expiry expiry;
+    private ExpiryTask expiry;
 
     @BeforeEach
     void open() {
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         log = new AppliedLog(store);
         log.now = 1_000;
-        expiry = new Expiry(SystemScheduler.INSTANCE, log, store, new Metrics());
+        expiry = new ExpiryTask(SystemScheduler.INSTANCE, log, store, new Metrics());
     }
 
     @AfterEach
@@ -181,7 +181,7 @@ class ExpiryTest {
         put("a", 500);
         store.flush();
         store.close();
-        try (RecordedLog logged = new RecordedLog(Expiry.class)) {
+        try (RecordedLog logged = new RecordedLog(ExpiryTask.class)) {
             expireAt(1_501);
             assertEquals(List.of(), logged.warningsOfThisThread());
         }

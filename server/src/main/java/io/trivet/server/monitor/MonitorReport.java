@@ -14,7 +14,7 @@ import java.util.Map;
  * @param metrics what {@link io.trivet.server.metrics.Metrics#read} returns, by the text of the selector
  * @param load its response to {@code GET /v1/load}
  */
-record Report(long uptimeMillis, Map<String, double[]> metrics, ObjectNode load) {
+record MonitorReport(long uptimeMillis, Map<String, double[]> metrics, ObjectNode load) {
     private static final ObjectMapper JSON = new ObjectMapper()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
@@ -27,7 +27,7 @@ record Report(long uptimeMillis, Map<String, double[]> metrics, ObjectNode load)
         }
     }
 
-    static Report decode(byte[] bytes) throws IOException {
-        return JSON.readValue(bytes, Report.class);
+    static MonitorReport decode(byte[] bytes) throws IOException {
+        return JSON.readValue(bytes, MonitorReport.class);
     }
 }

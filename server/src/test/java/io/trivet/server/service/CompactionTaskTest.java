@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a leader has compacted of 5,000 revisions. */
-class RetentionTest {
+class CompactionTaskTest {
     private static final long NO_ROOM = 0;
 
     @TempDir
@@ -52,7 +52,7 @@ class RetentionTest {
     @Test
     void when_theStoreIsClosed_then_itIsPutOff() {
         store.close();
-        try (RecordedLog logged = new RecordedLog(Retention.class)) {
+        try (RecordedLog logged = new RecordedLog(CompactionTask.class)) {
             compact(Duration.ZERO, Long.MAX_VALUE, true);
             assertEquals(List.of(), logged.warningsOfThisThread());
         }
@@ -104,8 +104,8 @@ class RetentionTest {
     private void compact(Duration minAge, long freeBytes, boolean leader) {
         NodeConfig.Retention policy = new NodeConfig.Retention(100, minAge, Duration.ofSeconds(1));
         log.leader = leader;
-        try (Retention retention =
-                new Retention(SystemScheduler.INSTANCE, log, store, policy, new Space(freeBytes, spaceIsTight))) {
+        try (CompactionTask retention =
+                new CompactionTask(SystemScheduler.INSTANCE, log, store, policy, new Space(freeBytes, spaceIsTight))) {
             retention.compact().join();
         }
     }

@@ -19,8 +19,8 @@ import org.xnio.IoUtils;
 import org.xnio.XnioIoThread;
 import org.xnio.channels.StreamSinkChannel;
 
-class TurnTest {
-    private final Turn turn = new Turn();
+class TurnBudgetTest {
+    private final TurnBudget turn = new TurnBudget();
 
     /** XNIO looks at no socket while a task or a timer is due. */
     @Test

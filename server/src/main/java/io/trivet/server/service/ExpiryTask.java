@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * log: at once when it becomes leader, as that renews all leases and locks, and then every second, so that the next
  * leader continues from there.
  */
-public final class Expiry implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
+public final class ExpiryTask implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ExpiryTask.class);
     private static final Duration INTERVAL = Duration.ofMillis(250);
     private static final long MAX_SILENCE_MILLIS = 1_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -50,7 +50,7 @@ public final class Expiry implements AutoCloseable {
     private @Nullable Found found;
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
-    public Expiry(Scheduler scheduler, ReplicatedLog log, Store store, Metrics metrics) {
+    public ExpiryTask(Scheduler scheduler, ReplicatedLog log, Store store, Metrics metrics) {
         this.scheduler = scheduler;
         this.log = log;
         this.store = store;

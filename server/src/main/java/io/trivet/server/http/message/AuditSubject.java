@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param fields the fields of that line, named as everywhere in the API
  * @param isRead whether this part of the request changes nothing
  */
-public record Subject(ObjectNode fields, boolean isRead) {
+public record AuditSubject(ObjectNode fields, boolean isRead) {
     private static final String RECORDS = "/v1/kv/";
     private static final List<String> PATHS_OF_KEYS = List.of(RECORDS, "/v1/locks/");
 
@@ -27,28 +27,28 @@ public record Subject(ObjectNode fields, boolean isRead) {
 
     /** Supplies a request's subjects. Called only when the request is recorded. */
     @FunctionalInterface
-    public interface Subjects extends Supplier<List<Subject>> {}
+    public interface Subjects extends Supplier<List<AuditSubject>> {}
 
     /** The subject of a request that is about no key, or every key. */
-    public static Subject none() {
-        return new Subject(Json.object(), false);
+    public static AuditSubject none() {
+        return new AuditSubject(Json.object(), false);
     }
 
-    public static Subject ofMember(String id) {
-        return new Subject(Json.object().put("member", id), false);
+    public static AuditSubject ofMember(String id) {
+        return new AuditSubject(Json.object().put("member", id), false);
     }
 
     /** @param kind {@code user} or {@code role} */
-    public static Subject ofAccount(String kind, String name) {
-        return new Subject(Json.object().put(kind, name), false);
+    public static AuditSubject ofAccount(String kind, String name) {
+        return new AuditSubject(Json.object().put(kind, name), false);
     }
 
-    public static Subject ofKey(byte[] key) {
+    public static AuditSubject ofKey(byte[] key) {
         return ofRange(KeyRange.ofKey(key));
     }
 
-    public static Subject ofRange(KeyRange range) {
-        return new Subject(with(Json.object(), range), false);
+    public static AuditSubject ofRange(KeyRange range) {
+        return new AuditSubject(with(Json.object(), range), false);
     }
 
     private static ObjectNode with(ObjectNode fields, KeyRange range) {
@@ -71,8 +71,8 @@ public record Subject(ObjectNode fields, boolean isRead) {
      *
      * @param operations the operations that were executed, or all if that is unknown
      */
-    public static List<Subject> of(Command.Transaction transaction, List<Operation> operations) {
-        List<Subject> subjects = new ArrayList<>();
+    public static List<AuditSubject> of(Command.Transaction transaction, List<Operation> operations) {
+        List<AuditSubject> subjects = new ArrayList<>();
         transaction.comparisons().forEach(part -> subjects.add(of("compare", part.range(), true)));
         operations.stream()
                 .flatMap(Operation::steps)
@@ -80,12 +80,12 @@ public record Subject(ObjectNode fields, boolean isRead) {
         return subjects;
     }
 
-    private static Subject of(String operation, KeyRange range, boolean isRead) {
-        return new Subject(with(Json.object().put("op", operation), range), isRead);
+    private static AuditSubject of(String operation, KeyRange range, boolean isRead) {
+        return new AuditSubject(with(Json.object().put("op", operation), range), isRead);
     }
 
     /** The subjects of a request: those that its handler has set, or else what its path or query names. */
-    public static List<Subject> of(HttpServerExchange exchange, String path) {
+    public static List<AuditSubject> of(HttpServerExchange exchange, String path) {
         Subjects named = exchange.getAttachment(OF_BODY);
         if (named != null) {
             return named.get();
@@ -113,7 +113,7 @@ public record Subject(ObjectNode fields, boolean isRead) {
     }
 
     /** The key in a path, or the prefix of a new one; none when it is malformed, as the request is then refused. */
-    public static Subject ofPath(String encoded, boolean isPrefix) {
+    public static AuditSubject ofPath(String encoded, boolean isPrefix) {
         try {
             byte[] text = PercentEncoding.decodePath(encoded);
             return ofRange(isPrefix ? KeyRange.ofPrefix(text) : KeyRange.ofKey(text));
@@ -123,7 +123,7 @@ public record Subject(ObjectNode fields, boolean isRead) {
     }
 
     /** The keys and ranges in a query; none when it is malformed. */
-    public static Subject ofQuery(String query) {
+    public static AuditSubject ofQuery(String query) {
         ObjectNode fields = Json.object();
         try {
             Parameters parameters = Parameters.parse(query);
@@ -135,7 +135,7 @@ public record Subject(ObjectNode fields, boolean isRead) {
                     all.forEach(text -> RecordJson.add(fields, name, text));
                 }
             }
-            return new Subject(fields, false);
+            return new AuditSubject(fields, false);
         } catch (ProblemException e) {
             return none();
         }
