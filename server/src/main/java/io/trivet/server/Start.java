@@ -2,7 +2,7 @@ package io.trivet.server;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
-import io.trivet.server.config.Exposure;
+import io.trivet.server.config.ExposureRules;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.OpenFiles;
@@ -97,7 +97,7 @@ final class Start {
 
     /** 1. Locks the directory, listens, finishes an interrupted repair, and reads the files. {@link IdentityRules} decides. */
     private Local local() throws IOException, InterruptedException {
-        Exposure.check(config);
+        ExposureRules.check(config);
         ConfiguredFiles.check(config);
         DataDirectory directory = parts.add(DataDirectory.open(config));
         locked = directory;

@@ -15,7 +15,7 @@ import io.trivet.server.cli.systemd.ServiceMounts;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
-import io.trivet.server.config.Exposure;
+import io.trivet.server.config.ExposureRules;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.directory.DataDirectory;
 import io.trivet.server.failure.ExitCode;
@@ -70,7 +70,7 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
         NodeConfig nodeConfig = load();
         NodeSummary summary = new NodeSummary(config, nodeConfig);
         if (check) {
-            Exposure.check(nodeConfig);
+            ExposureRules.check(nodeConfig);
             TlsFiles http = checkTls("http.tls", nodeConfig.http().tls());
             TlsFiles raft = checkTls("raft.tls", nodeConfig.raft().tls());
             ConfiguredFiles.checkForNode(nodeConfig);

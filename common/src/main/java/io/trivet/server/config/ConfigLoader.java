@@ -181,14 +181,14 @@ public final class ConfigLoader {
     }
 
     /** The members' addresses count too: behind a proxy, the nodes of a network listen on loopback. */
-    private static Forming forming(Values values, Http http, Raft raft, List<Member> members) {
-        Forming forming = values.require(Settings.FORM);
+    private static FormingPolicy forming(Values values, Http http, Raft raft, List<Member> members) {
+        FormingPolicy forming = values.require(Settings.FORM);
         boolean isOnLoopback = http.listen().isLoopback()
                 && raft.listen().isLoopback()
                 && members.stream()
                         .allMatch(member ->
                                 member.raft().isLoopback() && member.http().isLoopback());
-        return forming == Forming.ON_ORDER && isOnLoopback ? Forming.BY_THEMSELVES : forming;
+        return forming == FormingPolicy.ON_ORDER && isOnLoopback ? FormingPolicy.BY_THEMSELVES : forming;
     }
 
     private static @Nullable Audit audit(Values values) {

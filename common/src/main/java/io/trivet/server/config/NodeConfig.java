@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodeId the id of this node, which is one of the members
  * @param dataDir holds everything of this node; a relative path is resolved against the working directory of the
  *     process
- * @param trustsNetwork whether the node may listen unprotected beyond loopback; see {@link Exposure}
+ * @param trustsNetwork whether the node may listen unprotected beyond loopback; see {@link ExposureRules}
  * @param members the cluster's members, in the order of the file; this node is one of them
  */
 public record NodeConfig(
@@ -135,7 +135,7 @@ public record NodeConfig(
     }
 
     /** What a node with an empty data directory may do. */
-    public record Cluster(Forming forming, boolean rejoins, int maxRejoinsPerDay) {}
+    public record Cluster(FormingPolicy forming, boolean rejoins, int maxRejoinsPerDay) {}
 
     /** The HTTP listener, its threads, its timeouts, and the other sites whose pages may call it. */
     public record Http(
@@ -262,7 +262,7 @@ public record NodeConfig(
 
         /** Whether a text has that form, and is no placeholder such as {@code null}. */
         public static boolean isToken(String text) {
-            return TOKEN.matcher(text).matches() && !Lookalikes.isPlaceholder(text);
+            return TOKEN.matcher(text).matches() && !PlaceholderSecrets.isPlaceholder(text);
         }
 
         @Override

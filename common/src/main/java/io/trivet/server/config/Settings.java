@@ -69,9 +69,9 @@ public final class Settings {
     static final Setting<Address> MEMBER_HTTP =
             setting("members[].http", address(), "127.0.0.1:8080", "The member's advertised address for clients.");
 
-    static final Setting<Forming> FORM = setting(
+    static final Setting<FormingPolicy> FORM = setting(
             "cluster.form",
-            Forming.type(),
+            FormingPolicy.type(),
             "auto",
             "Whether empty nodes form a new cluster. With auto they do on loopback, and elsewhere wait for trivet init.");
     static final Setting<Boolean> REJOIN = setting(

@@ -112,7 +112,8 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
                     if (text.strip().equals(OFF)) {
                         return NONE;
                     }
-                    boolean isFile = !Lookalikes.isPlaceholder(text.strip()) && !text.contains(ConfigErrors.PEM);
+                    boolean isFile =
+                            !PlaceholderSecrets.isPlaceholder(text.strip()) && !text.contains(ConfigErrors.PEM);
                     return isFile ? path.parse(text) : null;
                 },
                 path.advice);
@@ -127,7 +128,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
                     if (token.equals(OFF)) {
                         return new Secret("");
                     }
-                    return Secret.isToken(token) && !Lookalikes.isPath(token) ? new Secret(token) : null;
+                    return Secret.isToken(token) && !PlaceholderSecrets.isPath(token) ? new Secret(token) : null;
                 },
                 text -> adviceOnSecret(text.strip()));
     }
@@ -135,7 +136,7 @@ public record ValueType<T>(String expected, Parser<T> parser, UnaryOperator<Stri
     private static String adviceOnSecret(String text) {
         if (text.isEmpty()) {
             return "it is empty, perhaps because a variable is not set";
-        } else if (Lookalikes.isPlaceholder(text) || text.contains("$") || text.contains("{{")) {
+        } else if (PlaceholderSecrets.isPlaceholder(text) || text.contains("$") || text.contains("{{")) {
             return "it is a placeholder, and nothing replaces it here: write the token, or set auth.root_token_file";
         }
         return Secret.isToken(text) ? "it looks like a path, and a file belongs in auth.root_token_file" : "";

@@ -69,7 +69,7 @@ public final class Listener implements AutoCloseable {
      */
     private final Set<String> refusals = ConcurrentHashMap.newKeySet();
 
-    private final Strangers strangers;
+    private final UnidentifiedConnections strangers;
     private final AcceptingChannel<StreamConnection> channel;
 
     private Listener(
@@ -84,7 +84,7 @@ public final class Listener implements AutoCloseable {
         this.handlers = handlers;
         this.tls = tls;
         int connections = OpenFiles.ofProcess().forMembers();
-        this.strangers = new Strangers(connections / 2);
+        this.strangers = new UnidentifiedConnections(connections / 2);
         OptionMap socket = OptionMap.builder()
                 .addAll(PeerConnection.SOCKET)
                 .set(Options.BACKLOG, BACKLOG)

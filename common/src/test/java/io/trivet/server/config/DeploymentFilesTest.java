@@ -26,7 +26,7 @@ class DeploymentFilesTest {
     void when_aServerIsConfiguredAsTheFileSuggests_then_theConfigurationIsValid() throws Exception {
         String file = Files.readString(DIST.resolve("trivet.yaml"));
         check(file.replaceAll("(?m)^#(?=\\w|  \\S)", ""), List.of("node1", "node2", "node3"));
-        Exposure.check(ConfigLoader.load(folder.resolve("trivet.yaml"), List.of("node_id=node1")));
+        ExposureRules.check(ConfigLoader.load(folder.resolve("trivet.yaml"), List.of("node_id=node1")));
     }
 
     @Test
@@ -38,7 +38,7 @@ class DeploymentFilesTest {
             assertEquals(List.of(node + ":/var/lib/trivet"), at(compose, "services", node, "volumes"));
         }
         check((String) at(compose, "configs", "cluster", "content"), nodes);
-        Exposure.check(ConfigLoader.load(folder.resolve("trivet.yaml"), List.of("node_id=node1")));
+        ExposureRules.check(ConfigLoader.load(folder.resolve("trivet.yaml"), List.of("node_id=node1")));
     }
 
     @Test

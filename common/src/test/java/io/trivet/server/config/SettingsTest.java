@@ -92,7 +92,7 @@ class SettingsTest {
                 "orders.eu_1",
                 true,
                 List.of(new Member("a-1", new Address("a-1.example.org", 7001), new Address("10.1.2.3", 8181))),
-                new NodeConfig.Cluster(Forming.NEVER, true, 7),
+                new NodeConfig.Cluster(FormingPolicy.NEVER, true, 7),
                 new Http(
                         new Address("0.0.0.0", 8181),
                         new Address("127.0.0.1", 2381),

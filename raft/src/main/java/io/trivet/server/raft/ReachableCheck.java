@@ -2,7 +2,7 @@ package io.trivet.server.raft;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.transport.Names;
+import io.trivet.server.transport.HostResolver;
 import java.net.InetAddress;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ final class ReachableCheck implements Runnable {
     private final Function<String, @Nullable InetAddress> names;
 
     ReachableCheck(NodeConfig config) {
-        this(config, Names::lookUp);
+        this(config, HostResolver::lookUp);
     }
 
     /** @param names resolves a host name */

@@ -49,7 +49,7 @@ final class EditCommand extends RecordCommand {
                     + " @FILE");
             return ExitCode.NEGATIVE;
         }
-        Draft draft = Draft.of(key, before);
+        EditedFile draft = EditedFile.of(key, before);
         boolean isDone = false;
         try {
             int code = runEditor(draft.file());

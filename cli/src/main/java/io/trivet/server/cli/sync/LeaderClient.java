@@ -16,11 +16,11 @@ final class LeaderClient implements MemberSync.Nodes, AutoCloseable {
     private static final Duration SEARCH = Duration.ofSeconds(10);
 
     private final Endpoints endpoints;
-    private final Goal goal;
+    private final MembershipGoal goal;
     private final TrivetClient anyNode;
     private final Map<URI, TrivetClient> nodes = new HashMap<>();
 
-    LeaderClient(Endpoints endpoints, Goal goal) throws ConfigException {
+    LeaderClient(Endpoints endpoints, MembershipGoal goal) throws ConfigException {
         this.endpoints = endpoints;
         this.goal = goal;
         this.anyNode = endpoints.connect(SEARCH);

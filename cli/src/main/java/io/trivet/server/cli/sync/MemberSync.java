@@ -76,7 +76,7 @@ final class MemberSync {
             Set.of("change_under_way", "quorum_at_risk", "member_exists", "unknown_member");
 
     private final Nodes nodes;
-    private final Goal goal;
+    private final MembershipGoal goal;
     private final Limit limit;
     private final Report report;
     private final Set<Step> begun = new HashSet<>();
@@ -99,7 +99,7 @@ final class MemberSync {
     private PollTimeout timeout;
     private int failedTransfers;
 
-    MemberSync(Nodes nodes, Goal goal, Limit limit, Report report) {
+    MemberSync(Nodes nodes, MembershipGoal goal, Limit limit, Report report) {
         this.nodes = nodes;
         this.goal = goal;
         this.limit = limit;

@@ -69,7 +69,7 @@ public final class PlannedTakeover {
         }
     }
 
-    private Goal goal(ClusterStatus status) throws ClusterException {
+    private MembershipGoal goal(ClusterStatus status) throws ClusterException {
         List<NodeConfig.Member> voters = new ArrayList<>();
         for (String id : wanted) {
             ClusterStatus.Member member = status.members().stream()
@@ -78,7 +78,7 @@ public final class PlannedTakeover {
                     .orElseThrow(() -> lines.stopped("there is no member " + Text.line(id), false));
             voters.add(new NodeConfig.Member(id, Address.parse(member.raft()), Address.parse(member.http())));
         }
-        return new Goal(status.clusterId(), voters, List.of(), Goal.Scope.VOTES);
+        return new MembershipGoal(status.clusterId(), voters, List.of(), MembershipGoal.Scope.VOTES);
     }
 
     /** Uses only the operator's endpoints, as the members' own addresses may be unreachable. */

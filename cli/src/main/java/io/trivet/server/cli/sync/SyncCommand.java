@@ -3,8 +3,8 @@ package io.trivet.server.cli.sync;
 import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
-import io.trivet.server.cli.sync.Goal.Scope;
 import io.trivet.server.cli.sync.MemberSync.Limit;
+import io.trivet.server.cli.sync.MembershipGoal.Scope;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.Installation;
@@ -55,7 +55,7 @@ public final class SyncCommand extends ClusterCommand {
 
     @Override
     protected void run() throws ClusterException, ConfigException, InterruptedException {
-        Goal goal = goal();
+        MembershipGoal goal = goal();
         if (previous != null && Files.notExists(previous)) {
             show("nothing to do: there is no " + previous);
         } else if (goal.isUnchanged()) {
@@ -70,14 +70,14 @@ public final class SyncCommand extends ClusterCommand {
         }
     }
 
-    private Goal goal() throws ConfigException {
+    private MembershipGoal goal() throws ConfigException {
         Path config = endpoints.areGiven() ? endpoints.config() : null;
         if (config == null) {
             throw misuse("name the configuration that lists the members with --config FILE");
         }
         String clusterId = ConfigLoader.clusterId(config);
         List<Member> voters = ConfigLoader.members(config);
-        return new Goal(
+        return new MembershipGoal(
                 clusterId,
                 voters,
                 previous == null ? List.of() : ConfigLoader.legibleMembers(previous),

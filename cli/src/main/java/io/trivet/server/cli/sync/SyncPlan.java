@@ -3,7 +3,7 @@ package io.trivet.server.cli.sync;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.server.cli.cluster.MemberProgress;
-import io.trivet.server.cli.sync.Goal.Scope;
+import io.trivet.server.cli.sync.MembershipGoal.Scope;
 import io.trivet.server.cli.sync.Step.Change;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  *
  * <p>With a narrower {@link Scope}, voters leave by becoming observers, and steps 5 and 6 are omitted. A preparation also omits step 3.
  */
-record SyncPlan(Goal goal, ClusterStatus status) {
+record SyncPlan(MembershipGoal goal, ClusterStatus status) {
     /** Why the goal does not fit this cluster; waiting does not help. */
     Optional<String> refusal() {
         if (!status.clusterId().equals(goal.clusterId())) {

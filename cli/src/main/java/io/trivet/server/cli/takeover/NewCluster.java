@@ -109,7 +109,7 @@ final class NewCluster {
 
     private String advice() {
         if (!trouble.isEmpty()) {
-            return trouble + "; the takeover finishes by itself once " + Names.show(takeover.members())
+            return trouble + "; the takeover finishes by itself once " + MemberLists.show(takeover.members())
                     + " run, so look with " + Installation.command("status") + " at another of them";
         }
         List<String> missing = members().stream()
@@ -122,7 +122,7 @@ final class NewCluster {
                             .collect(Collectors.joining(", "))
                     + "; the takeover finishes by itself, so look with " + Installation.command("status");
         }
-        return "there is no response from " + Names.show(missing)
+        return "there is no response from " + MemberLists.show(missing)
                 + "; the takeover finishes by itself once they run, and " + Installation.command("takeover")
                 + " with them in --lost"
                 + " goes on without them";

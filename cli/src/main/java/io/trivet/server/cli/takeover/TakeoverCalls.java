@@ -63,7 +63,8 @@ final class TakeoverCalls {
                 return client.takeoverPlan();
             } catch (TrivetException e) {
                 Takeover last = e.code().equals(MAJORITY_ANSWERS) ? lastTakeover() : null;
-                if (last != null && (lost != null ? Names.areSame(lost, last.lost()) : isAwaited(last, earliest))) {
+                if (last != null
+                        && (lost != null ? MemberLists.areSame(lost, last.lost()) : isAwaited(last, earliest))) {
                     return last;
                 }
                 throw e;

@@ -100,7 +100,7 @@ public final class TakeoverCommand extends ClusterCommand {
             Takeover takeover = yes && named != null ? calls.takeOver(named) : calls.plan(named);
             TakeoverText.facts(takeover).forEach(this::print);
             if (takeover.id().isEmpty()) {
-                new Confirmation(terminal.in(), this::print).require(takeover, named);
+                new TakeoverPrompts(terminal.in(), this::print).require(takeover, named);
                 takeover = calls.takeOver(takeover.lost());
             }
             print(TakeoverText.decided(takeover));
@@ -110,7 +110,7 @@ public final class TakeoverCommand extends ClusterCommand {
     }
 
     private List<String> names(String option, List<String> given) {
-        List<String> names = Names.parse(String.join(",", given));
+        List<String> names = MemberLists.parse(String.join(",", given));
         if (names.isEmpty()) {
             throw misuse(option + " names no member");
         }

@@ -22,7 +22,7 @@ public final class TakeoverText {
     /** One line for {@code trivet status}. */
     public static String origin(Takeover takeover) {
         return "this cluster comes from a takeover" + at(takeover) + ", after revision " + takeover.revision()
-                + ", which left out " + Names.show(takeover.lost());
+                + ", which left out " + MemberLists.show(takeover.lost());
     }
 
     static List<String> facts(Takeover takeover) {
@@ -32,8 +32,8 @@ public final class TakeoverText {
                         + (age == null
                                 ? "of unknown age"
                                 : "last known to be up to date " + Durations.format(age) + " before"),
-                "New cluster:        " + Names.show(takeover.members()),
-                "Left out:           " + Names.show(takeover.lost())));
+                "New cluster:        " + MemberLists.show(takeover.members()),
+                "Left out:           " + MemberLists.show(takeover.lost())));
         takeover.lost().stream()
                 .filter(takeover.reasons()::containsKey)
                 .forEach(id -> lines.add(
@@ -61,8 +61,8 @@ public final class TakeoverText {
         lines.add("The new cluster serves. It agrees with the old one up to revision " + takeover.revision() + ".");
         lines.add("Next:");
         lines.add("  - Give your clients the new addresses: "
-                + Names.show(members.stream().map(Member::http).toList()));
-        lines.add("  - Change members to " + Names.show(takeover.members())
+                + MemberLists.show(members.stream().map(Member::http).toList()));
+        lines.add("  - Change members to " + MemberLists.show(takeover.members())
                 + " in all configurations, also on lost machines.");
         lines.add("  - Save a backup: " + Installation.command("snapshot save FILE"));
         if (takeover.members().size() < ENOUGH_MEMBERS) {

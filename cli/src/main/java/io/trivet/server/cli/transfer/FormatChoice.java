@@ -17,10 +17,10 @@ final class FormatChoice {
     private final @Nullable Format given;
 
     /** Settled by an export's last line. */
-    private final Doubt encodedLines = new Doubt(UNCLEAR);
+    private final PendingRefusal encodedLines = new PendingRefusal(UNCLEAR);
 
     /** Settled by a key in the same array that is no base64. */
-    private final Doubt encodedKeys = new Doubt(UNCLEAR);
+    private final PendingRefusal encodedKeys = new PendingRefusal(UNCLEAR);
 
     /** @param given the user's choice, if any */
     FormatChoice(@Nullable Format given) {

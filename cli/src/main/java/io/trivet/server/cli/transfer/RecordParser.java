@@ -48,8 +48,9 @@ final class RecordParser {
     private final Receiver receiver;
 
     /** etcd omits an empty value, and Consul writes null, as jq does for a missing field. Settled by a record with a value. */
-    private final Doubt keysOnly = new Doubt("no record has a value, as after etcdctl get --keys-only."
-            + " If they are all empty, give each \"value\":\"\"");
+    private final PendingRefusal keysOnly =
+            new PendingRefusal("no record has a value, as after etcdctl get --keys-only."
+                    + " If they are all empty, give each \"value\":\"\"");
 
     private long records;
 

@@ -2,7 +2,7 @@ package io.trivet.server.cli.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.trivet.server.transport.Names;
+import io.trivet.server.transport.HostResolver;
 import java.io.BufferedReader;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class NodePropertiesTest {
             NodeProperties.set();
             Files.writeString(hosts, "127.0.0.2 moved\n");
             expect("127.0.0.2", "moved");
-            if (Names.lookUp("new") != null) {
+            if (HostResolver.lookUp("new") != null) {
                 throw new AssertionError("new is known");
             }
             long begun = System.nanoTime();
@@ -66,7 +66,7 @@ class NodePropertiesTest {
         }
 
         private static String address(String host) {
-            InetAddress found = Names.lookUp(host);
+            InetAddress found = HostResolver.lookUp(host);
             return found == null ? "" : found.getHostAddress();
         }
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Integrity;
-import io.trivet.server.cli.sync.Goal.Scope;
+import io.trivet.server.cli.sync.MembershipGoal.Scope;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import java.net.URI;
@@ -80,7 +80,7 @@ class SyncPlanTest {
             """)
     void when_theConfigurationContradictsTheCluster_then_itIsRefused(
             String cluster, String id, String raft, String http, String reason) {
-        Goal goal = new Goal(
+        MembershipGoal goal = new MembershipGoal(
                 cluster,
                 List.of(pod(0), new NodeConfig.Member(id, new Address(raft, 1), new Address(http, 2))),
                 List.of(),
@@ -103,7 +103,7 @@ class SyncPlanTest {
     void when_anObserverIsUnlisted_then_onlyAPodOrAPreviousMemberIsDropped(String id, String raft, boolean isDropped) {
         NodeConfig.Member old = new NodeConfig.Member("old", new Address("old", 1), new Address("old", 2));
 
-        assertEquals(isDropped, new Goal("c", List.of(pod(0)), List.of(old), Scope.ALL).drops(id, raft));
+        assertEquals(isDropped, new MembershipGoal("c", List.of(pod(0)), List.of(old), Scope.ALL).drops(id, raft));
     }
 
     @ParameterizedTest
@@ -130,7 +130,8 @@ class SyncPlanTest {
         NodeConfig.Member moved = new NodeConfig.Member("t-1", pod(1).raft(), new Address("t-1.nodes.ns.svc", 2));
         ClusterStatus status = status("LF");
 
-        assertEquals(steps, steps(new SyncPlan(new Goal("c", List.of(pod(0), moved), List.of(), scope), status)));
+        assertEquals(
+                steps, steps(new SyncPlan(new MembershipGoal("c", List.of(pod(0), moved), List.of(), scope), status)));
     }
 
     private static String steps(SyncPlan plan) {
@@ -145,7 +146,8 @@ class SyncPlanTest {
 
     private static SyncPlan plan(String roles, String listed, Scope scope) {
         return new SyncPlan(
-                new Goal("c", listed.chars().mapToObj(digit -> pod(digit - '0')).toList(), List.of(), scope),
+                new MembershipGoal(
+                        "c", listed.chars().mapToObj(digit -> pod(digit - '0')).toList(), List.of(), scope),
                 status(roles));
     }
 

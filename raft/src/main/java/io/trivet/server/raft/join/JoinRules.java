@@ -1,6 +1,6 @@
 package io.trivet.server.raft.join;
 
-import io.trivet.server.config.Forming;
+import io.trivet.server.config.FormingPolicy;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
@@ -257,7 +257,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 return otherOrigin(other.getKey(), self, other.getValue().identity());
             }
         }
-        boolean awaitsOrder = config.cluster().forming() == Forming.ON_ORDER;
+        boolean awaitsOrder = config.cluster().forming() == FormingPolicy.ON_ORDER;
         String init = Installation.command("init");
         if (!others.failures().isEmpty()) {
             return "waits for " + names(others.failures().keySet())

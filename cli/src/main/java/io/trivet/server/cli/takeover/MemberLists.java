@@ -5,10 +5,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Lists of members, as people type and read them. */
-final class Names {
+final class MemberLists {
     private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
 
-    private Names() {}
+    private MemberLists() {}
 
     /** Splits a text at commas and whitespace. */
     static List<String> parse(String text) {

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * @param voters the members in the configuration
  * @param previous the members in the configuration that it replaces; empty if that is unknown
  */
-record Goal(String clusterId, List<Member> voters, List<Member> previous, Scope scope) {
+record MembershipGoal(String clusterId, List<Member> voters, List<Member> previous, Scope scope) {
 
     /** Which kinds of changes are allowed. */
     enum Scope {

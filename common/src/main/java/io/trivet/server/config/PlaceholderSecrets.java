@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /** Recognizes what a template, a script or a slip leaves where a secret belongs. Such a token is easy to guess. */
-final class Lookalikes {
+final class PlaceholderSecrets {
     /** What YAML, Python, Go, Ruby and JavaScript write for a missing value, and the values of a switch. */
     private static final Pattern NO_VALUE =
             Pattern.compile("~|none|null|nil|undefined|true|false|yes|no|on|off", Pattern.CASE_INSENSITIVE);
@@ -15,7 +15,7 @@ final class Lookalikes {
     /** Random bytes in base64 may have slashes too, but have capital letters, and no other punctuation of paths. */
     private static final Pattern BASE64 = Pattern.compile("(?=.*[A-Z])[A-Za-z0-9+/]+=*");
 
-    private Lookalikes() {}
+    private PlaceholderSecrets() {}
 
     /** Whether a text stands for a value that is missing. */
     static boolean isPlaceholder(String text) {

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * The two questions before a takeover. Each is a whole line, so that it also reads well when the input comes from a
  * pipe.
  */
-final class Confirmation {
+final class TakeoverPrompts {
     private final BufferedReader in;
     private final Consumer<String> out;
 
-    Confirmation(InputStream in, Consumer<String> out) {
+    TakeoverPrompts(InputStream in, Consumer<String> out) {
         this.in = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
         this.out = out;
     }
@@ -33,7 +33,7 @@ final class Confirmation {
     void require(Takeover plan, @Nullable List<String> named) throws ClusterException {
         List<String> lost = named != null
                 ? named
-                : Names.parse(prompt("Make sure that the lost members do not run. Then type their names:"));
+                : MemberLists.parse(prompt("Make sure that the lost members do not run. Then type their names:"));
         for (String name : lost) {
             if (plan.members().contains(name)) {
                 throw refusal(name + " responds, so it is not lost");
@@ -41,7 +41,7 @@ final class Confirmation {
                 throw refusal("there is no member " + Text.line(name));
             }
         }
-        if (!Names.areSame(lost, plan.lost())) {
+        if (!MemberLists.areSame(lost, plan.lost())) {
             throw refusal("not all lost members were named");
         }
         String agreed = prompt("Take over without them? This cannot be undone. Type yes or no:");

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node may do beyond loopback. */
-class ExposureTest {
+class ExposureRulesTest {
     private static final Map<String, List<String>> WORDS = Map.of(
             "clients", List.of("http.listen=0.0.0.0:8080"),
             "peers", List.of("members[0].raft=10.0.0.1:9080"),
@@ -46,10 +46,10 @@ class ExposureTest {
             throws Exception {
         NodeConfig config = config(words);
         String message =
-                assertThrows(Refusal.class, () -> Exposure.check(config)).getMessage();
+                assertThrows(Refusal.class, () -> ExposureRules.check(config)).getMessage();
         Stream.of(gap, "trivet setup", "trust_network: true")
                 .forEach(part -> assertTrue(message.contains(part), message));
-        Exposure.check(config(words + " trust_network=true"));
+        ExposureRules.check(config(words + " trust_network=true"));
     }
 
     @ParameterizedTest
@@ -63,7 +63,7 @@ class ExposureTest {
                 "peers raft.listen=127.0.0.1:9080"
             })
     void when_noListenerIsUnprotected_then_theNodeMayStart(String words) throws Exception {
-        Exposure.check(config(words));
+        ExposureRules.check(config(words));
     }
 
     @ParameterizedTest
@@ -98,7 +98,7 @@ class ExposureTest {
             clients cluster.form=yes, BY_THEMSELVES
             cluster.form=false, NEVER
             """)
-    void when_anyAddressIsBeyondLoopback_then_formingNeedsAnOrderByDefault(String words, Forming forming)
+    void when_anyAddressIsBeyondLoopback_then_formingNeedsAnOrderByDefault(String words, FormingPolicy forming)
             throws Exception {
         assertEquals(forming, config(words).cluster().forming());
     }

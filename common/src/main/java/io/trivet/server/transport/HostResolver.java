@@ -5,9 +5,9 @@ import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves host names, which may take seconds. */
-public final class Names {
+public final class HostResolver {
 
-    private Names() {}
+    private HostResolver() {}
 
     /** The address of a host, null when it is unknown. */
     public static @Nullable InetAddress lookUp(String host) {

@@ -10,19 +10,19 @@ import java.nio.file.attribute.PosixFilePermissions;
  * A temporary file in which the user edits a value. It has its own directory, where editors leave their backup copies,
  * and no other user can read it.
  */
-final class Draft {
+final class EditedFile {
     private static final int MAX_NAME = 100;
 
     private final Path directory;
     private final Path file;
 
-    private Draft(Path directory, Path file) {
+    private EditedFile(Path directory, Path file) {
         this.directory = directory;
         this.file = file;
     }
 
     /** Creates the file. Its name ends like the key, so that editors recognize the format. */
-    static Draft of(String key, byte[] value) throws IOException {
+    static EditedFile of(String key, byte[] value) throws IOException {
         String temporary = System.getenv("TMPDIR");
         Path parent =
                 Path.of(temporary == null || temporary.isBlank() ? System.getProperty("java.io.tmpdir") : temporary);
@@ -30,7 +30,7 @@ final class Draft {
         Path file = directory.resolve(name(key));
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.write(file, value);
-        return new Draft(directory, file);
+        return new EditedFile(directory, file);
     }
 
     private static String name(String key) {

@@ -11,13 +11,13 @@ import org.xnio.StreamConnection;
  * So when there are too many, the oldest is closed, and connections that another program leaks cannot lock members out.
  * Thread-safe.
  */
-final class Strangers {
+final class UnidentifiedConnections {
     private final int limit;
 
     /** The connections, oldest first. Some may be closed by now. */
     private final Set<StreamConnection> connections = new LinkedHashSet<>();
 
-    Strangers(int limit) {
+    UnidentifiedConnections(int limit) {
         this.limit = limit;
     }
 

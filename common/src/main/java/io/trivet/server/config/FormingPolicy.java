@@ -1,7 +1,7 @@
 package io.trivet.server.config;
 
 /** When nodes with empty data directories form a new cluster. They cannot know whether there was one before. */
-public enum Forming {
+public enum FormingPolicy {
     /** As soon as all members run. */
     BY_THEMSELVES,
     /** After {@code trivet init}. */
@@ -9,7 +9,7 @@ public enum Forming {
     NEVER;
 
     /** The values of {@code cluster.form}. On loopback, {@link ConfigLoader} does not make {@code auto} wait for an order. */
-    static ValueType<Forming> type() {
+    static ValueType<FormingPolicy> type() {
         return new ValueType<>("auto, true or false", text -> {
             Boolean forms = ValueType.yesOrNo().parse(text);
             if (forms != null) {

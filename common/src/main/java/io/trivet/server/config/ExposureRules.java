@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The rule that a node does not listen unprotected on a network. It depends on the configuration alone, and not on the
  * data or on what names resolve to, so {@code server --check} has the same verdict as a start.
  */
-public final class Exposure {
-    private Exposure() {}
+public final class ExposureRules {
+    private ExposureRules() {}
 
     /** @throws Refusal when a listener beyond loopback lacks protection, and the network is not trusted */
     public static void check(NodeConfig config) {

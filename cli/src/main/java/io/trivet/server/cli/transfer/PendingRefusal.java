@@ -3,12 +3,12 @@ package io.trivet.server.cli.transfer;
 import org.jspecify.annotations.Nullable;
 
 /** A reason to refuse a group of records, unless another part of the group settles it. Only the first record is kept. */
-final class Doubt {
+final class PendingRefusal {
     private final String reason;
     private @Nullable FileObject first;
     private boolean isSettled;
 
-    Doubt(String reason) {
+    PendingRefusal(String reason) {
         this.reason = reason;
     }
 
