@@ -81,7 +81,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- TestMembers, for the tests of the module server. -->
+            <!-- TestMembers and Statuses, for the tests of the module server. -->
             <id>tests</id>
             <goals>
               <goal>test-jar</goal>
@@ -91,6 +91,7 @@
               <skip>false</skip>
               <includes>
                 <include>**/TestMembers*</include>
+                <include>**/Statuses*</include>
               </includes>
             </configuration>
           </execution>

@@ -145,10 +145,8 @@ final class MemberCommand extends CommandGroup {
             @Mixin Endpoints endpoints,
             @Mixin WaitOption waiting,
             @Parameters(paramLabel = "ID", description = "the name of the node") String id,
-            @Option(names = "--raft", paramLabel = "HOST:PORT", description = "a new raft address") @Nullable
-                    String raft,
-            @Option(names = "--http", paramLabel = "HOST:PORT", description = "a new http address") @Nullable
-                    String http)
+            @Option(names = "--raft", paramLabel = "HOST:PORT", description = "a new raft address") @Nullable String raft,
+            @Option(names = "--http", paramLabel = "HOST:PORT", description = "a new http address") @Nullable String http)
             throws ClusterException, ConfigException, InterruptedException {
         try (TrivetClient client = endpoints.connect()) {
             Optional<Member> member = member(client, id);

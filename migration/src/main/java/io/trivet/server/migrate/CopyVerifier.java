@@ -27,7 +27,8 @@ final class CopyVerifier {
     private boolean isWitnessed = true;
     private boolean hasDiffered;
 
-    CopyVerifier(EtcdApiReads etcd, SecondEtcdMember witness, EtcdApiReads cluster, Mirror mirror, MigrationReport report) {
+    CopyVerifier(
+            EtcdApiReads etcd, SecondEtcdMember witness, EtcdApiReads cluster, Mirror mirror, MigrationReport report) {
         this.etcd = etcd;
         this.witness = witness;
         this.cluster = cluster;

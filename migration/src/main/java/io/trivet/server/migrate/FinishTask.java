@@ -18,7 +18,7 @@ final class FinishTask {
     private final LeaseCopy leases;
     private final MigrationReport report;
     private final ClientWriteDetector quiet;
-    private final CopyVerifier comparison;
+    private final CopyVerifier verifier;
     private final Retries retries;
     private boolean isSent;
 
@@ -36,7 +36,7 @@ final class FinishTask {
         this.leases = leases;
         this.report = report;
         this.quiet = quiet;
-        this.comparison = new CopyVerifier(etcd, witness, target.reads(), mirror, report);
+        this.verifier = new CopyVerifier(etcd, witness, target.reads(), mirror, report);
         this.retries = new Retries(report, Duration.ofSeconds(30));
     }
 
@@ -54,7 +54,7 @@ final class FinishTask {
         while (true) {
             try {
                 catchUp();
-                if (comparison.run(quiet) && open(accounts)) {
+                if (verifier.run(quiet) && open(accounts)) {
                     accounts.report(report);
                     return mirror.revision();
                 }

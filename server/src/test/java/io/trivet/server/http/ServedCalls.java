@@ -12,15 +12,9 @@ import io.trivet.server.http.response.ResponseLimits;
 import io.trivet.server.http.v1.InitHandler;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.join.FormingOrder;
-import io.trivet.server.raft.membership.FormingOrder;
-import io.trivet.server.service.KeyValueService;
 import io.trivet.server.service.StoreAccess;
 import java.util.List;
 import java.util.stream.Collectors;
-
-<<<<<<< HEAD
-=======
->>>>>>> 2241017d (service: split KeyValueService into writes, reads and access to the store)
 
 /** The calls that a node serves, for tests that must not forget one. */
 public final class ServedCalls {

@@ -48,8 +48,7 @@ public record S3Options(
     static final ProfileFile NO_PROFILES = ProfileFile.aggregator().build();
 
     /** The value of the first of these environment variables that is not blank. */
-    @Nullable
-    String variable(String... names) {
+    @Nullable String variable(String... names) {
         for (String name : names) {
             String value = environment.getOrDefault(name, "").strip();
             if (!value.isEmpty()) {
@@ -84,8 +83,7 @@ public record S3Options(
         return Region.of(resolveEndpoint() == null ? name.toLowerCase(Locale.ROOT) : name);
     }
 
-    @Nullable
-    String resolveEncryption() throws BucketException {
+    @Nullable String resolveEncryption() throws BucketException {
         String name = encryption == null && kmsKeyId != null ? "aws:kms" : encryption;
         if (name != null && !name.matches("aws:kms(:dsse)?") && (kmsKeyId != null || !name.equals("AES256"))) {
             throw refused("--s3-sse must be aws:kms or aws:kms:dsse, or AES256 without --s3-sse-kms-key-id");
@@ -94,8 +92,7 @@ public record S3Options(
     }
 
     /** The configured endpoint, or null for the region's AWS endpoint. */
-    @Nullable
-    URI resolveEndpoint() throws BucketException {
+    @Nullable URI resolveEndpoint() throws BucketException {
         String text = setting(endpoint, "endpoint_url", "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
         return text == null ? null : url(text);
     }
@@ -104,8 +101,7 @@ public record S3Options(
      * The endpoint that exchanges a web identity for credentials, or null for AWS's default. Stores other than AWS use
      * their S3 endpoint.
      */
-    @Nullable
-    URI tokenEndpoint() throws BucketException {
+    @Nullable URI tokenEndpoint() throws BucketException {
         String text = variable("AWS_ENDPOINT_URL_STS");
         if (text != null) {
             return url(text);

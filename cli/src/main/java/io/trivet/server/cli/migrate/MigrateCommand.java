@@ -7,7 +7,6 @@ import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.options.ProgressLine;
-import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.migrate.CallException;
 import io.trivet.server.migrate.Migrator;

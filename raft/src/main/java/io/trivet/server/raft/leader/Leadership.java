@@ -32,8 +32,7 @@ public final class Leadership {
     @FunctionalInterface
     public interface NodeIds {
         /** The node id of a peer; null if it is not a member. */
-        @Nullable
-        String nodeId(Address peer);
+        @Nullable String nodeId(Address peer);
     }
 
     private final Scheduler scheduler;

@@ -34,8 +34,7 @@ final class CommitTimes {
      *
      * @return zero if it is not committed yet; null if it was committed before the first sample
      */
-    @Nullable
-    Duration age(long index) {
+    @Nullable Duration age(long index) {
         int last = samples.size() - 1;
         for (int i = last; i >= 0; i--) {
             Sample before = samples.get(i);

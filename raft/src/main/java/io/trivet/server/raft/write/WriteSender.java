@@ -24,8 +24,7 @@ public interface WriteSender extends Proposer {
     Address self();
 
     /** The leader, as far as this node knows; null when it knows none. */
-    @Nullable
-    Address leader();
+    @Nullable Address leader();
 
     /**
      * Appends writes to this node's log, as one entry. Completes when they are applied or this node stops leading.

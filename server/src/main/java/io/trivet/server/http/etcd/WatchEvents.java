@@ -104,8 +104,7 @@ final class WatchEvents {
      * @param ready as in {@link Watch#poll}
      * @throws FailureException when the watch has failed
      */
-    @Nullable
-    WatchResponse next(Runnable ready) {
+    @Nullable WatchResponse next(Runnable ready) {
         List<Event> events = new ArrayList<>();
         int bytes = 0;
         long revision = 0;

@@ -63,7 +63,7 @@ public final class JsonKvHandler {
         return Response.json(200, headers, Json.object().put("message", value));
     }
 
-    CompletableFuture<Response> set(Request request) {
+    public CompletableFuture<Response> set(Request request) {
         JsonObject fields = JsonObject.parseTexts(request.body(), "key", "value");
         byte[] key = request.checkedKey(fields.requiredBytes("key"));
         request.setSubjects(() -> List.of(AuditSubject.ofKey(key)));
