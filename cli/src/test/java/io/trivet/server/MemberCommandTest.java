@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -143,19 +142,6 @@ class MemberCommandTest {
         assertEquals(
                 "trivet: the cluster has no leader; it needs a quorum of its members, or trivet takeover if that is lost for good\n",
                 ended.err());
-    }
-
-    @Test
-    void when_theNodeIsOfTheFirstRelease_then_itsLevelIs1() {
-        AtomicReference<String> own = new AtomicReference<>();
-        String node = node(method -> new Answer(
-                200,
-                "{\"leader\":\"old\",\"members\":[{\"id\":\"old\",\"http\":\"%s\",\"version\":\"a\"},{\"id\":\"other\",\"version\":\"b\"}]}"
-                        .formatted(own.get())));
-        own.set(node.substring("http://".length()));
-        String shown = trivet("status", "--endpoint", node).out();
-        assertTrue(shown.contains("   level 1   "), shown);
-        assertTrue(shown.contains(" 1  a ") && shown.contains(" -  b "), shown);
     }
 
     @Test

@@ -61,7 +61,9 @@ class SettingsTest {
         String here = path.replace("[]", "[0]");
         String found =
                 path.equals("auth.root_token") ? "" : ", but is \"" + Samples.bad(path) + '"'; // that is a secret
-        String sentence = "must be " + Settings.find(here).type().expected() + found;
+        ValueType<?> type = Settings.find(here).type();
+        String advice = type.advice().apply(Samples.bad(path));
+        String sentence = "must be " + type.expected() + found + (advice.isEmpty() ? "" : "; " + advice);
         Path file = file(Map.of(path, '"' + Samples.bad(path) + '"'));
         int line = Files.readString(file)
                 .substring(0, Files.readString(file).indexOf(": \"" + Samples.bad(path)))
