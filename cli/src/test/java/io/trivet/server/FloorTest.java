@@ -1,6 +1,7 @@
 package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.command.Level;
 import java.io.IOException;
@@ -27,6 +28,12 @@ class FloorTest {
     @Test
     void when_theFloorHasReachedALevel_then_noCodeServesNodesBelowIt() throws IOException {
         assertEquals(List.of(), obsolete(Level.FLOOR));
+    }
+
+    @Test
+    void when_theFloorRises_then_thePackageFollows() throws IOException {
+        String preinst = Files.readString(Sources.ROOT.resolve("dist/deb/preinst"));
+        assertTrue(preinst.contains("\nfloor=" + Level.FLOOR_RELEASE + " "));
     }
 
     @Test
