@@ -51,7 +51,7 @@ final class AdminJson {
                 json.path("takeover").isObject() ? takeover(json.path("takeover")) : null,
                 all(json.path("alerts"), AdminJson::alert),
                 json.path("archive").isObject() ? archive(json.path("archive")) : null,
-                json.has("auth") ? authStatus(json.path("auth")) : null);
+                json.has("auth") ? authStatus(json.path("auth")) : null); // Remove at floor 11: the null.
     }
 
     private static AuthStatus authStatus(JsonNode json) {

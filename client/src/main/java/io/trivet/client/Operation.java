@@ -153,7 +153,7 @@ public final class Operation<T> {
     }
 
     private static List<KeyValue> listed(JsonNode result, boolean wantsAll) {
-        if (wantsAll && result.path("more").asBoolean()) {
+        if (wantsAll && result.path("more").asBoolean()) { // Remove at floor 11.
             throw new IllegalStateException("the transaction was applied, but a node before 0.10.0 has listed only "
                     + result.path("items").size() + " of the records; upgrade it, or give the list a limit");
         }

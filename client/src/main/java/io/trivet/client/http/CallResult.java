@@ -101,7 +101,7 @@ public record CallResult(
 
     /** The cluster incarnation that has responded; empty from a node before 0.10.0. */
     public String incarnation() {
-        return headers.firstValue(Call.INCARNATION).orElse("");
+        return headers.firstValue(Call.INCARNATION).orElse(""); // Remove at floor 11: the case of a node without it.
     }
 
     /** Parses a numeric header; 0 if it is missing or not a number. */
