@@ -1,9 +1,7 @@
 package io.trivet.server.http.etcd;
 
 import io.trivet.etcd.AuthDisableRequest;
-import io.trivet.etcd.AuthDisableResponse;
 import io.trivet.etcd.AuthEnableRequest;
-import io.trivet.etcd.AuthEnableResponse;
 import io.trivet.etcd.AuthStatusRequest;
 import io.trivet.etcd.AuthStatusResponse;
 import io.trivet.etcd.AuthenticateRequest;
@@ -60,17 +58,11 @@ final class AuthCalls {
         methods.add(
                 AUTH.write("AuthEnable", "enable"),
                 AuthEnableRequest.getDefaultInstance(),
-                (request, message) -> enable.run(request)
-                        .thenApply(done -> AuthEnableResponse.newBuilder()
-                                .setHeader(headers.now())
-                                .build()));
+                (request, message) -> enable.run(request).thenApply(done -> headers.alone()));
         methods.add(
                 AUTH.write("AuthDisable", "disable"),
                 AuthDisableRequest.getDefaultInstance(),
-                (request, message) -> accounts.change(request, this::disable)
-                        .thenApply(done -> AuthDisableResponse.newBuilder()
-                                .setHeader(headers.now())
-                                .build()));
+                (request, message) -> accounts.change(request, this::disable).thenApply(done -> headers.alone()));
         new UserCalls(authenticator.passwords(), tokens, accounts, headers).addTo(methods);
         new RoleCalls(tokens, accounts, headers).addTo(methods, limits);
     }

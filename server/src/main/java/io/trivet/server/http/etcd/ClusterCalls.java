@@ -1,5 +1,6 @@
 package io.trivet.server.http.etcd;
 
+import com.google.protobuf.Message;
 import io.trivet.etcd.AlarmMember;
 import io.trivet.etcd.AlarmRequest;
 import io.trivet.etcd.AlarmRequest.AlarmAction;
@@ -13,7 +14,6 @@ import io.trivet.etcd.HealthCheckResponse.ServingStatus;
 import io.trivet.etcd.MemberListRequest;
 import io.trivet.etcd.MemberListResponse;
 import io.trivet.etcd.MoveLeaderRequest;
-import io.trivet.etcd.MoveLeaderResponse;
 import io.trivet.etcd.StatusRequest;
 import io.trivet.etcd.StatusResponse;
 import io.trivet.server.config.NodeConfig.Member;
@@ -162,15 +162,14 @@ final class ClusterCalls {
         }
     }
 
-    private CompletableFuture<MoveLeaderResponse> moveLeader(Request request, MoveLeaderRequest message) {
+    private CompletableFuture<Message> moveLeader(Request request, MoveLeaderRequest message) {
         String to = cluster.members().stream()
                 .map(Member::id)
                 .filter(member -> id(member) == message.getTargetID())
                 .findFirst()
                 .orElseThrow(EtcdErrors.BAD_TRANSFEREE::exception);
         return cluster.transferLeadership(to, request.authorization().token(), request.timeout())
-                .thenApply(done ->
-                        MoveLeaderResponse.newBuilder().setHeader(headers.now()).build());
+                .thenApply(done -> headers.alone());
     }
 
     private CompletableFuture<HealthCheckResponse> health(Request request, HealthCheckRequest message) {

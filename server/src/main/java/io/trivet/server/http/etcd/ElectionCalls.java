@@ -1,6 +1,7 @@
 package io.trivet.server.http.etcd;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.trivet.etcd.CampaignRequest;
 import io.trivet.etcd.CampaignResponse;
@@ -8,9 +9,7 @@ import io.trivet.etcd.LeaderKey;
 import io.trivet.etcd.LeaderRequest;
 import io.trivet.etcd.LeaderResponse;
 import io.trivet.etcd.ProclaimRequest;
-import io.trivet.etcd.ProclaimResponse;
 import io.trivet.etcd.ResignRequest;
-import io.trivet.etcd.ResignResponse;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.KeyQueue.QueueEntry;
@@ -75,25 +74,20 @@ final class ElectionCalls {
         return new QueueEntry(leader.getName().toByteArray(), key, leader.getRev(), leader.getLease(), 0);
     }
 
-    private CompletableFuture<ProclaimResponse> proclaim(Request request, ProclaimRequest message) {
+    private CompletableFuture<Message> proclaim(Request request, ProclaimRequest message) {
         QueueEntry entry = entry(request, message.hasLeader(), message.getLeader());
         return queue.change(request, entry, KeyValues.value(request, message.getValue()))
                 .thenApply(change -> {
                     if (!change.succeeded()) {
                         throw EtcdErrors.NOT_ELECTED.exception();
                     }
-                    return ProclaimResponse.newBuilder()
-                            .setHeader(headers.at(change.revision()))
-                            .build();
+                    return headers.aloneAt(change.revision());
                 });
     }
 
-    private CompletableFuture<ResignResponse> resign(Request request, ResignRequest message) {
+    private CompletableFuture<Message> resign(Request request, ResignRequest message) {
         QueueEntry entry = entry(request, message.hasLeader(), message.getLeader());
-        return queue.leave(request, entry)
-                .thenApply(change -> ResignResponse.newBuilder()
-                        .setHeader(headers.at(change.revision()))
-                        .build());
+        return queue.leave(request, entry).thenApply(change -> headers.aloneAt(change.revision()));
     }
 
     private CompletableFuture<LeaderResponse> leader(Request request, LeaderRequest message) {

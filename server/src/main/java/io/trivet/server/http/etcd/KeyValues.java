@@ -6,7 +6,6 @@ import io.trivet.etcd.KeyValue;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.message.Request;
 import io.trivet.statemachine.command.KeyRange;
-import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.RecordFields;
 
 /** Converts keys, ranges and records to and from etcd's messages. Stateless. */
@@ -16,10 +15,6 @@ final class KeyValues {
     private KeyValues() {}
 
     /** Converts a record without copying its arrays, which must not change afterwards. */
-    static KeyValue of(byte[] key, KeyRecord record) {
-        return of(key, RecordFields.of(record));
-    }
-
     static KeyValue of(byte[] key, RecordFields record) {
         return KeyValue.newBuilder()
                 .setKey(UnsafeByteOperations.unsafeWrap(key))

@@ -2,8 +2,8 @@ package io.trivet.server.http.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import io.trivet.etcd.CompactionRequest;
-import io.trivet.etcd.CompactionResponse;
 import io.trivet.etcd.DeleteRangeRequest;
 import io.trivet.etcd.DeleteRangeResponse;
 import io.trivet.etcd.PutRequest;
@@ -169,7 +169,7 @@ final class KvCalls {
         }
     }
 
-    private CompletableFuture<CompactionResponse> compact(Request request, CompactionRequest message) {
+    private CompletableFuture<Message> compact(Request request, CompactionRequest message) {
         long revision = message.getRevision();
         request.authorization().require(Access.WRITE, KeyRange.ALL);
         ReadOptions options = ReadOptions.linearizable(request.timeout());
@@ -182,8 +182,6 @@ final class KvCalls {
                     return CompactedRevision.compactTo(revision);
                 })
                 .thenCompose(compact -> writes.write(request, compact))
-                .thenApply(outcome -> CompactionResponse.newBuilder()
-                        .setHeader(headers.at(outcome.revision()))
-                        .build());
+                .thenApply(outcome -> headers.aloneAt(outcome.revision()));
     }
 }

@@ -9,7 +9,6 @@ import io.trivet.etcd.LeaseKeepAliveResponse;
 import io.trivet.etcd.LeaseLeasesRequest;
 import io.trivet.etcd.LeaseLeasesResponse;
 import io.trivet.etcd.LeaseRevokeRequest;
-import io.trivet.etcd.LeaseRevokeResponse;
 import io.trivet.etcd.LeaseStatus;
 import io.trivet.etcd.LeaseTimeToLiveRequest;
 import io.trivet.etcd.LeaseTimeToLiveResponse;
@@ -111,11 +110,9 @@ final class LeaseCalls {
         return new Command.GrantLease(id, TimeUnit.SECONDS.toMillis(seconds), seconds + "s");
     }
 
-    CompletableFuture<LeaseRevokeResponse> revoke(Request request, LeaseRevokeRequest message) {
+    CompletableFuture<Message> revoke(Request request, LeaseRevokeRequest message) {
         return writes.write(request, new Command.RevokeLease(existing(message.getID())))
-                .thenApply(outcome -> LeaseRevokeResponse.newBuilder()
-                        .setHeader(headers.at(outcome.revision()))
-                        .build());
+                .thenApply(outcome -> headers.aloneAt(outcome.revision()));
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.trivet.server.http.etcd;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.trivet.etcd.LockRequest;
 import io.trivet.etcd.LockResponse;
 import io.trivet.etcd.UnlockRequest;
-import io.trivet.etcd.UnlockResponse;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
@@ -43,11 +43,9 @@ final class LockCalls {
                         .build());
     }
 
-    private CompletableFuture<UnlockResponse> unlock(Request request, UnlockRequest message) {
+    private CompletableFuture<Message> unlock(Request request, UnlockRequest message) {
         byte[] key = KeyValues.key(request, message.getKey());
         return writes.write(request, new Command.Delete(key, Condition.ALWAYS))
-                .thenApply(outcome -> UnlockResponse.newBuilder()
-                        .setHeader(headers.at(outcome.revision()))
-                        .build());
+                .thenApply(outcome -> headers.aloneAt(outcome.revision()));
     }
 }

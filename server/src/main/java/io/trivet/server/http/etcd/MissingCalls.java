@@ -25,7 +25,7 @@ final class MissingCalls {
 
     static void addTo(EtcdMethods methods) {
         COMMANDS.forEach((name, command) ->
-                methods.add(new EtcdMethod("/etcdserverpb." + name, Rule.OPEN, EtcdApi.REST, false, request -> {
+                methods.add(new EtcdMethod("/etcdserverpb." + name, Rule.OPEN, EtcdApi.REST, false, false, request -> {
                     throw new GrpcStatus(Code.UNIMPLEMENTED, "Trivet has no such call: " + command).exception();
                 })));
     }

@@ -119,12 +119,12 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
     public @Nullable Message next() {
         LeaderResponse taken = next;
         next = null;
-        if (taken != null && stream.reserve(taken.getSerializedSize())) {
+        if (taken != null && stream.sender().reserve(taken.getSerializedSize())) {
             lastSentRevision = taken.getKv().getModRevision();
             return taken;
         } else if (taken != null) {
             wasDropped = true;
-        } else if (wasDropped ? !stream.awaitsMemory() : !isReading && watch != null && hasChanged(watch)) {
+        } else if (wasDropped ? !stream.sender().awaitsMemory() : !isReading && watch != null && hasChanged(watch)) {
             wasDropped = false;
             read();
         }

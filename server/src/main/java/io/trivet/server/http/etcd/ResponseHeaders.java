@@ -1,5 +1,7 @@
 package io.trivet.server.http.etcd;
 
+import com.google.protobuf.Message;
+import io.trivet.etcd.CompactionResponse;
 import io.trivet.etcd.ResponseHeader;
 import io.trivet.server.service.ClusterService;
 import java.nio.charset.StandardCharsets;
@@ -39,5 +41,15 @@ final class ResponseHeaders {
                 .setRevision(revision)
                 .setRaftTerm(cluster.term())
                 .build();
+    }
+
+    /** A response that has only the header of {@link #now}. */
+    Message alone() {
+        return aloneAt(cluster.own().revision());
+    }
+
+    /** A response that has only a header. All such types of etcd have the same encoding, so one stands for them. */
+    Message aloneAt(long revision) {
+        return CompactionResponse.newBuilder().setHeader(at(revision)).build();
     }
 }

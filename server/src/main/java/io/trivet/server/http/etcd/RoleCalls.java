@@ -1,18 +1,14 @@
 package io.trivet.server.http.etcd;
 
+import com.google.protobuf.Message;
 import io.trivet.etcd.AuthRoleAddRequest;
-import io.trivet.etcd.AuthRoleAddResponse;
 import io.trivet.etcd.AuthRoleDeleteRequest;
-import io.trivet.etcd.AuthRoleDeleteResponse;
 import io.trivet.etcd.AuthRoleGetRequest;
 import io.trivet.etcd.AuthRoleGetResponse;
 import io.trivet.etcd.AuthRoleGrantPermissionRequest;
-import io.trivet.etcd.AuthRoleGrantPermissionResponse;
 import io.trivet.etcd.AuthRoleListRequest;
 import io.trivet.etcd.AuthRoleListResponse;
 import io.trivet.etcd.AuthRoleRevokePermissionRequest;
-import io.trivet.etcd.AuthRoleRevokePermissionResponse;
-import io.trivet.etcd.ResponseHeader;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.etcdfile.EtcdAccounts;
 import io.trivet.server.http.access.AccountWrites;
@@ -58,10 +54,7 @@ final class RoleCalls {
         methods.add(
                 auth.write("RoleAdd", "role/add"),
                 AuthRoleAddRequest.getDefaultInstance(),
-                (request, message) -> change(request, message.getName(), all -> added(all, message.getName()))
-                        .thenApply(header -> AuthRoleAddResponse.newBuilder()
-                                .setHeader(header)
-                                .build()));
+                (request, message) -> change(request, message.getName(), all -> added(all, message.getName())));
         methods.add(
                 auth.with(Rule.IN_HANDLER).read("RoleGet", "role/get"),
                 AuthRoleGetRequest.getDefaultInstance(),
@@ -70,30 +63,21 @@ final class RoleCalls {
         methods.add(
                 auth.write("RoleDelete", "role/delete"),
                 AuthRoleDeleteRequest.getDefaultInstance(),
-                (request, message) -> change(request, message.getRole(), all -> deletion(all, message.getRole()))
-                        .thenApply(header -> AuthRoleDeleteResponse.newBuilder()
-                                .setHeader(header)
-                                .build()));
+                (request, message) -> change(request, message.getRole(), all -> deletion(all, message.getRole())));
         methods.add(
                 auth.write("RoleGrantPermission", "role/grant"),
                 AuthRoleGrantPermissionRequest.getDefaultInstance(),
-                (request, message) -> change(request, message.getName(), all -> granted(all, message))
-                        .thenApply(header -> AuthRoleGrantPermissionResponse.newBuilder()
-                                .setHeader(header)
-                                .build()));
+                (request, message) -> change(request, message.getName(), all -> granted(all, message)));
         methods.add(
                 auth.write("RoleRevokePermission", "role/revoke"),
                 AuthRoleRevokePermissionRequest.getDefaultInstance(),
-                (request, message) -> change(request, message.getRole(), all -> revoked(all, message))
-                        .thenApply(header -> AuthRoleRevokePermissionResponse.newBuilder()
-                                .setHeader(header)
-                                .build()));
+                (request, message) -> change(request, message.getRole(), all -> revoked(all, message)));
     }
 
-    private CompletableFuture<ResponseHeader> change(
+    private CompletableFuture<Message> change(
             Request request, String name, Function<Accounts, @Nullable AccountChange> decision) {
         request.setSubjects(() -> List.of(AuditSubject.ofAccount("role", name)));
-        return accounts.change(request, decision).thenApply(done -> headers.now());
+        return accounts.change(request, decision).thenApply(done -> headers.alone());
     }
 
     private static Role role(Accounts all, String name) {

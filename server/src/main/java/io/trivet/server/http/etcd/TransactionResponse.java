@@ -10,6 +10,7 @@ import io.trivet.etcd.TxnResponse;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.OperationResult.Item;
 import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.storage.RecordFields;
 import java.util.List;
 
 /** Builds the response to a transaction from its results. One instance per transaction. */
@@ -91,6 +92,6 @@ final class TransactionResponse {
     }
 
     private static KeyValue record(Item item) {
-        return KeyValues.of(item.key(), item.record());
+        return KeyValues.of(item.key(), RecordFields.of(item.record()));
     }
 }

@@ -1,20 +1,15 @@
 package io.trivet.server.http.etcd;
 
+import com.google.protobuf.Message;
 import io.trivet.etcd.AuthUserAddRequest;
-import io.trivet.etcd.AuthUserAddResponse;
 import io.trivet.etcd.AuthUserChangePasswordRequest;
-import io.trivet.etcd.AuthUserChangePasswordResponse;
 import io.trivet.etcd.AuthUserDeleteRequest;
-import io.trivet.etcd.AuthUserDeleteResponse;
 import io.trivet.etcd.AuthUserGetRequest;
 import io.trivet.etcd.AuthUserGetResponse;
 import io.trivet.etcd.AuthUserGrantRoleRequest;
-import io.trivet.etcd.AuthUserGrantRoleResponse;
 import io.trivet.etcd.AuthUserListRequest;
 import io.trivet.etcd.AuthUserListResponse;
 import io.trivet.etcd.AuthUserRevokeRoleRequest;
-import io.trivet.etcd.AuthUserRevokeRoleResponse;
-import io.trivet.etcd.ResponseHeader;
 import io.trivet.server.auth.Passwords;
 import io.trivet.server.auth.Secrets;
 import io.trivet.server.http.access.AccountWrites;
@@ -69,29 +64,20 @@ final class UserCalls {
         methods.add(
                 auth.write("UserDelete", "user/delete"),
                 AuthUserDeleteRequest.getDefaultInstance(),
-                (request, message) -> change(request, message.getName(), UserCalls::deletion)
-                        .thenApply(header -> AuthUserDeleteResponse.newBuilder()
-                                .setHeader(header)
-                                .build()));
+                (request, message) -> change(request, message.getName(), UserCalls::deletion));
         methods.add(
                 auth.write("UserGrantRole", "user/grant"),
                 AuthUserGrantRoleRequest.getDefaultInstance(),
-                (request, message) -> change(
-                                request, message.getUser(), (all, user) -> granted(all, user, message.getRole()))
-                        .thenApply(header -> AuthUserGrantRoleResponse.newBuilder()
-                                .setHeader(header)
-                                .build()));
+                (request, message) ->
+                        change(request, message.getUser(), (all, user) -> granted(all, user, message.getRole())));
         methods.add(
                 auth.write("UserRevokeRole", "user/revoke"),
                 AuthUserRevokeRoleRequest.getDefaultInstance(),
-                (request, message) -> change(
-                                request, message.getName(), (all, user) -> revoked(all, user, message.getRole()))
-                        .thenApply(header -> AuthUserRevokeRoleResponse.newBuilder()
-                                .setHeader(header)
-                                .build()));
+                (request, message) ->
+                        change(request, message.getName(), (all, user) -> revoked(all, user, message.getRole())));
     }
 
-    private CompletableFuture<AuthUserAddResponse> add(Request request, AuthUserAddRequest message) {
+    private CompletableFuture<Message> add(Request request, AuthUserAddRequest message) {
         String name = message.getName();
         if (name.isEmpty()) {
             throw EtcdErrors.NO_USER.exception();
@@ -108,9 +94,7 @@ final class UserCalls {
                             return user;
                         }),
                         request.executor())
-                .thenApply(done -> AuthUserAddResponse.newBuilder()
-                        .setHeader(headers.now())
-                        .build());
+                .thenApply(done -> headers.alone());
     }
 
     private static InetAddress address(Request request) {
@@ -118,8 +102,7 @@ final class UserCalls {
     }
 
     /** Changes a user's password, which revokes the user's previous secret. */
-    private CompletableFuture<AuthUserChangePasswordResponse> changePassword(
-            Request request, AuthUserChangePasswordRequest message) {
+    private CompletableFuture<Message> changePassword(Request request, AuthUserChangePasswordRequest message) {
         String name = message.getName();
         request.setSubjects(() -> List.of(AuditSubject.ofAccount("user", name)));
         return tokens.latest(request.timeout(), request.executor())
@@ -133,10 +116,7 @@ final class UserCalls {
                                         name,
                                         made.hash(),
                                         made.login().with(login(user).roles()))),
-                        request.executor())
-                .thenApply(header -> AuthUserChangePasswordResponse.newBuilder()
-                        .setHeader(header)
-                        .build());
+                        request.executor());
     }
 
     /** Returns a user's roles. Users may read their own. */
@@ -161,11 +141,11 @@ final class UserCalls {
     }
 
     /** Changes a user that must exist. */
-    private CompletableFuture<ResponseHeader> change(
+    private CompletableFuture<Message> change(
             Request request, String name, BiFunction<Accounts, Token, @Nullable AccountChange> decision) {
         request.setSubjects(() -> List.of(AuditSubject.ofAccount("user", name)));
         return accounts.change(request, all -> decision.apply(all, user(all, name)))
-                .thenApply(done -> headers.now());
+                .thenApply(done -> headers.alone());
     }
 
     private static Token user(Accounts all, String name) {

@@ -233,7 +233,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
 
     private void begin(WatchEvents events) {
         watches.put(events.id(), events);
-        responses.add(created(events.id(), events.revision()));
+        responses.add(response(events.id(), events.revision()).setCreated(true).build());
         ready.add(events);
         if (timer == null) {
             timer = stream.after(PROGRESS_INTERVAL, this::tick);
@@ -248,10 +248,6 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         return cancelled(NO_ID, reason).setCreated(true).build();
     }
 
-    private WatchResponse created(long id, long revision) {
-        return response(id, revision).setCreated(true).build();
-    }
-
     /**
      * Refuses a watch. One whose start revision is compacted is created and then cancelled, so that its client lists
      * again, and keeps the stream for other watches.
@@ -260,7 +256,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         GrpcStatus status = status(failure);
         if (Failure.of(failure) instanceof Failure.Compacted past) {
             long id = newId(createRequest);
-            responses.add(created(id, service.revision()));
+            responses.add(response(id, service.revision()).setCreated(true).build());
             responses.add(compacted(id, past));
         } else if (status.equals(EtcdErrors.TOO_MANY_REQUESTS)) {
             refuseForLackOfRoom();
@@ -331,7 +327,9 @@ final class WatchCall implements StreamedCall<WatchRequest> {
             return null;
         }
         long revision = service.position();
-        if (isProgressRequested && !watches.isEmpty() && haveAllSent(revision)) {
+        if (isProgressRequested
+                && !watches.isEmpty()
+                && watches.values().stream().allMatch(events -> events.hasSent(revision))) {
             if (revision >= latest) {
                 isProgressRequested = false;
                 return response(NO_ID, revision).build();
@@ -345,15 +343,6 @@ final class WatchCall implements StreamedCall<WatchRequest> {
             }
         }
         return null;
-    }
-
-    private boolean haveAllSent(long revision) {
-        for (WatchEvents events : watches.values()) {
-            if (!events.hasSent(revision)) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private void markReady(WatchEvents events) {

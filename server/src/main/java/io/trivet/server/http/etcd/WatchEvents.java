@@ -131,7 +131,9 @@ final class WatchEvents {
     /** @param before how many bytes the message has already */
     private boolean admits(ChangeSet set, int before, int bytes, Runnable ready) {
         if (before > 0) {
-            return !set.more() && before + bytes <= MESSAGE_BYTES && stream.hasRoom(before + bytes);
+            return !set.more()
+                    && before + bytes <= MESSAGE_BYTES
+                    && stream.sender().hasRoom(before + bytes);
         } else if (set.more() && set.revision() != longRevision && !isInParts()) {
             longRevision = set.revision();
             length = watch.measure(longRevision, this::bytesInStream);
@@ -143,7 +145,7 @@ final class WatchEvents {
             // The client lists again. After any other error it would resume the watch at this revision for ever.
             throw new FailureException(new Failure.Compacted(longRevision, "its events do not fit into a message"));
         }
-        awaitsMemory = isMeasured && !stream.reserve(bytes);
+        awaitsMemory = isMeasured && !stream.sender().reserve(bytes);
         return isMeasured && !awaitsMemory;
     }
 

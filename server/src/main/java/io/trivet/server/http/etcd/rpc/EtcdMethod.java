@@ -13,10 +13,5 @@ import io.trivet.server.http.message.Endpoint;
  * @param isWebSocket whether the request opens a WebSocket; otherwise it is a POST
  * @param endpoint handles a request
  */
-public record EtcdMethod(String path, Rule rule, int maxBody, boolean isWrite, boolean isWebSocket, Endpoint endpoint) {
-
-    /** Creates a method whose request is a POST. */
-    public EtcdMethod(String path, Rule rule, int maxBody, boolean isWrite, Endpoint endpoint) {
-        this(path, rule, maxBody, isWrite, false, endpoint);
-    }
-}
+public record EtcdMethod(
+        String path, Rule rule, int maxBody, boolean isWrite, boolean isWebSocket, Endpoint endpoint) {}

@@ -155,7 +155,7 @@ public final class EtcdMethods {
      */
     public <Q extends Message> void addStream(
             Signature signature, Q prototype, BiFunction<Request, MessageStream<Q>, StreamedCall<Q>> call) {
-        StreamFormat<Q> lines = GatewayStreamFormat.overWebSocket(prototype); // has no state
+        StreamFormat<Q> lines = new GatewayStreamFormat<>(prototype, false); // has no state
         int maxBytes = GATEWAY_FACTOR * signature.maxBytes();
         MessageStream.Starter<Q> starter = new MessageStream.Starter<>(streams, call);
         addGateway(signature, request -> allowed(signature, request, starter.inJson(request, prototype)));
@@ -190,14 +190,14 @@ public final class EtcdMethods {
 
     private void addGrpc(Signature signature, int maxBody, Endpoint endpoint) {
         String path = "/" + signature.name();
-        all.add(new EtcdMethod(path, signature.rule(), maxBody, signature.isWrite(), endpoint));
+        all.add(new EtcdMethod(path, signature.rule(), maxBody, signature.isWrite(), false, endpoint));
         metrics.add(path, signature.name());
     }
 
     private void addGateway(Signature signature, Endpoint endpoint) {
         int maxBody = GATEWAY_FACTOR * signature.maxBytes();
         for (String path : signature.gateway()) {
-            all.add(new EtcdMethod(path, signature.rule(), maxBody, signature.isWrite(), endpoint));
+            all.add(new EtcdMethod(path, signature.rule(), maxBody, signature.isWrite(), false, endpoint));
             metrics.add(path, signature.name());
         }
     }

@@ -29,14 +29,10 @@ final class GatewayStreamFormat<Q extends Message> implements StreamFormat<Q> {
     private final Q prototype;
     private final boolean isChunked;
 
-    private GatewayStreamFormat(Q prototype, boolean isChunked) {
+    /** @param prototype the default instance of the client's messages */
+    GatewayStreamFormat(Q prototype, boolean isChunked) {
         this.prototype = prototype;
         this.isChunked = isChunked;
-    }
-
-    /** @param prototype the default instance of the client's messages */
-    static <Q extends Message> StreamFormat<Q> overWebSocket(Q prototype) {
-        return new GatewayStreamFormat<>(prototype, false);
     }
 
     /** Must be called before the response begins. Undertow would make a chunk of each write. */

@@ -136,19 +136,9 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
         });
     }
 
-    /** See {@link Sender#reserve}. */
-    public boolean reserve(int bytes) {
-        return sender.reserve(bytes);
-    }
-
-    /** See {@link Sender#awaitsMemory}. */
-    public boolean awaitsMemory() {
-        return sender.awaitsMemory();
-    }
-
-    /** See {@link Sender#hasRoom}. */
-    public boolean hasRoom(int bytes) {
-        return sender.hasRoom(bytes);
+    /** The sender, which has the memory for messages. */
+    public Sender sender() {
+        return sender;
     }
 
     /** The encoded size, in this stream, of an element of a message's last field. May be called on any thread. */

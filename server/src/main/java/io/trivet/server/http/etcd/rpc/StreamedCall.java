@@ -22,7 +22,7 @@ public interface StreamedCall<Q extends Message> {
     /**
      * What to send next; null when there is nothing yet. The call wakes the stream by {@link MessageStream#wake} once
      * there is something. Called only when the client has accepted all earlier messages. A message that may be long
-     * needs {@link MessageStream#reserve} first.
+     * needs {@link io.trivet.server.http.response.Sender#reserve} first.
      */
     @Nullable Message next();
 
